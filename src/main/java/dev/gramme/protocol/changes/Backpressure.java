@@ -7,14 +7,20 @@ import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.message.Shard;
 import dev.gramme.protocol.message.ShardMessage;
 
-/** Tells all members to slow down the writes of one shard of a history, for as long as its publisher is behind. */
+/**
+ * Detects that the {@link Publisher} of a shard can't keep up, and asks all members to throttle the writes to that
+ * shard. It applies to <em>histories</em>, the streams that must publish every single change. After each page it sends
+ * a {@link ShardMessage.Pace} with the number of published changes, from which {@code strong.PacedWrites} derives how
+ * many writes may begin.
+ */
 final class Backpressure {
     /** Writers are several times as fast as a publisher, so this delay already stands for seconds of backlog. */
     private static final int MAX_DELAY_MILLIS = 1_000;
 
+    /** Between sites, so many round trips are added to the delay that is tolerated. */
     private static final int ROUND_TRIPS = 20;
 
-    /** Fewer keys have waited because of a fault, unless they fill pages. */
+    /** If fewer keys wait and pages have room for them, the cause of a delay is a fault and not the load. */
     private static final int MANY_KEYS = 128;
 
     /** How long a publisher that has died may still slow writers down. */

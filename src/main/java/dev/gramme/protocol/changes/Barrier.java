@@ -17,11 +17,14 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Waits until all writes that have been acknowledged so far are in the pages of one shard, by asking the members to
- * flush their notices. Callers that come during a round share the next one.
+ * Waits until all writes that have been acknowledged so far are published in one shard of a change stream. {@link
+ * ChangeStreams} needs that to find the position {@code now}, and before it closes a shard. In each round, the barrier
+ * asks all members to answer once they have delivered the {@link Notices} that they hold ({@link Flushes}). Callers
+ * that come during a round share the next one.
  *
- * <p>A majority of its owners has a notice of each write to a history, so any majority will do there. A stream of keys
- * also waits for all members that are up, because one of them may have the only copy of a write.
+ * <p>In a history, which is a stream of a strong bucket, a majority of a key's owners has a notice of each write, so
+ * any majority will do. A stream of keys also waits for all members that are up, because one of them may have the only
+ * copy of a write.
  */
 final class Barrier {
     static final int REPEAT_MILLIS = 500;

@@ -29,23 +29,35 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The publishers and readers of all streams at one node. Not thread-safe. */
+/**
+ * The entry point for change streams at one node. It keeps these objects for each shard, creates them on demand, and
+ * routes messages to them:
+ *
+ * <ul>
+ *   <li>a {@link Publisher}, which appends pages of events, if owners send this node their {@link Notices} of changed
+ *       keys;
+ *   <li>a {@link HeadWatch}, which waits for new pages on behalf of the clients that {@link #read} here;
+ *   <li>a {@link Barrier}, while a request waits for earlier writes to be published.
+ * </ul>
+ *
+ * <p>It also closes the shards of streams that have ended. Not thread-safe.
+ */
 public final class ChangeStreams {
     public static final int MAX_LIMIT = Page.MAX_ENTRIES;
 
-    /** Of all shards together. Further ones stay in their owners' outboxes. */
+    /** The most notices that wait here, of all shards together. Further ones stay in their owners' outboxes. */
     static final int MAX_NOTICES = 65_536;
 
-    /** Of one shard. */
+    /** The most readers that wait for one shard. */
     static final int MAX_WAITING_READERS = 16_384;
 
-    /** Each holds a page and its values. Further readers wait for their turn. */
+    /** The most reads in progress, each of which holds a page and its values. Further readers wait for their turn. */
     static final int MAX_READS = 32;
 
-    /** Of the pages of histories that are being published, and again of the heads that are being read. */
+    /** The budget for the pages of histories that are being published. The heads that are being read have as much. */
     static final int MAX_PAGE_BYTES_IN_FLIGHT = 24 << 20;
 
-    /** Of the heads that are kept for further readers. */
+    /** The budget for the heads (the latest pages) that are kept for further readers. */
     static final int MAX_CACHED_BYTES = 8 << 20;
 
     private static final int END_CHECK_MILLIS = 10_000;
@@ -55,7 +67,7 @@ public final class ChangeStreams {
 
     private static final int CATCH_UP_ROUND_TRIPS = 20;
 
-    /** How long one attempt to close a shard waits for them. */
+    /** How long one attempt to close a shard waits for earlier writes to be published. */
     private static final int CLOSE_MILLIS = 60_000;
 
     /** Shards that a node closes at once although no request needs them. */
@@ -250,13 +262,14 @@ public final class ChangeStreams {
                 () -> requests.put(shard.head(), Content.delete(), TimeToLive.UNLIMITED, Terms.NONE, any -> {}));
     }
 
+    /** Finds the events from a position on, and waits for some if there are none yet. */
     public void read(Query query, Consumer<ChangesOutcome> then) {
         awaitPage(query.from().shard(), query.from(), query.waitMillis(), then, head -> {
             Consumer<ChangesOutcome> ended = then.andThen(any -> {
                 reads--;
                 beginReads();
             });
-            nextReads.add(new PageRead(requests, query, head, ended)::goOn);
+            nextReads.add(new PageRead(requests, query, head, ended)::advance);
             beginReads();
         });
     }

@@ -18,8 +18,12 @@ import java.util.TreeSet;
 import java.util.function.BiConsumer;
 
 /**
- * Reads the values of one loop when they expire, if their bucket has a history. The read makes the owners agree on a
- * delete, which is a change like any other. Memory holds only the next expiries, and the purge finds the others.
+ * Makes expired values show up as deletes in a <em>history</em>, the change stream that has every change of a strong
+ * bucket. Expiry by itself writes nothing, so this class reads each value of its loop when it expires. The read makes
+ * the owners agree on a delete, which is a change like any other.
+ *
+ * <p>Memory holds only the next expiries. The tombstone purge comes across the others, and reports them through {@link
+ * #keeps}.
  */
 public final class Expiries {
     private static final int MAX_REMEMBERED = 16_384;

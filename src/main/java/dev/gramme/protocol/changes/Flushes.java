@@ -20,7 +20,12 @@ import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** Answers each {@link ShardMessage.Flush} for one loop: finds its notices in the outbox, and waits for them. */
+/**
+ * The members' side of a {@link Barrier}, for one loop. A {@link ShardMessage.Flush} asks for an answer once all {@link
+ * Notices} of changed keys that the loop holds for a shard have reached its publisher. This class finds those notices
+ * in the outbox, and waits until they are delivered. The answer is <em>incomplete</em> if the loop may have lost
+ * notices, can't read them, or knows a newer ring than the sender.
+ */
 public final class Flushes {
     private static final int MAX_FLUSHES = 256;
 
@@ -29,7 +34,7 @@ public final class Flushes {
 
     private static final int PAGE = 128;
 
-    /** Of the outbox, for all flushes together. */
+    /** The most entries of the outbox that all flushes together read in one tick. */
     private static final int MAX_READS_PER_TICK = 1_024;
 
     /** The sender repeats its request for as long as it waits. */

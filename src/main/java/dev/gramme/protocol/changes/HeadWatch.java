@@ -11,8 +11,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the head of one shard for all readers at this node. The publisher says when there is a new page. That message
- * may be lost, so the head is also read every two seconds.
+ * Lets the readers at this node wait for new events of one shard (long polling). It reads the shard's <em>head</em>,
+ * the strong key that holds the latest {@link Page}, once for all of them, and caches it. The {@link Publisher} says
+ * when there is a new page. That message may be lost, so the head is also read every two seconds.
  */
 final class HeadWatch {
     private static final int TICK_MILLIS = 100;
@@ -159,7 +160,7 @@ final class HeadWatch {
         if (isOutdated) {
             readAgain();
         }
-        release();
+        serveReaders();
         if (!cacheMemory.tryHold(sizeBytes)) {
             head = present.withoutEntries();
             hasEntries = false;
@@ -178,7 +179,7 @@ final class HeadWatch {
         takeReaders().forEach(reader -> reader.otherwise.accept(why));
     }
 
-    private void release() {
+    private void serveReaders() {
         long nowNanos = requests.nowNanos();
         for (Reader reader : takeReaders()) {
             boolean isOver =
@@ -199,7 +200,7 @@ final class HeadWatch {
     }
 
     private void tick() {
-        release();
+        serveReaders();
         if (begunReads == endedReads && requests.nowNanos() - readNanos >= POLL_NANOS) {
             if (readers.isEmpty()) {
                 cacheMemory.release();

@@ -40,14 +40,19 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Decides which states of one loop need a notice, and sends the notices to the publishers. Not thread-safe. */
+/**
+ * Tells the publishers of change streams which keys of one loop have changed. When an owner stores a new state of a key
+ * in a bucket with a stream, this class adds a <em>notice</em> to the outbox, in the same log record. A notice has only
+ * the key's name. Notices go in batches to the {@link Publisher} of the key's shard, and stay in the outbox until that
+ * confirms them. Not thread-safe.
+ */
 public final class Notices implements OutboxConsumer {
     private static final int MAX_KEYS = 256;
     private static final int MAX_BATCH_BYTES = 64 << 10;
     private static final int MAX_BYTES_IN_FLIGHT = 2 << 20;
     private static final int TIMEOUT_MILLIS = 3_000;
 
-    /** Between sites, for the page in progress and the next one. */
+    /** Between sites, the timeout grows by so many round trips: enough for the page in progress and the next one. */
     private static final int ROUND_TRIPS = 50;
 
     /** The outbox tries a notice again within this time, so one that failed earlier has been delivered since. */

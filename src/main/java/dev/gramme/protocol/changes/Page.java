@@ -17,7 +17,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The changes that one step of a publisher has added to a shard.
+ * A batch of events in one shard of a change stream. A {@link Publisher} appends pages one by one, and a page never
+ * changes afterwards. The latest one is the value of the shard's <em>head</em>, a strong key, and each is copied to a
+ * key of its own, which expires.
  *
  * @param number from 1
  * @param wallMillis by the publisher's clock

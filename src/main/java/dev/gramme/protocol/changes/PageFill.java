@@ -16,14 +16,16 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Reads the unsent changes of keys for one page of a history. Each read reserves a part of the page, and gets no more
- * than that. So the answers in flight fit into the page, and a large change is sent to the publisher only once.
+ * Collects the entries for one page of a <em>history</em>, the stream that has every change of a strong bucket. Each
+ * key stores its own {@link UnsentChanges}, and this class reads them for the keys that the {@link Publisher} has
+ * taken. Each read reserves a part of the page, and gets no more than that. So the answers in flight fit into the page,
+ * and a large change is sent to the publisher only once.
  */
 final class PageFill {
     /** A key whose first change exceeds its share answers with the size, and is read again. */
     private static final int MIN_SHARE_BYTES = Page.MAX_BYTES / 128;
 
-    /** The rest of the page would allow only a few reads at a time. */
+    /** No further reads begin once the page has this size, because the rest would allow only a few at a time. */
     private static final int ENOUGH_BYTES = Page.MAX_BYTES * 3 / 4;
 
     /**
@@ -63,7 +65,8 @@ final class PageFill {
         this.unread = new ArrayDeque<>(keys);
     }
 
-    void goOn() {
+    /** Begins as many reads as the page has room for, and hands over the result when none is left in flight. */
+    void advance() {
         while (!unread.isEmpty() && roomBytes() > 0 && usedBytes < ENOUGH_BYTES && entries.size() < Page.MAX_ENTRIES) {
             read(unread.removeFirst());
         }
@@ -90,6 +93,7 @@ final class PageFill {
     private void read(Waiting key) {
         int limit = limitFor(key);
         reservedBytes += limit;
+        // A trim that names no change drops nothing, and shows the oldest changes.
         requests.trim(key.key, new Action.Trim(null, areReadsLimited ? limit : 0), outcome -> {
             reservedBytes -= limit;
             if (outcome instanceof PutOutcome.Written written && written.shown() instanceof Content shown) {
@@ -97,7 +101,7 @@ final class PageFill {
             } else {
                 key.end(false);
             }
-            goOn();
+            advance();
         });
     }
 

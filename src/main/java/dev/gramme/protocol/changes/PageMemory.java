@@ -3,7 +3,10 @@ package dev.gramme.protocol.changes;
 import java.util.ArrayDeque;
 import java.util.Queue;
 
-/** A budget for the pages that all shards hold at one node. Each page is bounded, but the number of shards is not. */
+/**
+ * A memory budget for the pages of change streams at one node, of which each shard has a {@link Share}. The size of a
+ * page is bounded, but the number of shards is not.
+ */
 final class PageMemory {
     /** Reserved for a page of unknown size. One change has an old and a new value. */
     static final int LARGE_PAGE_BYTES = 2 * Page.MAX_BYTES;

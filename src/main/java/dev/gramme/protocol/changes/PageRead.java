@@ -12,7 +12,11 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** One read of a stream: takes the events from a position up to the head, and then the values of their keys. */
+/**
+ * Answers one request of a client for the events of a change stream. It walks the pages from the client's {@link
+ * Position} towards the latest one, until the answer is full. In a stream of keys, the pages have only names, so it
+ * then reads the current values. If a step fails, the client gets the events before it.
+ */
 final class PageRead {
     private static final int MAX_PAGES = 100;
 
@@ -26,7 +30,7 @@ final class PageRead {
     private final Consumer<ChangesOutcome> then;
     private final List<Event> events = new ArrayList<>();
 
-    /** For all values but the first, which the answer can't do without. */
+    /** The memory for all values but the first. That one is charged to the query, as the answer can't do without it. */
     private final Reservation ahead;
 
     private Position position;
@@ -43,7 +47,7 @@ final class PageRead {
         this.position = query.from();
     }
 
-    void goOn() {
+    void advance() {
         Page last = head.last();
         boolean isAtEnd = position.equals(last.behind(position.shard()));
         if (position.page() < last.link().first() || (position.page() > last.number() && !isAtEnd)) {
@@ -90,7 +94,7 @@ final class PageRead {
             events.add(new Event(entry.key(), at, position, millis, value, change));
             bytes += entry.sizeBytes();
         }
-        goOn();
+        advance();
     }
 
     /** The reader gets the events so far, and meets the obstacle again with its next request. */

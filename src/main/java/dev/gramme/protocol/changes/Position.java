@@ -6,7 +6,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A place in a shard: the reader goes on with this entry of this page. The page need not exist yet.
+ * A reader's offset in one shard of a change stream: the next entry to read, and its {@link Page}. The page need not
+ * exist yet. Clients get it as {@link #text}, and it is valid at every node.
  *
  * @param page from 1
  * @param index from 0

@@ -31,12 +31,30 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Adds pages to one shard, one after the other. The package's essay explains the order of the steps. */
+/**
+ * Appends pages to one shard of a change stream. The owners of changed keys send it their {@link Notices}, which
+ * collect in {@link WaitingKeys}. It works on one page at a time, in these steps:
+ *
+ * <ol>
+ *   <li><b>Begin.</b> Take the waiting keys. Read the shard's <em>head</em>, the strong key with the latest page, and
+ *       settle it, unless that was done for the last page.
+ *   <li><b>Fill.</b> In a stream of keys, the entries are just the names. In a history, read each key's unsent changes
+ *       ({@link PageFill}).
+ *   <li><b>Append.</b> Replace the head by the new page, on the condition that it has not changed. If a rival publisher
+ *       was faster, begin again.
+ *   <li><b>Settle.</b> Copy the page to a key of its own, and <em>trim</em> the keys, which drops the published changes
+ *       from them.
+ * </ol>
+ *
+ * <p>The package documentation explains why the steps must come in this order.
+ */
 final class Publisher {
     /** A page begins no sooner after the last one began, unless it is full. Larger pages cost less for each change. */
     private static final int PAGE_MILLIS = 40;
 
-    private static final int HELD_MILLIS = 5;
+    /** How soon to try again while all waiting keys still wait for the notices of their other owners. */
+    private static final int RECHECK_MILLIS = 5;
+
     private static final int PAGE_SECONDS = Page.KEPT_SECONDS + Page.GRACE_SECONDS;
 
     /** Well below the time for which owners wait for an answer. */
@@ -58,6 +76,8 @@ final class Publisher {
     private final PageMemory.Share memory;
     private final Backpressure backpressure;
     private final WaitingKeys waiting = new WaitingKeys();
+
+    /** The nodes whose readers wait for the next page. */
     private final SortedSet<NodeId> watchers = new TreeSet<>();
 
     /** The nodes that were found to be behind the last page. If the head has gone back, they would be so forever. */
@@ -69,6 +89,7 @@ final class Publisher {
     /** The callers that wait for the last page. */
     private final Queue<Consumer<Boolean>> closers = new ArrayDeque<>();
 
+    /** Null while the head must be read, or is being replaced. */
     private @Nullable Settled head;
 
     /** The view in which the head was read last. In any other, a rival may have added pages that are lost by now. */
@@ -82,7 +103,7 @@ final class Publisher {
     /** Whether the page in progress has left changes for the next one. */
     private boolean isPageFull;
 
-    /** Whether several keys compete for its room. A single busy key holds back its own writers. */
+    /** Whether several keys compete for room in the page. A single busy key holds back its own writers. */
     private boolean isContended;
 
     /** How many entries the page in progress has added to the shard. */
@@ -150,7 +171,7 @@ final class Publisher {
         if (!taken.isEmpty()) {
             beginWithMemory();
         } else if (waiting.size() > 0) {
-            requests.after(HELD_MILLIS, this::next);
+            requests.after(RECHECK_MILLIS, this::next);
         } else if (isRunning) {
             isClosing = true;
             head = null;
@@ -184,7 +205,10 @@ final class Publisher {
         });
     }
 
-    /** The later page may also be a rival's. Then the head has changed, and the write of the next page fails. */
+    /**
+     * Checks whether the head has gone back, which a copy of the next page shows. That page may also be a rival's. Then
+     * the head has changed, and the write of the next page fails.
+     */
     private void lookForLostPages(@Nullable Dot dot, Page page) {
         requests.get(shard.page(page.number() + 1), failed -> fail(), read -> {
             Page later = Page.in(read);
@@ -246,7 +270,7 @@ final class Publisher {
             return;
         }
         if (isHistory) {
-            new PageFill(taken, requests, page -> filled(before, page)).goOn();
+            new PageFill(taken, requests, page -> filled(before, page)).advance();
         } else {
             publish(
                     before,
@@ -310,24 +334,28 @@ final class Publisher {
         int seconds = isClosing ? PAGE_SECONDS : TimeToLive.UNLIMITED;
         requests.put(shard.head(), page.encode(), seconds, Terms.replacing(before.dot), outcome -> {
             if (outcome instanceof PutOutcome.Written written) {
-                lastPublished = page.number();
-                published = entries.size();
-                watchers.forEach(watcher -> requests.node.send(watcher, new ShardMessage.Published(shard)));
-                watchers.clear();
-                reminded.clear();
-                // In a history the owners keep their notices until the trim, so that a successor finishes it.
-                if (!isHistory) {
-                    answer(true);
-                }
-                settle(page, () -> {
-                    head = new Settled(written.dot(), page.number(), page.link(), false);
-                    end(true);
-                });
+                appended(page, written.dot());
             } else if (outcome instanceof PutOutcome.Failed failed && failed.failure() == Failure.CONDITION_FAILED) {
                 begin();
             } else {
                 fail();
             }
+        });
+    }
+
+    private void appended(Page page, Dot headVersion) {
+        lastPublished = page.number();
+        published = page.entries().size();
+        watchers.forEach(watcher -> requests.node.send(watcher, new ShardMessage.Published(shard)));
+        watchers.clear();
+        reminded.clear();
+        // In a history the owners keep their notices until the trim, so that a successor finishes it.
+        if (!isHistory) {
+            answer(true);
+        }
+        settle(page, () -> {
+            head = new Settled(headVersion, page.number(), page.link(), false);
+            end(true);
         });
     }
 

@@ -22,7 +22,10 @@ import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.LongConsumer;
 
-/** Sends the requests of publishers and readers, as a client of this node. */
+/**
+ * The reads, writes and timers that the publishers and readers of change streams need. They reach heads, pages and keys
+ * as a client of this node would.
+ */
 final class Requests {
     /** A page needs all its trims, so on a busy node it would never end without further attempts. */
     private static final RetryPolicy RETRIES = new RetryPolicy(8, 25, 100, RetryPolicy::isOverload);
@@ -76,6 +79,7 @@ final class Requests {
         send(new PutCommand(key, CausalContext.EMPTY, 0, named, options).withMode(terms), then);
     }
 
+    /** Reads the unsent changes of a strong key, or drops those that are published: see {@link Action.Trim}. */
     void trim(Key key, Action.Trim trim, Consumer<PutOutcome> then) {
         send(new PutCommand(key, CausalContext.EMPTY, 0, trim, RequestOptions.DEFAULT).withMode(Terms.NONE), then);
     }

@@ -7,8 +7,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Writes the positions of records as DynamoDB's sequence numbers: a one, or a two and the stamp; then the page, the
- * place in it, and the shard. The stamp comes first, so the numbers of a shard still rise after it has lost pages.
+ * Converts between a {@link Position} and the sequence number of a record in DynamoDB Streams. The number consists of
+ * these decimal digits:
+ *
+ * <ul>
+ *   <li>1 if the position has no stamp; otherwise 2 and the stamp in 18 digits;
+ *   <li>the page in 15 digits, the index within it in 4, and the shard in 1.
+ * </ul>
+ *
+ * <p>The stamp comes first, so the numbers of a shard still rise after it has lost pages.
  */
 public final class SequenceNumbers {
     private static final Pattern NUMBER = Pattern.compile("(?:1|2([0-9]{18}))([0-9]{15})([0-9]{4})([0-9])");

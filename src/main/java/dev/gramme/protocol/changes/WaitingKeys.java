@@ -16,7 +16,11 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The changed keys that wait for a page of one shard, and the owners that wait for the publisher's answer. */
+/**
+ * The queue of a {@link Publisher}: the changed keys that wait for a page of its shard. Every owner of a key sends its
+ * own notice of a change, so notices of the same key are combined. An owner's message names many keys, and is answered
+ * when all of them are published, or one has failed.
+ */
 final class WaitingKeys {
     /**
      * A key waits at most this long, and a round trip between sites, for the notices of its other owners. So a write is
@@ -126,16 +130,21 @@ final class WaitingKeys {
         Iterator<Waiting> each = all.values().iterator();
         while (each.hasNext() && taken.size() < Page.MAX_ENTRIES && bytes < Page.MAX_BYTES) {
             Waiting waiting = each.next();
-            if (nowNanos - waiting.sinceNanos
-                            >= HOLD_NANOS + view.sites().roundTripMillis() * EventContext.NANOS_PER_MILLI
-                    || view.topology().owners(view.ring().partitionOf(waiting.key)).stream()
-                            .allMatch(owner -> waiting.senders.contains(owner) || !view.isWritable(owner))) {
+            if (isReady(waiting, view, nowNanos)) {
                 each.remove();
                 taken.add(waiting);
                 bytes += waiting.key.sizeBytes();
             }
         }
         return taken;
+    }
+
+    /** Whether all owners that are up have sent their notices, or the key has waited long enough for them. */
+    private static boolean isReady(Waiting waiting, ClusterView view, long nowNanos) {
+        long holdNanos = HOLD_NANOS + view.sites().roundTripMillis() * EventContext.NANOS_PER_MILLI;
+        return nowNanos - waiting.sinceNanos >= holdNanos
+                || view.topology().owners(view.ring().partitionOf(waiting.key)).stream()
+                        .allMatch(owner -> waiting.senders.contains(owner) || !view.isWritable(owner));
     }
 
     void failAll() {

@@ -9,7 +9,11 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Makes the one or two fields of an entry from the values of their pointers, of which a field may have several. */
+/**
+ * Builds the two fields of an index entry: the first, which a query must match exactly, and the optional second, by
+ * which results are sorted. Each field is defined by one or more JSON pointers, and this class joins the parts that
+ * {@link JsonFields} has found at them.
+ */
 final class CompositeFields {
     /**
      * The longest single field after escaping. Only an item that is older than its index can have a longer sort key.

@@ -15,14 +15,18 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names the entries of indexes, and finds those of a value.
+ * Computes the entries that a value has in the secondary indexes of its bucket, and the names under which they are
+ * stored. An entry is a record in a hidden bucket, and all its information is in its name.
  *
  * <p>An index's bucket is named {@code #BUCKET#INDEX#TIME}. The key of an entry is its {@linkplain Field#name first
  * field}. Its sort key {@linkplain FullName#joined joins} four parts: the {@linkplain Field#ordered second field}, the
  * key and the sort key of the value, and the {@linkplain Field#spelling spelling} of the first field.
+ *
+ * <p>For example, in an index of orders by customer and date, the order {@code o1} has an entry whose key is its
+ * customer, and whose sort key begins with its date and {@code o1}. A query lists the records of that key.
  */
 public final class Entries {
-    /** No client's bucket has it in its name, and it comes before all characters that they have. */
+    /** Begins the name of a hidden bucket. Clients can't use this character, and it sorts before all that they can. */
     static final String HIDDEN = "#";
 
     /** Comes after all hidden buckets, and before those of clients. */

@@ -19,13 +19,22 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Delivers the index updates in one loop's outbox, and settles those that an entry's owner contradicts. */
+/**
+ * Delivers the index updates in one loop's outbox to the owners of the index entries. An update is done when all owners
+ * that are up have stored it, if they are a majority. Otherwise it stays in the outbox for later.
+ *
+ * <p>An owner <em>contradicts</em> an update if it holds a later state of the entry that says the opposite. Timestamps
+ * can't tell which is right, so this class reads the indexed value from a majority. If that confirms the update, it is
+ * sent again with a later time, and otherwise it is dropped.
+ */
 final class EntryDelivery {
 
     private static final int MAX_IN_FLIGHT = 4_096;
     private static final int MAX_READS = 16;
 
-    /** Mostly this node is only a moment behind, and soon has a newer update. */
+    /**
+     * The wait before a contradicted update is checked. Mostly this node is just behind, and soon has a newer update.
+     */
     private static final int READ_AFTER_MILLIS = 200;
 
     private final NodeId self;

@@ -20,7 +20,11 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Sends items to the nodes that own their partitions, in batches, and hands each answer to the item's sender. */
+/**
+ * Batches the items that index maintenance sends to other nodes into {@link IndexRequest}s, and hands each answer back
+ * to the item's sender. An item is an update of an entry ({@link EntryDelivery}), or the question whether an entry is
+ * still right ({@link Pass}). {@link EntryResponder} is the receiving side.
+ */
 final class EntryRequests {
     /** The receiver's loop does nothing else while it stores these. */
     private static final int MAX_ITEMS = 128;
@@ -82,7 +86,10 @@ final class EntryRequests {
 
     private record Copy(NodeId node, int partition) {}
 
-    /** The fences that answers have named. An item that repeats one proves that it was sent after that purge. */
+    /**
+     * The last tombstone purge (its fence) that each replica has named. An item that repeats it proves that it was sent
+     * after that purge.
+     */
     private final Map<Copy, Long> fences = new HashMap<>();
 
     private final SortedMap<NodeId, Batch> unsent = new TreeMap<>();

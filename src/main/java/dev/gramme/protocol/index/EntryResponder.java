@@ -20,7 +20,17 @@ import dev.gramme.protocol.outbox.EntryState;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Answers the items of an {@link IndexRequest} that belong to one loop, when what they have written is durable. */
+/**
+ * Handles the items of one {@link IndexRequest} that belong to this loop, and replies once its writes are durable.
+ * There are two kinds of items:
+ *
+ * <ul>
+ *   <li>An item with a state updates an index entry that this node owns. The answer says whether a later state here
+ *       contradicts it.
+ *   <li>An item with an empty state comes from a {@link Pass}, and asks the owner of the indexed value whether the
+ *       entry is still right. If it is not, this node puts its removal into its own outbox.
+ * </ul>
+ */
 final class EntryResponder implements WriteWaiter {
     private final NodeId from;
     private final IndexRequest request;
@@ -87,6 +97,7 @@ final class EntryResponder implements WriteWaiter {
                 && HybridLogicalClock.millis(state.time()) < FenceTimestamps.millisOf(fence);
     }
 
+    /** Returns the time of the held state if it wins and says the opposite; otherwise 0. */
     private static long contradiction(VersionSet held, VersionSet sent) {
         EntryState winner = EntryState.of(held.merge(sent));
         return winner.agreesWith(EntryState.of(sent)) ? 0 : winner.time();

@@ -8,8 +8,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Merges the entries beneath the keys of a query into the order of its answer. Until it {@link #isAtEnd}, the caller
- * lists the range that is {@link #wanted}, or takes the {@link #next} entry if none is.
+ * Walks through the results of an {@link IndexQuery}. A query may have to list the entries of several keys, for
+ * instance of a text and of the number that it spells, and this class merges those sorted lists. It does no I/O. Until
+ * it {@link #isAtEnd}, the caller lists the range that is {@link #wanted}, or takes the {@link #next} entry if none is.
  */
 public final class IndexCursor {
     private final IndexQuery query;

@@ -14,9 +14,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Port: what the upkeep of indexes needs of its loop. Reads do not show the writes of the current event, and throw an
- * {@link UnreadableException} while the partition can't be read.
- * Any thread may list keys and buckets.
+ * Port: the storage of one loop, as {@link IndexUpkeep} needs it. Reads do not show the writes of the current event,
+ * and throw an {@link UnreadableException} while the partition can't be read. Any thread may list keys and buckets.
  */
 public interface IndexStore {
     /** Returns the state that this node holds as an owner. */

@@ -22,7 +22,18 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps the indexes of one loop's values up to date, and stores the entries in its partitions. Not thread-safe. */
+/**
+ * The entry point for maintaining secondary indexes in one loop. The data plane calls it in three roles:
+ *
+ * <ul>
+ *   <li>As an owner of values, it adds the index updates that a write causes to the outbox, from where {@link
+ *       EntryDelivery} sends them.
+ *   <li>As an owner of index entries, it stores the updates that it is sent ({@link EntryResponder}).
+ *   <li>In the background, it builds, checks and removes indexes by scanning partitions ({@link Passes}).
+ * </ul>
+ *
+ * <p>Not thread-safe.
+ */
 public final class IndexUpkeep implements OutboxConsumer {
     private final NodeId self;
     private final IndexStore store;
@@ -62,7 +73,7 @@ public final class IndexUpkeep implements OutboxConsumer {
     /** Must be called with each new view and each change of the buckets. */
     public void clusterChanged() {
         queue.clusterChanged();
-        passes.lookAgain();
+        passes.checkAgain();
     }
 
     @Override

@@ -20,7 +20,11 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the fields of a value that the indexes of its bucket name, in one go through the JSON. */
+/**
+ * Extracts the indexed fields from a JSON value. An index names its fields by JSON pointers (RFC 6901), such as {@code
+ * /address/city}, in which the step {@link Index#EACH} stands for all elements of an array. The value is parsed once,
+ * as a stream, for all indexes together, and subtrees into which no pointer leads are skipped.
+ */
 final class JsonFields {
     private static final JsonFactory JSON = new ClientJsonFactory(new JsonFactoryBuilder()
             .streamReadConstraints(StreamReadConstraints.builder()

@@ -26,8 +26,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Walks through ranges of one partition, and does something for the index about each name in them. It reads the next
- * page when all that is done, and the same page again if something has failed.
+ * A background scan of one partition that builds, checks or removes its part of some indexes. {@link Passes} plans it
+ * as a list of {@linkplain Step steps}, most of which walk through a range of keys page by page. The next page begins
+ * when all updates and questions of the last one are answered. If one has failed, the same page is repeated after a
+ * pause.
  */
 final class Pass implements PendingUpdate.Watcher, EntryRequests.Asker {
     private static final int MAX_PAGE = 128;
@@ -55,7 +57,7 @@ final class Pass implements PendingUpdate.Watcher, EntryRequests.Asker {
     /** Removes the entries and marks in the range that belong to dropped indexes. */
     record Removal(KeyRange range) implements Step {}
 
-    /** Says that the steps before are done. */
+    /** Stores the {@linkplain PassMarks mark} that says that the steps before are done. */
     record Mark(Key mark) implements Step {}
 
     final int partition;
@@ -81,7 +83,10 @@ final class Pass implements PendingUpdate.Watcher, EntryRequests.Asker {
     private int maxLoaded = MAX_PAGE;
 
     private boolean hasPage;
+
+    /** The updates and questions of the page in progress that have no answer yet. */
     private int waiting;
+
     private boolean hasFailed;
     private final Backoff backoff = new Backoff(FIRST_RETRY_MILLIS, MAX_RETRY_MILLIS);
 

@@ -6,8 +6,9 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
 
 /**
- * Names the marks that {@linkplain Pass passes} leave. A mark is an entry like others. It lies in the partition that
- * was passed, beneath the first whole number whose key falls into it, and its sort key is the index's bucket.
+ * Names the marks by which a {@link Pass} records that it has scanned a partition for an index, and when. A mark is
+ * stored and replicated like an index entry, and must lie in the partition that it is about. So its key is the first of
+ * "0", "1", "2", ... that hashes into that partition. Its sort key is the name of the index's bucket.
  */
 public final class PassMarks {
     private static final String BUCKET = Entries.HIDDEN;

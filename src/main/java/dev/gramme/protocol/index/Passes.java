@@ -29,19 +29,23 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which {@linkplain Pass passes} are due in one loop. It looks at one partition after the other, if this node
- * is its first owner that is up: whenever the buckets or the members change, and at least every hour.
+ * Schedules the background scans ({@linkplain Pass passes}) that build, check and remove indexes in one loop. A
+ * partition needs a pass if an index is new or dropped, if its last pass was a day ago, if an operator asks for a
+ * repair, or if it was copied in bulk.
+ *
+ * <p>The scheduler checks one partition after the other, if this node is its first owner that is up. It does so
+ * whenever the buckets or the members change, and at least every hour.
  */
 final class Passes {
     static final long CHECK_AFTER_MILLIS = 24 * 3_600_000L;
 
-    /** Entries may still arrive for an index that was just dropped. So the pauses between two looks begin short. */
+    /** Entries may still arrive for an index that was just dropped. So the pauses between two checks begin short. */
     private static final int FIRST_PAUSE_MILLIS = 5_000;
 
     private static final int MAX_PAUSE_MILLIS = 3_600_000;
 
-    /** If a partition was incomplete or could not be read. */
-    private static final int LOOK_AGAIN_MILLIS = 2_000;
+    /** The time until the next check if a partition was incomplete or could not be read. */
+    private static final int RETRY_MILLIS = 2_000;
 
     /** A pass mostly waits for other nodes, so several take turns. */
     private static final int MAX_AT_ONCE = 4;
@@ -57,7 +61,7 @@ final class Passes {
     private final DeliveryQueue queue;
     private final EntryRequests requests;
     private final ArrayDeque<Pass> running = new ArrayDeque<>();
-    private final PolledPage<Stored> look = new PolledPage<>();
+    private final PolledPage<Stored> listing = new PolledPage<>();
 
     /** By partition, the buckets whose indexes an operator wants checked. */
     private final Map<Integer, Predicate<String>> repairs = new HashMap<>();
@@ -66,10 +70,10 @@ final class Passes {
     private final BitSet copiedInBulk = new BitSet();
 
     private @Nullable PassMarks marks;
-    private long lookNanos = Long.MIN_VALUE;
+    private long nextCheckNanos = Long.MIN_VALUE;
     private int pauseMillis = FIRST_PAUSE_MILLIS;
 
-    /** The next partition to look at; beyond the last one between two looks. */
+    /** The next partition to check; beyond the last one between two checks. */
     private int next = Integer.MAX_VALUE;
 
     /** @param partitions Q */
@@ -90,9 +94,9 @@ final class Passes {
         this.requests = requests;
     }
 
-    void lookAgain() {
+    void checkAgain() {
         pauseMillis = FIRST_PAUSE_MILLIS;
-        lookNanos = Long.MIN_VALUE;
+        nextCheckNanos = Long.MIN_VALUE;
     }
 
     /** @param bucket null for all */
@@ -100,7 +104,7 @@ final class Passes {
         for (int partition = loop; partition < partitions; partition += loops) {
             repairs.merge(partition, name -> bucket == null || bucket.equals(name), Predicate::or);
         }
-        lookAgain();
+        checkAgain();
     }
 
     void copiedInBulk(int partition) {
@@ -113,16 +117,16 @@ final class Passes {
 
     void tick(BackgroundBudget budget, EventContext event) {
         if (!copiedInBulk.isEmpty()) {
-            lookAgainSoon(event);
+            checkAgainSoon(event);
         }
-        if (!isBusy() && event.nanos() >= lookNanos) {
-            lookNanos = event.nanosIn(pauseMillis);
+        if (!isBusy() && event.nanos() >= nextCheckNanos) {
+            nextCheckNanos = event.nanosIn(pauseMillis);
             pauseMillis = Math.min(MAX_PAUSE_MILLIS, 4 * pauseMillis);
             next = loop;
         }
         for (int left = running.size(); left > 0; left--) {
             Pass pass = running.remove();
-            if (goesOn(pass, budget, event)) {
+            if (advance(pass, budget, event)) {
                 running.add(pass);
             }
         }
@@ -131,7 +135,7 @@ final class Passes {
             repairs.remove(next);
             next += loops;
         }
-        if (next < partitions && running.size() < MAX_AT_ONCE && budget.isOpen(event.nanos()) && lookAt(next, event)) {
+        if (next < partitions && running.size() < MAX_AT_ONCE && budget.isOpen(event.nanos()) && plan(next, event)) {
             budget.used(16L * BackgroundBudget.KEY_COST_BYTES, event.nanos());
             next += loops;
         }
@@ -142,42 +146,43 @@ final class Passes {
                 || (copiedInBulk.get(partition) && view.topology().owns(self, partition));
     }
 
-    private boolean goesOn(Pass pass, BackgroundBudget budget, EventContext event) {
+    /** Returns whether the pass has more to do. */
+    private boolean advance(Pass pass, BackgroundBudget budget, EventContext event) {
         try {
-            if (isWhole(pass.partition, event)) {
+            if (canScan(pass.partition, event)) {
                 pass.tick(budget, event);
                 return !pass.isOver();
             }
         } catch (UnreadableException e) {
-            lookAgainSoon(event);
+            checkAgainSoon(event);
         }
         return false;
     }
 
-    private boolean isWhole(int partition, EventContext event) {
-        boolean isWhole = event.cluster().view().topology().settled().owns(self, partition)
+    private boolean canScan(int partition, EventContext event) {
+        boolean canScan = event.cluster().view().topology().settled().owns(self, partition)
                 && !store.isIncomplete(partition)
                 && store.isWritable();
-        if (!isWhole) {
-            lookAgainSoon(event);
+        if (!canScan) {
+            checkAgainSoon(event);
         }
-        return isWhole;
+        return canScan;
     }
 
-    private void lookAgainSoon(EventContext event) {
+    private void checkAgainSoon(EventContext event) {
         pauseMillis = FIRST_PAUSE_MILLIS;
-        lookNanos = Math.min(lookNanos, event.nanosIn(LOOK_AGAIN_MILLIS));
+        nextCheckNanos = Math.min(nextCheckNanos, event.nanosIn(RETRY_MILLIS));
     }
 
-    /** Returns false while the partition is being read. */
-    private boolean lookAt(int partition, EventContext event) {
-        if (!isWhole(partition, event)) {
+    /** Starts a pass if the partition needs one. Returns false while the partition is still being read. */
+    private boolean plan(int partition, EventContext event) {
+        if (!canScan(partition, event)) {
             return true;
         }
         try {
             KeyRange allMarks = marks().all(partition);
             long wallMillis = event.now().wallMillis();
-            Stored stored = look.poll(partition, () -> stored(partition, allMarks, wallMillis), event);
+            Stored stored = listing.poll(partition, () -> stored(partition, allMarks, wallMillis), event);
             if (stored == null) {
                 return false;
             }
@@ -193,7 +198,7 @@ final class Passes {
                 running.add(new Pass(partition, steps, store, queue, requests));
             }
         } catch (UnreadableException e) {
-            lookAgainSoon(event);
+            checkAgainSoon(event);
         }
         return true;
     }

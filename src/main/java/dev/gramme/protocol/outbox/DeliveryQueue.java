@@ -20,9 +20,18 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The updates that one consumer of the outbox has yet to deliver. An update is handed out once its log record is
- * durable, and once more if it is added again in the meantime. Memory holds only some updates: a scan finds the others,
- * and those that could not be delivered.
+ * The in-memory queue of the updates that one consumer of the {@link Outbox} has yet to deliver, at least once. An
+ * update passes through it as follows:
+ *
+ * <ul>
+ *   <li>The consumer adds it through {@link Additions}, mostly to the log record of the state that causes it.
+ *   <li>Once that record is durable, {@link #next} hands it out.
+ *   <li>The consumer reports the result: {@link #settled}, {@link #repeat}, {@link #release} or {@link #putOff}.
+ *   <li>{@link #dropDelivered} removes a settled update from the disk.
+ * </ul>
+ *
+ * <p>An entry has at most one {@link PendingUpdate}, which is handed out once more if it gets a newer state in the
+ * meantime. Memory holds only some updates: a scan of the disk finds the others, and those that were put off.
  */
 public final class DeliveryQueue implements ScanTarget {
     static final int MAX_IN_MEMORY = 16_384;

@@ -9,19 +9,26 @@ import dev.gramme.model.version.VersionSet;
 import java.util.List;
 
 /**
- * A statement about one entry. As a {@link VersionSet} it is a single version whose counter is the time, so the
- * ordinary merge keeps the later of two.
+ * The state of an index entry: present or absent, as of some time. It is a last-write-wins register. As a {@link
+ * VersionSet} it is a single version whose counter is the time, so the ordinary merge of replicas keeps the later of
+ * two states. The outbox entries of change streams use only the time.
  *
  * @param time hybrid logical time, at least 1
  * @param expiresMillis when the value expires; 0 for never, and for an absent entry
  */
 public record EntryState(long time, boolean isPresent, long expiresMillis) {
-    /** Loses to every other state. So its sender reads the value before anything changes. */
+    /**
+     * An absence that loses to every other state. It is sent for an entry that seems to be wrong. The entry's owners
+     * contradict it, which makes the sender check the value with a majority before anything changes.
+     */
     public static final EntryState DOUBTED = absent(1);
 
     private static final long ACTOR = 1;
 
-    /** At the same time, an absent entry beats a lasting one, and that beats one that expires. */
+    /**
+     * The counter is the time multiplied by this, plus a rank that breaks ties: an absent entry beats one that never
+     * expires, and that beats one that does.
+     */
     private static final int KINDS = 4;
 
     public EntryState {
@@ -55,12 +62,12 @@ public record EntryState(long time, boolean isPresent, long expiresMillis) {
         return isPresent == other.isPresent && expiresMillis == other.expiresMillis;
     }
 
-    /** Says the same, later than {@code other}. */
+    /** Returns this state with a time that is later than {@code other}. */
     public EntryState after(long other) {
         return time > other ? this : new EntryState(other + 1, isPresent, expiresMillis);
     }
 
-    /** An entry of two siblings lasts as long as either. */
+    /** Returns the state that expires later. An entry that two siblings share lasts as long as either. */
     public EntryState orLonger(EntryState other) {
         return expiresMillis == 0 || (other.expiresMillis != 0 && other.expiresMillis < expiresMillis) ? this : other;
     }

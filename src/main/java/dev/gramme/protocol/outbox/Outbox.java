@@ -13,7 +13,12 @@ import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
-/** The outbox of one loop: adds its consumers' entries to log records, and finds them on the disk. Not thread-safe. */
+/**
+ * The transactional outbox of one loop. Before a log record is written, the data plane lets it {@linkplain #extend
+ * extend} the record with the follow-up work that its states cause, such as updating an index. So a crash keeps both or
+ * neither. The {@linkplain OutboxConsumer consumers} say which entries a state needs, and do the work. The outbox also
+ * scans the disk for the entries that they do not have in memory. Not thread-safe.
+ */
 public final class Outbox {
     private final BiFunction<Integer, Key, VersionSet> states;
     private final OutboxScanner scanner;

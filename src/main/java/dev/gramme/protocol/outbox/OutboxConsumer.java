@@ -7,7 +7,9 @@ import dev.gramme.protocol.core.Mutation;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** A feature that keeps entries in the {@link Outbox}. */
+/**
+ * A feature that keeps follow-up work in the {@link Outbox}: indexes, change streams, or the sweep for abandoned locks.
+ */
 public interface OutboxConsumer {
     /** Whether the state may cause entries. This is asked for every write, so it must be cheap. */
     boolean isInterestedIn(Mutation.SetState set, ClusterState cluster);

@@ -8,7 +8,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the outbox of one loop from the disk for its consumers, one page for each in a tick. */
+/**
+ * Reads the {@link Outbox} of one loop from the disk, to find the entries that a consumer does not have in memory:
+ * after a start, an overflow or a failed delivery. Each consumer has a cursor of its own, which advances by one page in
+ * a tick.
+ */
 final class OutboxScanner {
     static final int PAGE = 128;
 

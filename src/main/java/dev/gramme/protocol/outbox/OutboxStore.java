@@ -7,12 +7,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Port: the outbox on disk, which holds the updates that this node has yet to deliver to index entries. An update
- * belongs to the partition of the value that caused it, and only that partition's loop calls this. Writes become
- * visible as described at {@code ReplicaStore}.
+ * Port: the {@link Outbox} on disk, which holds the pending updates of all its consumers. An update belongs to the
+ * partition of the value that caused it, and only that partition's loop calls this. Writes become visible as described
+ * at {@code ReplicaStore}.
  */
 public interface OutboxStore {
-    /** Whether the partition may have any. Never waits for the disk. */
+    /** Whether the partition may have pending updates. Never waits for the disk. */
     boolean hasAny(int partition);
 
     /**

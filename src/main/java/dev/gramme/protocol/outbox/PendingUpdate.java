@@ -4,7 +4,11 @@ import dev.gramme.model.ring.Key;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** An entry of the outbox in a {@link DeliveryQueue}. The disk has it too, unless it is not durable yet. */
+/**
+ * The delivery progress of one outbox entry in a {@link DeliveryQueue}. The entry may get newer states while an older
+ * one is being sent, so it tracks the latest state, the next one to send, and the last one that was delivered. The disk
+ * has the entry too, unless it is not durable yet.
+ */
 public final class PendingUpdate {
     /** @param partition of the value */
     public record Id(int partition, Key entry) {}
@@ -23,7 +27,7 @@ public final class PendingUpdate {
     @Nullable
     EntryState unsent;
 
-    /** The last state that the entry needs no longer. */
+    /** The last state whose delivery is settled. */
     @Nullable
     EntryState delivered;
 

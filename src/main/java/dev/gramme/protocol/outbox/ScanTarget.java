@@ -3,13 +3,16 @@ package dev.gramme.protocol.outbox;
 import dev.gramme.model.ring.Key;
 import dev.gramme.protocol.core.EventContext;
 
-/** The memory of a consumer, which takes the entries that a scan finds on the disk. */
+/**
+ * The in-memory side of an outbox consumer, to which the {@link OutboxScanner} hands the entries that it finds on disk.
+ */
 public interface ScanTarget {
     ScanSchedule scans();
 
     /** The scan pauses while there is no room. */
     boolean hasRoom();
 
+    /** Whether an entry of the shared outbox belongs to this consumer. */
     boolean owns(Key entry);
 
     /**
