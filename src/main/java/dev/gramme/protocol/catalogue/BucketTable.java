@@ -23,11 +23,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's catalogue, with the hashes by which it is compared with others. Nodes that merge the same properties in any
- * order end with the same table. The cost of a change hardly depends on the table's size. Not thread-safe.
+ * A node's copy of the catalogue, which has the properties of all buckets, together with the hashes by which it is
+ * compared with the copies of other nodes. Nodes that merge the same properties in any order end with the same
+ * catalogue. It also checks new properties, and the limits on its size. Not thread-safe.
  *
- * <p>The hash of a bucket's name assigns it to a segment. Each segment remembers its latest {@link #MAX_RETIRED}
- * deleted tables, which makes about 130,000 in all.
+ * <p>The hash of a bucket's name assigns it to a <em>segment</em>. Each segment has a hash of its own, so nodes
+ * exchange only the segments that differ, and the cost of a change hardly depends on the catalogue's size.
+ *
+ * <p>The bucket of a deleted DynamoDB table stays as a tombstone, and is called <em>retired</em>. Each segment
+ * remembers its latest {@link #MAX_RETIRED}, which makes about 130,000 in all.
  */
 public final class BucketTable {
     static final int SEGMENTS = 1_024;

@@ -28,9 +28,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries out one creation, update or deletion of a table. Each name of a table has a strong key, which holds the
- * bucket of the last change. The node reads that key, computes the change, writes it unless another change came
- * between, and only then puts it into its catalogue, from where gossip spreads it.
+ * Carries out one creation, update or deletion of a DynamoDB table, by compare-and-set. Each table name has a strong
+ * key, which holds the properties of the table's bucket after the last change. The node reads that key, computes the
+ * change, writes it unless another change came between, and only then puts it into its catalogue, from where gossip
+ * spreads it.
  *
  * <p>A node may stop between the write and the gossip. So every read of the key first brings the catalogue up to date,
  * and a {@link Change} that changes nothing finishes what another node has begun.

@@ -6,16 +6,16 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.CausalContext;
 
 /**
- * A background delete: the keys to delete, and how far it has got.
+ * The stored record of a bulk delete that the cluster runs by itself: the keys to delete, and how far it has got.
  *
- * @param id names it in links
+ * @param id identifies it, also in URLs
  * @param began the versions from before this moment are deleted
  * @param r the number of owners whose listings a member from before format 15 merges if it takes over
- * @param node carries it out
+ * @param node the node that saved this record, and so carries the delete out
  * @param revision grows whenever the record is saved
  * @param partition the partition to continue with; those before it are done
  * @param range the keys to delete
- * @param left those that are left in this partition
+ * @param left the keys that are left in this partition
  * @param deleted the number of keys that were deleted
  * @param problem why it can't continue now; empty if it can
  */
@@ -36,6 +36,18 @@ public record BackgroundDelete(
         RUNNING,
         DONE,
         CANCELLED
+    }
+
+    /**
+     * Returns the first record of a delete.
+     *
+     * @param partitions Q
+     */
+    static BackgroundDelete begun(String id, Moment began, int r, NodeId node, KeyRange range, int partitions) {
+        long revision = 1;
+        long deleted = 0;
+        int partition = range.firstPartition(partitions);
+        return new BackgroundDelete(id, began, r, State.RUNNING, node, revision, partition, range, range, deleted, "");
     }
 
     public boolean isOver() {
@@ -61,7 +73,7 @@ public record BackgroundDelete(
         return new BackgroundDelete(id, began, r, state, saver, revision + 1, partition, range, left, deleted, problem);
     }
 
-    /** Its last dots are not needed any more. */
+    /** Returns the record of the finished delete, without the dots of its beginning, which are no longer needed. */
     BackgroundDelete over(State end) {
         Moment time = new Moment(CausalContext.EMPTY, began.wallMillis());
         return new BackgroundDelete(id, time, r, end, node, revision, partition, range, left, deleted, "");

@@ -22,8 +22,9 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * The background deletes of a node: begins them, shows and cancels those of all nodes, and carries on those of nodes
- * that have stopped. Not thread-safe.
+ * The entry point for bulk deletes that run in the background, such as that of a whole bucket. It begins them with a
+ * {@link DeleteRun} at this node, and shows and cancels those of all nodes through their shared {@link DeleteRecords}.
+ * It also reads those records regularly, and takes over a delete whose record has stopped changing. Not thread-safe.
  */
 public final class BackgroundDeletes {
     /** The key whose siblings are the {@linkplain DeleteRecords records}. */
@@ -66,22 +67,22 @@ public final class BackgroundDeletes {
 
     /** Begins to look for deletes that this node must carry on. */
     public void start() {
-        client.after(settings.retryMillis(), this::look);
+        client.after(settings.retryMillis(), this::checkRecords);
     }
 
-    private void look(Now now) {
+    private void checkRecords(Now now) {
         records.read(
                 (entries, at) -> {
                     watched.keySet().retainAll(entries.keySet());
                     runs.values().removeIf(DeleteRun::isStopped);
-                    entries.values().forEach(entry -> look(entry, at));
-                    client.after(settings.lookMillis(), this::look);
+                    entries.values().forEach(entry -> takeOverIfAbandoned(entry, at));
+                    client.after(settings.lookMillis(), this::checkRecords);
                 },
                 // The node has only just started, or is cut off.
-                failed -> client.after(settings.retryMillis(), this::look));
+                failed -> client.after(settings.retryMillis(), this::checkRecords));
     }
 
-    private void look(DeleteRecords.Entry entry, Now now) {
+    private void takeOverIfAbandoned(DeleteRecords.Entry entry, Now now) {
         BackgroundDelete delete = entry.delete();
         if (delete.isOver()) {
             if (entry.versions().size() > 1) {
@@ -122,20 +123,7 @@ public final class BackgroundDeletes {
     public void begin(String id, KeyRange range, int r, Consumer<DeleteAnswer> then) {
         withRecords(then, entries -> {
             DeleteRecords.Entry known = entries.get(id);
-            // Other requests may have begun deletes since the records were read.
-            Set<String> ids = new TreeSet<>(beginning);
-            runs.forEach((other, run) -> {
-                if (!run.isStopped() && !entries.containsKey(other)) {
-                    ids.add(other);
-                }
-            });
-            entries.forEach((other, entry) -> {
-                if (!entry.delete().isOver()) {
-                    ids.add(other);
-                }
-            });
-            ids.remove(id);
-            int running = ids.size();
+            int running = countOthersRunning(id, entries);
             if (known != null) {
                 then.accept(repeated(latest(known), range));
             } else if (running >= MAX_RUNNING) {
@@ -149,10 +137,24 @@ public final class BackgroundDeletes {
         });
     }
 
-    /**
-     * Returns what this node knows of its own delete, unless the record counts more: another node may have cancelled
-     * it.
-     */
+    private int countOthersRunning(String id, SortedMap<String, DeleteRecords.Entry> entries) {
+        // Other requests may have begun deletes since the records were read.
+        Set<String> ids = new TreeSet<>(beginning);
+        runs.forEach((other, run) -> {
+            if (!run.isStopped() && !entries.containsKey(other)) {
+                ids.add(other);
+            }
+        });
+        entries.forEach((other, entry) -> {
+            if (!entry.delete().isOver()) {
+                ids.add(other);
+            }
+        });
+        ids.remove(id);
+        return ids.size();
+    }
+
+    /** Returns the progress of this node's own run, unless the stored record overrides it, as after a cancellation. */
     private BackgroundDelete latest(DeleteRecords.Entry known) {
         DeleteRun own = runs.get(known.delete().id());
         return own == null || own.isStopped() || known.delete().overrides(own.delete()) ? known.delete() : own.delete();
@@ -198,21 +200,7 @@ public final class BackgroundDeletes {
             switch (outcome) {
                 case ListOutcome.Dots dots -> {
                     Moment began = new Moment(dots.last(), now.wallMillis());
-                    save(
-                            new BackgroundDelete(
-                                    id,
-                                    began,
-                                    r,
-                                    BackgroundDelete.State.RUNNING,
-                                    self,
-                                    1,
-                                    range.firstPartition(partitions),
-                                    range,
-                                    range,
-                                    0,
-                                    ""),
-                            replaced,
-                            then);
+                    save(BackgroundDelete.begun(id, began, r, self, range, partitions), replaced, then);
                 }
                 case ListOutcome.Failed failed ->
                     then.accept(new DeleteAnswer.Failed(failed.failure(), failed.detail(), false));

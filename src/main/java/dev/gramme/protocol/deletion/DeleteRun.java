@@ -27,11 +27,16 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries out one background delete: lists some keys, deletes them, and continues with the next ones. Meanwhile it
- * saves its record again and again, and stops if that was overridden.
+ * Carries out one {@link BackgroundDelete} at this node. Two loops run side by side. One lists a page of keys, deletes
+ * the versions from before the delete began, and goes on with the next page, partition by partition. The other
+ * {@linkplain #save saves} the progress regularly, and stops the run if the stored record overrides it, because the
+ * delete was cancelled or another node has taken over.
  */
 final class DeleteRun {
-    /** A put that arrives so late is not dated later than what its coordinator holds: see {@code VersionWriter}. */
+    /**
+     * Tombstones are dated so long before the beginning of the delete. A coordinator does not move the time of a put
+     * that arrives so late past the versions that it holds: see {@code VersionMinter}.
+     */
     private static final long LATE_MILLIS = 1_000;
 
     /**

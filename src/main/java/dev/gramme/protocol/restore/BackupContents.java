@@ -15,8 +15,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The buckets of a backup. Its manifest has their properties from the moment when it began, so the records have the
- * last word: a bucket may have got records or become strong while the backup ran.
+ * A summary of the buckets in a backup, from which a {@link RestorePlan} is made. It begins with the properties in the
+ * backup's manifest, and then {@linkplain #add sees} each record. The manifest dates from the moment when the backup
+ * began, so the records have the last word: a bucket may have got sort keys or become strong while the backup ran.
  */
 public final class BackupContents {
     private final SortedMap<String, BucketProperties> declared = new TreeMap<>();

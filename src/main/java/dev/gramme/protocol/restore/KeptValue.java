@@ -11,9 +11,12 @@ import dev.gramme.protocol.strong.RestoredVersions;
 import java.util.List;
 import java.util.Optional;
 
-/** A key that shows something other than the backup's value after a restore. */
+/**
+ * A key that shows something other than the backup's value after a restore. A restore merges and does not overwrite, so
+ * that is no failure, but it is reported to the operator.
+ */
 public record KeptValue(Key key, Reason reason) {
-    /** The thing that the key has kept. */
+    /** The thing that the key shows instead. */
     public enum Reason {
         /** A write that the backup lacks. */
         NEWER,

@@ -18,7 +18,15 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** The part of a snapshot that one data loop keeps. A loop has at most one at a time. Not thread-safe. */
+/**
+ * One data loop's part of the snapshot for a consistent backup. It follows the backup's {@linkplain SnapshotStep
+ * steps}. From the <em>cut</em> on, it saves each strong key's state before its first change (copy on write), and
+ * {@linkplain #atCut replaces} the states in the backup's pages by the saved ones.
+ *
+ * <p>It gives up if anything could make the snapshot inconsistent, such as a transaction that commits around the cut,
+ * or a ring change. The backup learns the reason with its next step. A loop has at most one snapshot at a time. Not
+ * thread-safe.
+ */
 public final class LoopSnapshot {
     /** The snapshot of a backup that sends no step for so long is given up. */
     public static final int LEASE_MILLIS = 20_000;

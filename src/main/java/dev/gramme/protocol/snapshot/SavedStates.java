@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** The states that strong keys had at the cut, for those keys that have changed since. */
+/**
+ * The states that strong keys had at the moment of a snapshot (its <em>cut</em>), for those keys that have changed
+ * since. {@link LoopSnapshot} fills it, and uses it to take the pages of a backup back to that moment.
+ */
 final class SavedStates {
     /** The heap that a key and a decoded state take besides their bytes. */
     private static final int ENTRY_BYTES = 512;

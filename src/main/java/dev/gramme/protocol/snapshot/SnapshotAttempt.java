@@ -11,7 +11,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** One attempt of a backup to get a snapshot, by the rules in the package's essay. */
+/**
+ * The backup's side of a snapshot: one attempt to lead all members through the {@linkplain SnapshotStep steps}, as the
+ * package documentation describes. The backup calls {@link #take}, reads the data if that succeeds, and finally calls
+ * {@link #verify}. A member that fails a step drops out, and the attempt succeeds if a majority of each partition's
+ * owners is left.
+ */
 public final class SnapshotAttempt {
     /** The longest pause of transactions. Their default timeout leaves them enough time after it. */
     public static final int HOLD_MILLIS = 3_000;
@@ -56,6 +61,7 @@ public final class SnapshotAttempt {
         return hasMajorities(owners) ? "" : describeObstacles();
     }
 
+    /** Holds back new transactions, and waits a moment for the running ones to end. */
     private void drain(Members members) {
         long endMillis = members.nowMillis() + DRAIN_MILLIS;
         Backoff pauses = new Backoff(20, 200);

@@ -3,7 +3,7 @@ package dev.gramme.protocol.snapshot;
 import java.util.List;
 
 /**
- * The answer of a loop or a member to a step.
+ * The answer of a loop, or of a whole member, to a {@link SnapshotStep} of a backup.
  *
  * @param obstacle empty if the step has succeeded
  * @param ringVersion of its settled ring

@@ -7,11 +7,15 @@ import java.util.Locale;
 public enum SnapshotStep {
     /** Holds back new transactions that write, and tells whether the earlier ones have ended. */
     HOLD,
+    /** Begins to watch for commits. One that is stored before {@link #CONFIRM} makes the snapshot fail. */
     WATCH,
+    /** Fixes the moment of the snapshot. From now on, the state of a strong key is saved before it changes. */
     CUT,
+    /** Tells that no commit was seen since {@link #WATCH}, and stops watching. */
     CONFIRM,
     /** Lets transactions run again, renews the snapshot's lease, and tells whether it is still whole. */
     KEEP,
+    /** Discards the snapshot. */
     END;
 
     /** The name in the REST API. */

@@ -12,7 +12,11 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** Deletes the items of deleted tables, and then notes in the catalogue that they are gone. */
+/**
+ * Removes the items of deleted DynamoDB tables. Deleting a table only retires its bucket in the catalogue. {@link
+ * TableUpkeep} calls this class regularly on one node, where it begins a background delete for each such bucket, and
+ * notes in the catalogue when that is over.
+ */
 final class DeletedTables {
     /** Leaves room among the background deletes for those of clients. */
     private static final int MAX_DELETES = 4;

@@ -37,8 +37,12 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One search for expired items, through this node's partitions of all tables. It sends one request at a time, and
- * leaves whatever fails to the next search.
+ * One search for DynamoDB items whose time to live has passed, through this node's partitions of all tables. For each
+ * page that it lists, it reads the items from their owners, confirms with a majority that the table still has expiry
+ * enabled, and deletes the items on the condition that they are still expired.
+ *
+ * <p>It sends one request at a time, and leaves anything that fails to the next search, which {@link TableUpkeep}
+ * starts.
  */
 final class ExpiryScan {
     private static final int PAGE_ITEMS = 1_000;

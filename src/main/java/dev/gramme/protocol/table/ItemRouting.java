@@ -7,7 +7,10 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.table.Table;
 import dev.gramme.protocol.codec.Formats;
 
-/** Fits the requests for items to the cluster, for clients and for expiry alike. */
+/**
+ * Chooses the quorums for requests on DynamoDB items, by the kind of table and the sites of the cluster. Clients'
+ * requests and the {@link ExpiryScan} use the same rules.
+ */
 public final class ItemRouting {
     private static final RequestOptions STRICT = RequestOptions.DEFAULT.withQuorum(Quorum.STRICT);
 

@@ -17,7 +17,17 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
-/** Repeats the three tasks of table maintenance, each at its own pace. Not thread-safe. */
+/**
+ * Runs the background work for DynamoDB tables at one node. It repeats three tasks independently of each other:
+ *
+ * <ul>
+ *   <li>deleting expired items ({@link ExpiryScan});
+ *   <li>removing the items of deleted tables ({@link DeletedTables});
+ *   <li>finishing changes of tables that were agreed on, but never reached the catalogue ({@link TableAgreement}).
+ * </ul>
+ *
+ * <p>Every node does the first for its own partitions. One node does the other two for the cluster. Not thread-safe.
+ */
 public final class TableUpkeep {
     public static final int DEFAULT_PAUSE_MILLIS = 5_000;
 
