@@ -1,0 +1,251 @@
+package dev.gramme.protocol.node;
+
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Topology;
+import dev.gramme.model.version.KeyLock;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.antientropy.MerkleTrees;
+import dev.gramme.protocol.bulk.BulkCopies;
+import dev.gramme.protocol.changes.Expiries;
+import dev.gramme.protocol.changes.Flushes;
+import dev.gramme.protocol.changes.Notices;
+import dev.gramme.protocol.coordinator.CoordinatorLimits;
+import dev.gramme.protocol.coordinator.dispatch.Coordinator;
+import dev.gramme.protocol.core.BackgroundBudget;
+import dev.gramme.protocol.core.BackgroundBudgets;
+import dev.gramme.protocol.core.BackgroundWork;
+import dev.gramme.protocol.core.ClusterState;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.IncompletePartitions;
+import dev.gramme.protocol.core.WriteWaiters;
+import dev.gramme.protocol.core.pending.PendingRequests;
+import dev.gramme.protocol.core.reads.DiskReads;
+import dev.gramme.protocol.hints.Hints;
+import dev.gramme.protocol.index.IndexUpkeep;
+import dev.gramme.protocol.node.admin.BackupReader;
+import dev.gramme.protocol.node.admin.ExplainOperation;
+import dev.gramme.protocol.node.admin.RestoreOperation;
+import dev.gramme.protocol.node.reads.KeyLoads;
+import dev.gramme.protocol.node.reads.ParkedEvents;
+import dev.gramme.protocol.node.reads.PlaneReads;
+import dev.gramme.protocol.outbox.Outbox;
+import dev.gramme.protocol.outbox.OutboxStore;
+import dev.gramme.protocol.replica.DotSource;
+import dev.gramme.protocol.replica.PeerRequestHandler;
+import dev.gramme.protocol.replica.Replica;
+import dev.gramme.protocol.replica.ReplicaStore;
+import dev.gramme.protocol.snapshot.LoopSnapshot;
+import dev.gramme.protocol.strong.Acceptor;
+import dev.gramme.protocol.strong.LocalProposer;
+import dev.gramme.protocol.tombstone.PartitionFences;
+import dev.gramme.protocol.tombstone.TombstonePurge;
+import dev.gramme.protocol.transaction.Sweep;
+import java.util.List;
+import java.util.function.IntPredicate;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+
+/**
+ * Creates the components of one {@link DataPlane}, connects them, and fixes the order in which they are ticked. The
+ * plane itself passes events to them.
+ *
+ * <p>The plane is an object graph that is built by hand, because the same code runs in the simulator, without CDI. A
+ * new component is created in the constructor. If it works in the background, it also needs a place in {@link
+ * #tasksInOrder}.
+ */
+final class PlaneComponents {
+    // Admission: whether an event is handled now, later or never.
+    final RingAccess ringAccess;
+    final StaleRequestGuard staleRequestGuard = new StaleRequestGuard();
+    final ParkedEvents parked;
+
+    // Reads from the disk, and writes to it.
+    final KeyLoads loads;
+    final DiskReads reads;
+    final DiskWaits diskWaits;
+    final WriteWaiters writeWaiters = new WriteWaiters();
+    final RecordBundles bundles = new RecordBundles();
+
+    // Requests of clients and of other nodes.
+    final Replica replica;
+    final Coordinator coordinator;
+    final DataMessageHandler messages;
+
+    // Repair, transfers and the purge of tombstones.
+    final Exchanges exchanges;
+    final PartitionHandoffs partitionHandoffs;
+    final PartitionFences fences;
+    final TombstonePurge purge;
+    private final BulkCopies bulkCopies;
+    private final PendingRequests requests = new PendingRequests();
+
+    // Work that follows from writes: indexes, change streams and abandoned transactions.
+    final Outbox outbox;
+    final IndexUpkeep indexes;
+    final Notices notices;
+    private final Expiries expiries;
+    private final Sweep sweep;
+
+    // Requests of operators.
+    final ExplainOperation explainOperation;
+    final LoopSnapshot snapshot;
+    final BackupReader backupReader;
+    final RestoreOperation restoreOperation;
+
+    final Tasks tasks;
+
+    private final Supplier<ClusterState> clusterState;
+    private final Supplier<PlaneEffects> effects;
+
+    /**
+     * @param clusterState returns the plane's current view and buckets; called only during an event
+     * @param effects returns the collector of the plane's effects; called only during an event
+     */
+    PlaneComponents(
+            DataPlaneSettings settings,
+            int loop,
+            ClusterView view,
+            ReplicaStore store,
+            MerkleTrees merkleTrees,
+            Hints hints,
+            OutboxStore outboxStore,
+            DotSource dots,
+            IncompletePartitions incompletePartitions,
+            BackgroundBudgets budgets,
+            Supplier<ClusterState> clusterState,
+            Supplier<PlaneEffects> effects) {
+        this.clusterState = clusterState;
+        this.effects = effects;
+        NodeId self = settings.self();
+        int loops = settings.loops();
+        Topology topology = view.topology();
+        int partitions = topology.settled().partitions();
+        IntPredicate isOfThisLoop = partition -> DataPlane.loopOf(partition, loops) == loop;
+
+        // Admission and reads.
+        this.ringAccess = new RingAccess(self);
+        this.loads = new KeyLoads(settings, loop, store);
+        this.parked = new ParkedEvents(loads, staleRequestGuard, loops);
+        this.reads = new PlaneReads(store, incompletePartitions, parked, effects);
+
+        // The two sides of a request.
+        this.replica = new Replica(self, store, hints, dots, incompletePartitions);
+        Acceptor acceptor = new Acceptor(self, replica.stateView(), incompletePartitions, dots);
+        this.coordinator = new Coordinator(
+                coordinatorLimits(settings), replica, new LocalProposer(acceptor, loop, loops), topology.epoch());
+
+        // The purge of tombstones.
+        QuarantinePlanner quarantine =
+                new QuarantinePlanner(replica, store, hints, settings.purges().keptBytes());
+        LocalPurgeStore purgeStore = new LocalPurgeStore(
+                replica, store, hints, dots, coordinator, incompletePartitions, this::isKeptForHistory, quarantine);
+        this.fences = new PartitionFences(self, topology, purgeStore);
+        this.purge = new TombstonePurge(
+                self, loop, loops, settings.purges(), purgeStore, fences, budgets.of(BackgroundWork.PURGES), topology);
+
+        // Anti-entropy, hinted handoff and transfers.
+        LocalStores stores = new LocalStores(replica, store, hints, dots, incompletePartitions);
+        IntPredicate isIncompleteHere = isOfThisLoop.and(incompletePartitions::isIncomplete);
+        this.bulkCopies =
+                new BulkCopies(self, stores, settings.pullPageBytes(), requests, isIncompleteHere, this::copiedInBulk);
+        this.exchanges = Exchanges.of(settings, loop, stores, merkleTrees, bulkCopies, requests, budgets);
+        this.partitionHandoffs = PartitionHandoffs.of(settings, loop, stores, exchanges, bulkCopies, requests, budgets);
+        this.partitionHandoffs.topologyChanged(topology);
+
+        // Requests of operators. A snapshot consults the sweep for abandoned transactions.
+        this.sweep = new Sweep(store::read);
+        this.snapshot = new LoopSnapshot(
+                self,
+                store,
+                incompletePartitions,
+                sweep,
+                IntStream.range(0, partitions).filter(isOfThisLoop));
+        BackgroundBudget backupBudget = budgets.of(BackgroundWork.BACKUP);
+        this.backupReader =
+                new BackupReader(self, store, merkleTrees, hints, incompletePartitions, purge, snapshot, backupBudget);
+        this.restoreOperation = new RestoreOperation(replica, coordinator);
+        this.explainOperation = new ExplainOperation(self, replica, requests);
+
+        // The outbox and its consumers.
+        this.expiries = new Expiries(self);
+        Flushes flushes = new Flushes(self, loop, loops, outboxStore, incompletePartitions::isIncomplete);
+        this.notices = new Notices(expiries, flushes, outboxStore, requests);
+        LocalIndexStore indexStore = new LocalIndexStore(replica, store, coordinator, incompletePartitions);
+        this.indexes = new IndexUpkeep(
+                self, loop, loops, partitions, indexStore, outboxStore, requests, budgets.of(BackgroundWork.INDEXES));
+        this.outbox = new Outbox(outboxStore, store::read, loop, loops, partitions);
+        outbox.addUrgent(sweep);
+        outbox.addThrottled(indexes, budgets.of(BackgroundWork.INDEXES));
+        outbox.addThrottled(notices, budgets.of(BackgroundWork.INDEXES));
+
+        // Routing of events to all of the above.
+        this.diskWaits = new DiskWaits(self, store, hints, outboxStore, dots, coordinator, writeWaiters, bundles);
+        this.messages = new DataMessageHandler(
+                ringAccess,
+                staleRequestGuard,
+                replica,
+                new PeerRequestHandler(self, replica),
+                acceptor,
+                coordinator,
+                partitionHandoffs,
+                exchanges,
+                purge,
+                indexes,
+                notices,
+                requests);
+        this.tasks = tasksInOrder();
+    }
+
+    private static CoordinatorLimits coordinatorLimits(DataPlaneSettings settings) {
+        return new CoordinatorLimits(
+                settings.self(),
+                settings.maxRequestsPerLoop(),
+                settings.maxInFlightPerPeer(),
+                settings.hedgeCapMillis(),
+                settings.replicaTimeoutMillis());
+    }
+
+    /**
+     * The outbox and its consumers come before any state is written, or they could drop an entry that the state has
+     * renewed. The indexes are the first task that may write states.
+     */
+    private Tasks tasksInOrder() {
+        return new Tasks()
+                .add(requests::tick, requests::isBusy)
+                .add(parked::tick, parked::isBusy)
+                .add(outbox::tick, outbox::isScanning)
+                .add(context -> sweep.tick(context, this::reportOverdue))
+                .add(notices::tick, notices::isBusy)
+                .add(indexes::tick, indexes::isBusy)
+                .add(this::readExpiredValues)
+                .add(coordinator::tick, () -> coordinator.requestsInFlight() > 0)
+                .add(bulkCopies::tick, bulkCopies::isBusy)
+                .add(partitionHandoffs::tick, partitionHandoffs::isBusy)
+                .add(exchanges::tick, exchanges.initiator()::isBusy)
+                .add(context -> backupReader.tick(context, effects.get()), backupReader::isBusy)
+                .add(snapshot::tick)
+                .add(restoreOperation::tick, restoreOperation::isBusy)
+                .add(purge::tick, purge::isBusy);
+    }
+
+    private void copiedInBulk(int partition) {
+        indexes.copiedInBulk(partition);
+    }
+
+    private void reportOverdue(Key key, KeyLock lock) {
+        effects.get().add(new Effect.Overdue(key, lock));
+    }
+
+    private void readExpiredValues(EventContext context) {
+        expiries.tick(
+                context.now().wallMillis(),
+                (get, ended) -> reads.load(
+                        List.of(get.key()), context, at -> coordinator.get(outcome -> ended.run(), get, at)));
+    }
+
+    private boolean isKeptForHistory(Key key, VersionSet state) {
+        return expiries.keeps(key, state, clusterState.get());
+    }
+}
