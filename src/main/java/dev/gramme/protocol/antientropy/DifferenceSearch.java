@@ -9,7 +9,6 @@ import dev.gramme.protocol.message.TreeReply;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SortedMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +32,7 @@ final class DifferenceSearch {
     private final @Nullable String bucket;
     private final boolean fetchesLeaves;
     private final MerkleTrees merkleTrees;
-    private final SortedMap<Key, LeafComparison.Differing> toFetch;
+    private final RepairFetches fetches;
     private final RepairWrites repairWrites;
     private final TreeDiff treeDiff = new TreeDiff();
     private final MissingLeaves missingLeaves = new MissingLeaves();
@@ -49,7 +48,7 @@ final class DifferenceSearch {
     /**
      * @param bucket the only bucket whose differences count; null for all
      * @param fetchesLeaves whether the peer understands a request for whole leaves
-     * @param toFetch receives the keys that the peer holds in another state, or alone
+     * @param fetches receives the keys that the peer holds in another state, or alone
      * @param repairWrites receives the keys that only this node holds
      */
     DifferenceSearch(
@@ -57,13 +56,13 @@ final class DifferenceSearch {
             @Nullable String bucket,
             boolean fetchesLeaves,
             MerkleTrees merkleTrees,
-            SortedMap<Key, LeafComparison.Differing> toFetch,
+            RepairFetches fetches,
             RepairWrites repairWrites) {
         this.partition = partition;
         this.bucket = bucket;
         this.fetchesLeaves = fetchesLeaves;
         this.merkleTrees = merkleTrees;
-        this.toFetch = toFetch;
+        this.fetches = fetches;
         this.repairWrites = repairWrites;
     }
 
@@ -141,9 +140,7 @@ final class DifferenceSearch {
     boolean compareLeaves(TreeReply.LeafDigests reply, List<Message.Leaf> own) {
         long comparedBefore = compared;
         boolean isUseful = compareEach(reply, own);
-        long missing = toFetch.values().stream()
-                .filter(differing -> differing.ours() == 0)
-                .count();
+        long missing = fetches.remainingAbsentHere();
         if (fetchesLeaves && bucket == null && missing >= MIN_MISSING_KEYS && 2 * missing > compared - comparedBefore) {
             copyNextLeaves();
         }
@@ -171,12 +168,12 @@ final class DifferenceSearch {
         for (int i = 0; i < own.size(); i++) {
             Message.Leaf theirs = reply.leaves().get(i);
             boolean isNothing = theirs.entries().isEmpty() && !theirs.complete();
-            if (isNothing || toFetch.size() >= KEYS_PER_MESSAGE) {
+            if (isNothing || fetches.remaining() >= KEYS_PER_MESSAGE) {
                 return isUseful;
             }
             LeafComparison comparison = LeafComparison.of(own.get(i), theirs);
             compared += comparison.compared();
-            comparison.differing().stream().filter(d -> isIncluded(d.key())).forEach(d -> toFetch.put(d.key(), d));
+            comparison.differing().stream().filter(d -> isIncluded(d.key())).forEach(fetches::add);
             comparison.missingThere().stream().filter(this::isIncluded).forEach(key -> repairWrites.add(key, 0));
             isUseful = true;
             after = comparison.until();

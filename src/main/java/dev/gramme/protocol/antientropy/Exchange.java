@@ -1,17 +1,13 @@
 package dev.gramme.protocol.antientropy;
 
 import dev.gramme.model.ring.Key;
-import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.MessageCodec;
-import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.ExchangeReport;
 import dev.gramme.protocol.core.ExchangeStatus;
 import dev.gramme.protocol.core.IncompletePartitions;
-import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.OwnedStates;
-import dev.gramme.protocol.core.PurgeFences;
 import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.core.UnreadableException;
 import dev.gramme.protocol.core.WriteWaiter;
@@ -22,23 +18,28 @@ import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.RepairRequest;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.message.TreeReply;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One comparison of a partition with another owner, begun by this node. It finds the keys that differ, fetches and
- * merges the states that differ at the peer, and, once these are durable, sends the peer what it lacks. Then it
- * searches on. The peer remembers nothing of this. Each step may be repeated, because all that it does is merge.
+ * One anti-entropy session: this node compares a partition with another owner, the peer, and repairs both copies.
+ * {@link ExchangeInitiator} creates it, passes it the replies, and calls {@link #proceed} whenever background work is
+ * admitted.
  *
- * <p>A peer whose partition is incomplete fetches what it lacks itself. So a regular exchange with it ends at once,
- * until it has done that.
+ * <p>The exchange repeats three steps, a batch of keys at a time, until no difference is left:
+ *
+ * <ol>
+ *   <li>{@link DifferenceSearch} descends the Merkle trees and finds keys that differ.
+ *   <li>{@link RepairFetches} merges the peer's states of these keys.
+ *   <li>Once they are durable here, {@link RepairWrites} sends the peer what it lacks.
+ * </ol>
+ *
+ * <p>This class decides which step is next, and handles timeouts. The peer remembers nothing between requests, and any
+ * request may be repeated, because merging is idempotent.
+ *
+ * <p>A peer whose partition is {@linkplain IncompletePartitions incomplete} fetches what it lacks itself. So a regular
+ * exchange with it ends at once, until it has done that.
  */
 public final class Exchange {
     /** Keys whose states are requested at a time. The peer limits the bytes that it sends. */
@@ -54,6 +55,7 @@ public final class Exchange {
     private enum Step {
         READY,
         WAITING_FOR_PEER,
+        /** Another thread reads this node's keys of the leaves that the peer has listed. */
         READING,
         WAITING_FOR_DISK,
         OVER
@@ -72,16 +74,10 @@ public final class Exchange {
 
     private final long ring;
     private final MerkleTrees merkleTrees;
-    private final OwnedStates ownedStates;
+    private final RepairFetches fetches;
     private final RepairWrites repairWrites;
     private final DifferenceSearch search;
     private final long beganNanos;
-
-    /** Keys whose states must be fetched, in the order in which they must be requested. */
-    private final SortedMap<Key, LeafComparison.Differing> toFetch = new TreeMap<>();
-
-    /** Keys whose states were merged and may not be durable yet. */
-    private final Map<Key, LeafComparison.Differing> fetched = new LinkedHashMap<>();
 
     private final AwaitedWrites ownWrites;
     private final PendingRequests.Group requests;
@@ -92,8 +88,7 @@ public final class Exchange {
     private int attempts;
     private ExchangeStatus exchangeStatus = ExchangeStatus.EQUAL;
     private boolean receivedAll;
-    private long repairedHere;
-    private long fetchedKeys;
+
     private long bytes;
 
     /**
@@ -122,13 +117,14 @@ public final class Exchange {
         this.requested = requested;
         this.bucket = requested == null ? null : requested.bucket();
         this.merkleTrees = merkleTrees;
-        this.ownedStates = ownedStates;
+
         this.ownWrites = new AwaitedWrites(waiter);
         this.requests = pendingRequests.newGroup(MAX_BYTES_IN_FLIGHT);
         this.requester = requester;
+        this.fetches = new RepairFetches(partitionPeer.partition(), ownedStates, ownWrites);
         this.repairWrites = new RepairWrites(partitionPeer, ownedStates, requests, requester);
         this.search = new DifferenceSearch(
-                partitionPeer.partition(), bucket, fetchesLeaves, merkleTrees, toFetch, repairWrites);
+                partitionPeer.partition(), bucket, fetchesLeaves, merkleTrees, fetches, repairWrites);
         this.beganNanos = nowNanos;
     }
 
@@ -146,7 +142,7 @@ public final class Exchange {
 
     /** Returns the cost of the exchange for this node so far, as the budget of background work counts it. */
     long cost() {
-        return bytes + fetchedKeys * BackgroundBudget.KEY_COST_BYTES;
+        return bytes + fetches.receivedKeys() * BackgroundBudget.KEY_COST_BYTES;
     }
 
     ExchangeReport report(EventContext event) {
@@ -157,7 +153,7 @@ public final class Exchange {
                 exchangeStatus,
                 event.now().wallMillis(),
                 search.compared(),
-                repairedHere,
+                fetches.repairedKeys(),
                 repairWrites.acknowledged(),
                 bytes,
                 event.nanos() - beganNanos);
@@ -183,7 +179,7 @@ public final class Exchange {
     }
 
     private void next(EventContext event) {
-        if (toFetch.isEmpty() && !repairWrites.isEmpty()) {
+        if (fetches.remaining() == 0 && !repairWrites.isEmpty()) {
             if (!repairWrites.areNextInMemory(event)) {
                 return;
             }
@@ -214,12 +210,8 @@ public final class Exchange {
             return;
         }
         if (next == null) {
-            boolean same = repairedHere == 0 && repairWrites.acknowledged() == 0;
             receivedAll = true;
-            end(
-                    repairWrites.isPeerFull()
-                            ? ExchangeStatus.FULL
-                            : same ? ExchangeStatus.EQUAL : ExchangeStatus.REPAIRED);
+            end(statusAtEndOfSearch());
             return;
         }
         request = next;
@@ -228,11 +220,19 @@ public final class Exchange {
         requests.send(partitionPeer.peer(), next.id(), next, TIMEOUT_MILLIS, requester, event);
     }
 
+    private ExchangeStatus statusAtEndOfSearch() {
+        if (repairWrites.isPeerFull()) {
+            return ExchangeStatus.FULL;
+        }
+        boolean wereEqual = fetches.repairedKeys() == 0 && repairWrites.acknowledged() == 0;
+        return wereEqual ? ExchangeStatus.EQUAL : ExchangeStatus.REPAIRED;
+    }
+
     private @Nullable RepairRequest nextRequest(EventContext event) {
-        if (toFetch.isEmpty()) {
+        if (fetches.remaining() == 0) {
             return search.nextRequest(ring, event);
         }
-        List<Key> keys = toFetch.keySet().stream().limit(STATES_PER_MESSAGE).toList();
+        List<Key> keys = fetches.nextKeys();
         return new RepairRequest.RepairStates(
                 event.out().nextId(RequestOrigin.BACKGROUND), partitionPeer.partition(), ring, keys);
     }
@@ -312,6 +312,7 @@ public final class Exchange {
         return reply.status() == ReplicaStatus.LACKING && (loss != IncompletePartitions.NONE || requested != null);
     }
 
+    /** @param isUseful false if the step brought no progress, and counts as a failed attempt */
     private void stepFinished(boolean isUseful, EventContext event) {
         step = Step.READY;
         if (isUseful) {
@@ -325,53 +326,23 @@ public final class Exchange {
         RepairRequest answered = request;
         request = null;
         bytes += MessageCodec.sizeHint(page);
-        if (page.status() != ReplicaStatus.OK) {
-            end(ExchangeStatus.of(page.status()));
-            return;
-        }
-        PurgeFences purgeFences = event.cluster().purgeFences();
-        purgeFences.observe(partitionPeer.partition(), 0, page.purgedFence());
-        if (page.fence() < purgeFences.purgedFence(partitionPeer.partition())) {
-            // The peer has lost data. It hears of the purge from this node.
-            event.out().count(MetricEvent.OUTDATED_REFUSED);
-            end(ExchangeStatus.REFUSED);
-            return;
-        }
-        List<Long> pendingTokens = ownedStates.isWritable()
-                ? ownedStates.merge(partitionPeer.partition(), page.entries(), event)
-                : List.of();
-        if (pendingTokens == null || !ownedStates.isWritable()) {
-            end(pendingTokens == null ? ExchangeStatus.BROKEN : ExchangeStatus.FULL);
-            return;
-        }
         boolean isEarlierPageDurable = ownWrites.isEmpty();
-        ownWrites.add(pendingTokens, event.out());
-        fetchedKeys += page.entries().size();
-        if (answered instanceof RepairRequest.RepairStates states) {
-            statesArrived(states, page, event);
+        ExchangeStatus failure = fetches.merge(page, event);
+        if (failure != null) {
+            end(failure);
+        } else if (answered instanceof RepairRequest.RepairStates states) {
+            stepFinished(fetches.keysMerged(states.keys(), page), event);
+            if (step == Step.READY && fetches.hasMergedKeys()) {
+                // Wait even if all is durable, because the merged states are visible only after this event.
+                step = Step.WAITING_FOR_DISK;
+            }
         } else {
-            repairedHere += page.entries().size();
+            fetches.leavesMerged(page);
             stepFinished(search.fetched(page, event), event);
             if (step == Step.READY && !isEarlierPageDurable) {
                 // The next page is fetched while the last one is being written, but only one ahead.
                 step = Step.WAITING_FOR_DISK;
             }
-        }
-    }
-
-    private void statesArrived(RepairRequest.RepairStates states, Message.StatesPage page, EventContext event) {
-        Set<Key> received = new HashSet<>();
-        page.entries().forEach(entry -> received.add(entry.key()));
-        for (Key key : states.keys()) {
-            LeafComparison.Differing differing = received.contains(key) || page.complete() ? toFetch.remove(key) : null;
-            if (differing != null && received.contains(key)) {
-                fetched.put(key, differing);
-            }
-        }
-        stepFinished(page.complete() || !received.isEmpty(), event);
-        if (step == Step.READY && !fetched.isEmpty()) {
-            // Wait even if all is durable, because the merged states are visible only after this event.
-            step = Step.WAITING_FOR_DISK;
         }
     }
 
@@ -396,22 +367,11 @@ public final class Exchange {
         }
         if (ownWrites.hasFailed()) {
             end(ExchangeStatus.FULL);
-            return;
+        } else if (fetches.queueWritesBack(repairWrites)) {
+            step = Step.READY;
+        } else {
+            end(ExchangeStatus.BROKEN);
         }
-        for (LeafComparison.Differing differing : fetched.values()) {
-            VersionSet state = ownedStates.ownState(partitionPeer.partition(), differing.key());
-            if (state == null) {
-                end(ExchangeStatus.BROKEN);
-                return;
-            }
-            long digest = state.isEmpty() ? 0 : StateDigest.of(state);
-            repairedHere += digest == differing.ours() ? 0 : 1;
-            if (digest != differing.theirs()) {
-                repairWrites.add(differing.key(), differing.theirs());
-            }
-        }
-        fetched.clear();
-        step = Step.READY;
     }
 
     private void retry(EventContext event) {
