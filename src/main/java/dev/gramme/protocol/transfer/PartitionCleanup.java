@@ -2,6 +2,7 @@ package dev.gramme.protocol.transfer;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
+import dev.gramme.model.version.Invariants;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.EventContext;
@@ -99,11 +100,7 @@ public final class PartitionCleanup {
             boolean isHandedOff = filledByOwners.get(p)
                     || handoffBeforeDrop.isDone(p, event.cluster().purgeFences());
             if (isHandedOff && !hints.hasAny(p)) {
-                toDrop.clear(p);
-                int partition = p;
-                long token = event.out().persist(List.of(new Mutation.DropPartition(partition)));
-                event.out().await(token, (ended, status, at) -> dropEnded(partition, status, at));
-                event.out().count(MetricEvent.PARTITION_DROPPED);
+                drop(p, event);
                 dropped++;
             } else if (!isHandedOff
                     && !isPageHandedOff
@@ -118,6 +115,14 @@ public final class PartitionCleanup {
         if (dropped > 0) {
             actorRenewal.renewActor(event.cluster(), event.out());
         }
+    }
+
+    private void drop(int partition, EventContext event) {
+        Invariants.check(isDroppable(partition), "a node drops only a partition that it neither owns nor may gain");
+        toDrop.clear(partition);
+        long token = event.out().persist(List.of(new Mutation.DropPartition(partition)));
+        event.out().await(token, (ended, status, at) -> dropEnded(partition, status, at));
+        event.out().count(MetricEvent.PARTITION_DROPPED);
     }
 
     /** Whether an owner that is up has yet to receive a hint of the partition. */

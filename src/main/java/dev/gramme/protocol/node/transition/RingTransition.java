@@ -103,6 +103,9 @@ public final class RingTransition {
 
     /** Uses this settled ring from now on, without a proposal. */
     public void settle(Ring ring) {
+        Invariants.check(
+                ring.version() >= settled.version() || ring.version() == 0,
+                "a node never returns to an older ring, unless it gives up its ring altogether");
         settled = ring;
         isLockAssumed = false;
         startProposal(null);
@@ -113,6 +116,7 @@ public final class RingTransition {
      * in it before.
      */
     public void adoptWithoutMemory(Ring ring, Proposal inProgress) {
+        Invariants.check(ring.version() >= settled.version(), "a node never adopts the transition of an older ring");
         settled = ring;
         startProposal(inProgress);
         isLockAssumed = !inProgress.isWithdrawal();
@@ -176,7 +180,10 @@ public final class RingTransition {
         switch (step) {
             case WAIT -> {}
             case PREPARE -> reach(Phase.PREPARED);
-            case PULL -> isTransferring = true;
+            case PULL -> {
+                Invariants.check(phase != null, "a node writes to the new owners before it copies partitions");
+                isTransferring = true;
+            }
             case RECEIVE -> reach(Phase.RECEIVED);
             case LOCK -> reach(Phase.LOCKED);
             case READ -> {
