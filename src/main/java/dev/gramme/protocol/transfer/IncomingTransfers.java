@@ -145,15 +145,10 @@ public final class IncomingTransfers {
                 PartitionTransfer.markReceived(self, partition, incomplete.lossOf(partition), incomplete, event);
                 event.out().partitionReceived(id, partition, 0, 0);
             } else {
-                PartitionTransfer transfer = new PartitionTransfer(
-                        self,
-                        partition,
-                        id,
-                        sources,
-                        topology.otherSources(partition, self),
-                        topology.remainingOwners(partition, self),
-                        heldBefore.get(partition),
-                        transferStore);
+                SourceSelection selection = new SourceSelection(
+                        sources, topology.otherSources(partition, self), topology.remainingOwners(partition, self));
+                PartitionTransfer transfer =
+                        new PartitionTransfer(self, partition, id, selection, heldBefore.get(partition), transferStore);
                 active.put(partition, transfer);
                 if (topology.gains(self, partition)
                         && bulkCopies.start(
@@ -250,7 +245,7 @@ public final class IncomingTransfers {
     private void pageArrived(PartitionTransfer transfer, Message.StatesPage page, EventContext event) {
         long bytes = transfer.replied(page, event);
         backgroundBudget.used(bytes + (long) page.entries().size() * BackgroundBudget.KEY_COST_BYTES, event.nanos());
-        for (long token : transfer.tokens()) {
+        for (long token : transfer.pendingWrites()) {
             event.out().await(token, (ended, status, at) -> writeEnded(transfer, ended, status, at));
         }
         proceed(transfer, event);

@@ -20,13 +20,16 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies one partition to this node: from each of its sources in turn, a page at a time. The next page is requested
- * when the last one is durable. A page has either whole states or digests; in the latter case this node then fetches
- * the states that differ. In a large partition, it gets digests only for the Merkle leaves that differ.
+ * Copies one partition to this node during a change of the ring. {@link IncomingTransfers} creates it, sends the
+ * requests that it {@linkplain #ask makes}, and passes it the replies.
+ *
+ * <p>The partition is read from each of its {@linkplain SourceSelection sources} in turn, a page at a time, and the
+ * next page is requested when the last one is durable. If this node holds little of the partition, a page has whole
+ * states. Otherwise it has digests, and this node then fetches the states that differ. In a large partition, the source
+ * sends digests only for the Merkle leaves that differ.
  */
 final class PartitionTransfer {
     private enum Step {
@@ -40,34 +43,24 @@ final class PartitionTransfer {
 
     static final int FIRST_BACKOFF_MILLIS = 200;
     static final int MAX_BACKOFF_MILLIS = 10_000;
-    /**
-     * How often in a row a source may answer that it can't read its store, or is incomplete, before other owners are
-     * asked. That takes some 20 seconds.
-     */
-    static final int MAX_REFUSALS = 8;
-
     final int partition;
     private final NodeId self;
     private final Proposal.Id proposal;
-    private final List<NodeId> otherOwners;
-    private final List<NodeId> remainingOwners;
-    private final List<NodeId> firstSources;
-    private List<NodeId> sources;
-    /** Whether the sources are all remaining owners. Their data is then accepted although some of it may be lost. */
-    private boolean acceptsIncomplete;
-
+    private final SourceSelection sources;
     private final TransferStore transferStore;
-    private int source;
+
     /**
      * The number of the partition's {@linkplain IncompletePartitions#lossOf loss} when the first page was requested.
      */
     private long loss;
 
-    private boolean offers;
+    /** Whether pages have digests instead of states, because this node probably holds most of the keys already. */
+    private boolean digestsFirst;
 
     /** Whether the current page omits the leaves that this node has already. */
     private boolean skipsLeaves;
 
+    /** The last key that is completely copied from the current source; null at its beginning. */
     private @Nullable Key after;
 
     private Step step = Step.READY_TO_ASK;
@@ -79,52 +72,35 @@ final class PartitionTransfer {
     private @Nullable Key pageEnd;
 
     private boolean lastPage;
-    private final Set<Long> tokens = new HashSet<>();
+    /** The tokens of the writes that must be durable before the next request. */
+    private final Set<Long> pendingWrites = new HashSet<>();
+
     private boolean writeFailed;
-    private int refusals;
+
     private long keys;
     private long bytes;
 
-    /**
-     * @param otherOwners the owners that together replace the only source if it can't read its store; empty if there
-     *     are none
-     * @param remainingOwners all owners that can be asked
-     * @param offers whether this node already holds much of the partition, so that digests come first
-     */
+    /** @param digestsFirst whether this node already holds much of the partition */
     PartitionTransfer(
             NodeId self,
             int partition,
             Proposal.Id proposal,
-            List<NodeId> sources,
-            List<NodeId> otherOwners,
-            List<NodeId> remainingOwners,
-            boolean offers,
+            SourceSelection sources,
+            boolean digestsFirst,
             TransferStore transferStore) {
         this.self = self;
         this.partition = partition;
         this.proposal = proposal;
-        this.firstSources = sources;
+
         this.sources = sources;
-        this.otherOwners = otherOwners;
-        this.remainingOwners = lastAmong(sources, remainingOwners);
-        this.offers = offers;
+
+        this.digestsFirst = digestsFirst;
         this.transferStore = transferStore;
         this.loss = transferStore.incompletePartitions().lossOf(partition);
     }
 
-    /**
-     * Puts the first sources behind the other owners. All owners are asked only if a source is incomplete. By the time
-     * it is asked again, the others may have given it what it lacked, and it may hold what they have lost since.
-     */
-    private static List<NodeId> lastAmong(List<NodeId> sources, List<NodeId> remainingOwners) {
-        List<NodeId> order = new ArrayList<>(remainingOwners);
-        order.removeAll(sources);
-        sources.stream().filter(remainingOwners::contains).forEach(order::add);
-        return order;
-    }
-
     NodeId source() {
-        return sources.get(source);
+        return sources.current();
     }
 
     boolean isDone() {
@@ -154,12 +130,12 @@ final class PartitionTransfer {
     void bulkCopyEnded(long copiedKeys) {
         step = Step.READY_TO_ASK;
         keys += copiedKeys;
-        offers |= copiedKeys > 0;
+        digestsFirst |= copiedKeys > 0;
     }
 
     /** Whether the next request should name this node's leaves. */
     boolean wantsLeaves(ClusterView view) {
-        return offers
+        return digestsFirst
                 && missing.isEmpty()
                 && transferStore.isLarge(partition)
                 && !transferStore.hasFailedWrites()
@@ -176,7 +152,7 @@ final class PartitionTransfer {
                         partition,
                         proposal,
                         after,
-                        offers,
+                        digestsFirst,
                         pageBytes,
                         fences(event).purgedFence(partition),
                         leaves)
@@ -199,30 +175,9 @@ final class PartitionTransfer {
         backoff.failed(event.nanos());
     }
 
-    /** @return bytes of states that arrived */
+    /** Handles the answer of the source, and returns the bytes of states that were accepted. */
     long replied(Message.StatesPage page, EventContext event) {
-        if (page.status() == ReplicaStatus.OVERLOADED) {
-            retrySoon(event);
-            return 0;
-        }
-        boolean nothingNew = page.entries().isEmpty() && !page.complete();
-        fences(event).observe(partition, page.fence(), page.purgedFence());
-        if (page.purgedFence() > fences(event).promisedFence(partition)) {
-            // This node is about to set its data aside, and with it everything that it merges before that.
-            retrySoon(event);
-            return 0;
-        }
-        boolean usable =
-                page.status() == ReplicaStatus.OK || (acceptsIncomplete && page.status() == ReplicaStatus.LACKING);
-        // This source has lost data. It hears of the purge with the next request.
-        boolean outdated = usable && page.fence() < fences(event).purgedFence(partition);
-        if (!usable || nothingNew || outdated) {
-            backOff(event);
-            if (outdated) {
-                refused(ReplicaStatus.OUTDATED, event);
-            } else if (page.status() == ReplicaStatus.STORAGE_BROKEN || page.status() == ReplicaStatus.LACKING) {
-                refused(page.status(), event);
-            }
+        if (!admits(page, event)) {
             return 0;
         }
         List<Long> pendingTokens = missing.isEmpty() ? accept(page, event) : acceptKeys(page, event);
@@ -230,11 +185,12 @@ final class PartitionTransfer {
             backOff(event);
             return 0;
         }
-        refusals = 0;
-        tokens.addAll(pendingTokens);
+        sources.answered();
+        pendingWrites.addAll(pendingTokens);
         if (skipsLeaves) {
-            // The leaves covered writes in flight. The log is ordered, so these have ended when this one has.
-            tokens.add(event.out().persist(List.of(new Mutation.Barrier(partition))));
+            // A skipped leaf may match only because of a write that is not durable yet. The log is ordered, so
+            // all such writes have ended when this barrier has.
+            pendingWrites.add(event.out().persist(List.of(new Mutation.Barrier(partition))));
         }
         step = Step.WAITING_FOR_DISK;
         long receivedBytes = 0;
@@ -249,46 +205,52 @@ final class PartitionTransfer {
         return receivedBytes;
     }
 
+    /** Returns whether to use the page. If not, the request is repeated after a pause. */
+    private boolean admits(Message.StatesPage page, EventContext event) {
+        if (page.status() == ReplicaStatus.OVERLOADED) {
+            retrySoon(event);
+            return false;
+        }
+        boolean nothingNew = page.entries().isEmpty() && !page.complete();
+        fences(event).observe(partition, page.fence(), page.purgedFence());
+        if (page.purgedFence() > fences(event).promisedFence(partition)) {
+            // This node has missed a purge. It is about to quarantine its data, with anything that it merges now.
+            retrySoon(event);
+            return false;
+        }
+        boolean usable = page.status() == ReplicaStatus.OK
+                || (sources.acceptsIncomplete() && page.status() == ReplicaStatus.LACKING);
+        // Such a source has missed a purge, and may hold deleted values. The next request tells it so.
+        boolean outdated = usable && page.fence() < fences(event).purgedFence(partition);
+        if (!usable || nothingNew || outdated) {
+            backOff(event);
+            if (outdated) {
+                refused(ReplicaStatus.OUTDATED, event);
+            } else if (page.status() == ReplicaStatus.STORAGE_BROKEN || page.status() == ReplicaStatus.LACKING) {
+                refused(page.status(), event);
+            }
+            return false;
+        }
+        return true;
+    }
+
     private static PurgeFences fences(EventContext event) {
         return event.cluster().purgeFences();
     }
 
-    /**
-     * Counts the refusals of a source, and asks other owners when there are too many in a row.
-     *
-     * <p>A disk may recover, and an incomplete source may soon be complete. But a source with a full disk can't be
-     * completed, and may need this very change of the ring. The remaining owners together have all that the source
-     * would receive from them, so this node may take their data instead. It then lacks only writes that no owner holds
-     * any more. This needs every remaining owner. If one of them can't read its store while another is incomplete, the
-     * first source is asked again in turn, because it may be complete by then.
-     */
+    /** Reports a refusal to operators, and starts from the first key if other sources take over. */
     private void refused(ReplicaStatus reason, EventContext event) {
         event.out().transferRefused(proposal, partition, source(), reason);
-        refusals++;
-        if (refusals < MAX_REFUSALS) {
-            return;
+        if (sources.refused(reason)) {
+            after = null;
+            missing = List.of();
+            digestsFirst = true;
         }
-        boolean back = reason == ReplicaStatus.STORAGE_BROKEN && sources != firstSources;
-        List<NodeId> replacement =
-                back ? firstSources : reason == ReplicaStatus.LACKING ? remainingOwners : otherOwners;
-        if (!replacement.isEmpty()) {
-            acceptsIncomplete = reason == ReplicaStatus.LACKING;
-            switchSources(replacement);
-        }
-    }
-
-    private void switchSources(List<NodeId> replacement) {
-        sources = replacement;
-        refusals = 0;
-        source = 0;
-        after = null;
-        missing = List.of();
-        offers = true;
     }
 
     private @Nullable List<Long> accept(Message.StatesPage page, EventContext event) {
         List<Long> pendingTokens;
-        if (offers) {
+        if (digestsFirst) {
             StateComparison found = transferStore.compare(partition, page.entries());
             if (found == null) {
                 return null;
@@ -317,8 +279,8 @@ final class PartitionTransfer {
         return pendingTokens;
     }
 
-    List<Long> tokens() {
-        return List.copyOf(tokens);
+    List<Long> pendingWrites() {
+        return List.copyOf(pendingWrites);
     }
 
     /**
@@ -326,13 +288,13 @@ final class PartitionTransfer {
      * depends on.
      */
     void writeEnded(long token, boolean durable, EventContext event) {
-        tokens.remove(token);
+        pendingWrites.remove(token);
         writeFailed |= !durable;
         continueIfDurable(event);
     }
 
     private void continueIfDurable(EventContext event) {
-        if (step != Step.WAITING_FOR_DISK || !tokens.isEmpty()) {
+        if (step != Step.WAITING_FOR_DISK || !pendingWrites.isEmpty()) {
             return;
         }
         if (writeFailed || (skipsLeaves && transferStore.hasFailedWrites())) {
@@ -375,24 +337,25 @@ final class PartitionTransfer {
      */
     private boolean mayHaveLostVotes(EventContext event) {
         return loss != IncompletePartitions.NONE
-                && !sources.containsAll(remainingOwners)
+                && !sources.includesAllRemainingOwners()
                 && event.cluster().hasStrongBuckets();
     }
 
     private void nextSource(EventContext event) {
-        source++;
+
         after = null;
         // The next source differs from this one in a few keys at most, so digests come first.
-        offers = true;
-        if (source == sources.size() && transferStore.incompletePartitions().lossOf(partition) != loss) {
-            // Some of the received data was lost in the meantime. Start again.
-            source = 0;
+        digestsFirst = true;
+        if (sources.advance()) {
+            return;
+        }
+        if (transferStore.incompletePartitions().lossOf(partition) != loss) {
+            // Some of the received data was lost in the meantime.
+            sources.startAgain();
             loss = transferStore.incompletePartitions().lossOf(partition);
-        } else if (source == sources.size() && mayHaveLostVotes(event)) {
-            sources = Stream.concat(sources.stream(), remainingOwners.stream())
-                    .distinct()
-                    .toList();
-        } else if (source == sources.size()) {
+        } else if (mayHaveLostVotes(event)) {
+            sources.addRemainingOwners();
+        } else {
             step = Step.DONE;
             markReceived(self, partition, loss, transferStore.incompletePartitions(), event);
             event.out().count(MetricEvent.RANGE_PULLED);
