@@ -42,7 +42,7 @@ final class ControlMessageHandler implements MembershipEffects {
 
     private final ControlSettings settings;
     private final BucketRegistry buckets;
-    private final RingManager ring;
+    private final RingAgreement ring;
     private final RingConfirmation ringConfirmation;
     private final ClusterJoin clusterJoin;
     private final CompatibilityCheck compatibilityCheck;
@@ -65,7 +65,7 @@ final class ControlMessageHandler implements MembershipEffects {
             BucketRegistry buckets,
             AccessKeyRegistry accessKeys,
             boolean mayLackKeys,
-            RingManager ring,
+            RingAgreement ring,
             RingConfirmation ringConfirmation,
             ClusterJoin clusterJoin,
             MemberRecord ownRecord,

@@ -48,7 +48,7 @@ public final class ControlPlane {
     private final BucketRegistry buckets;
     private final AccessKeyRegistry accessKeys;
     private final boolean mayLackKeys;
-    private final RingManager ring;
+    private final RingAgreement ring;
     private final RingConfirmation ringConfirmation;
     private final LocalMemberRecord self;
     private final ClusterJoin clusterJoin;
@@ -75,7 +75,7 @@ public final class ControlPlane {
         this.accessKeys = new AccessKeyRegistry(settings.runId(), accessKeys);
         this.mayLackKeys = accessKeys.mayLack();
         this.buckets = new BucketRegistry(this::replicas, buckets);
-        this.ring = new RingManager(settings, persisted, this.buckets.table()::catalogue);
+        this.ring = new RingAgreement(settings, persisted, this.buckets.table()::catalogue);
         this.ringConfirmation = new RingConfirmation(settings.self());
         this.self = new LocalMemberRecord(settings);
         this.clusterJoin = new ClusterJoin(settings.self(), ring);

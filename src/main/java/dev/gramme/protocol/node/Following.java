@@ -18,12 +18,12 @@ import org.jspecify.annotations.Nullable;
 /** Connects a {@link SizeFollower}, if the node has one, to the rest of the control plane. */
 final class Following implements SizeFollower.Out {
     private final ControlSettings settings;
-    private final RingManager ring;
+    private final RingAgreement ring;
     private final List<Effect> effects = new ArrayList<>();
     private @Nullable SizeFollower follower;
     private boolean isSearching;
 
-    Following(ControlSettings settings, RingManager ring) {
+    Following(ControlSettings settings, RingAgreement ring) {
         this.settings = settings;
         this.ring = ring;
     }

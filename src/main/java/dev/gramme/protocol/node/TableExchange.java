@@ -45,7 +45,7 @@ final class TableExchange {
     private final ControlSettings settings;
     private final BucketRegistry buckets;
     private final AccessKeyRegistry accessKeys;
-    private final RingManager ring;
+    private final RingAgreement ring;
     private final ClusterJoin clusterJoin;
     private final Swim swim;
     private final MemberWarnings memberWarnings;
@@ -73,7 +73,7 @@ final class TableExchange {
             BucketRegistry buckets,
             AccessKeyRegistry accessKeys,
             KeyAgreement keyAgreement,
-            RingManager ring,
+            RingAgreement ring,
             ClusterJoin clusterJoin,
             Swim swim,
             MemberWarnings memberWarnings,

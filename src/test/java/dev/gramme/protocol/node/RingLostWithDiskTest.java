@@ -59,14 +59,14 @@ class RingLostWithDiskTest {
     }
 
     /** @param initial the configured first ring */
-    private static RingManager ringManager(@Nullable Ring initial, @Nullable PersistedTopology persist) {
+    private static RingAgreement agreement(@Nullable Ring initial, @Nullable PersistedTopology persist) {
         ControlSettings settings = new ControlSettings(
                 N1, 1, "test", 16, 3, "", 100, "b", "h", "test", 1, Timings.DEFAULT, initial, new TreeMap<>());
-        return new RingManager(settings, persist, () -> Catalogue.EMPTY);
+        return new RingAgreement(settings, persist, () -> Catalogue.EMPTY);
     }
 
-    private static Effect.PersistTopology topologyToPersist(RingManager ringManager) {
-        for (Effect effect : ringManager.effects()) {
+    private static Effect.PersistTopology topologyToPersist(RingAgreement agreement) {
+        for (Effect effect : agreement.effects()) {
             if (effect instanceof Effect.PersistTopology keep) {
                 return keep;
             }
@@ -74,12 +74,12 @@ class RingLostWithDiskTest {
         throw new AssertionError("there is no topology to store");
     }
 
-    private static void persist(RingManager ringManager, Effect.PersistTopology keep) {
-        ringManager.handle(new Event.TopologyPersisted(keep.sequence(), ""), NOW);
+    private static void persist(RingAgreement agreement, Effect.PersistTopology keep) {
+        agreement.handle(new Event.TopologyPersisted(keep.sequence(), ""), NOW);
     }
 
-    private RingManager firstOfAll() {
-        RingManager wiped = ringManager(alone, null);
+    private RingAgreement firstOfAll() {
+        RingAgreement wiped = agreement(alone, null);
         Effect.PersistTopology begun = topologyToPersist(wiped);
         assertEquals(0, begun.incompleteBefore(), "a node that starts a cluster marks no loss");
         persist(wiped, begun);
@@ -89,7 +89,7 @@ class RingLostWithDiskTest {
 
     @Test
     void a_wiped_first_node_marks_its_loss_before_it_uses_the_ring_of_the_grown_cluster() {
-        RingManager wiped = firstOfAll();
+        RingAgreement wiped = firstOfAll();
         long before = wiped.topology().epoch();
         assertEquals("", wiped.merge(new RingSnapshot(three, null, List.of()), 0, N2));
         Effect.PersistTopology keep = topologyToPersist(wiped);
@@ -102,7 +102,7 @@ class RingLostWithDiskTest {
 
     @Test
     void a_loss_that_could_not_be_written_is_written_with_the_next_topology() {
-        RingManager wiped = firstOfAll();
+        RingAgreement wiped = firstOfAll();
         wiped.merge(new RingSnapshot(three, null, List.of()), 0, N2);
         Effect.PersistTopology keep = topologyToPersist(wiped);
         wiped.handle(new Event.TopologyPersisted(keep.sequence(), "the disk is full"), NOW);
@@ -121,30 +121,30 @@ class RingLostWithDiskTest {
 
     @Test
     void a_member_that_took_part_in_the_transition_marks_no_loss() {
-        RingManager member = firstOfAll();
+        RingAgreement member = firstOfAll();
         member.merge(new RingSnapshot(alone, proposal(alone, 2), List.of()), 0, N2);
         Effect.PersistTopology changing = topologyToPersist(member);
         assertEquals(0, changing.incompleteBefore());
         persist(member, changing);
-        RingManager again = ringManager(alone, changing.topology());
+        RingAgreement again = agreement(alone, changing.topology());
         again.merge(new RingSnapshot(two, proposal(two, 3), List.of()), 0, N2);
         assertEquals(0, topologyToPersist(again).incompleteBefore());
     }
 
     @Test
     void a_node_with_an_empty_disk_marks_a_loss_only_if_it_is_a_member() {
-        RingManager wiped = ringManager(null, null);
+        RingAgreement wiped = agreement(null, null);
         wiped.merge(new RingSnapshot(three, null, List.of()), 0, N2);
         assertTrue(topologyToPersist(wiped).incompleteBefore() > 0);
         Ring without = Claim.change(three, List.of(members(3).get(1), members(3).get(2)));
-        RingManager outsider = ringManager(null, null);
+        RingAgreement outsider = agreement(null, null);
         outsider.merge(new RingSnapshot(without, null, List.of()), 0, N2);
         assertEquals(0, topologyToPersist(outsider).incompleteBefore());
     }
 
     @Test
     void a_wiped_node_that_joins_a_transition_does_not_leave_it_for_a_rival() {
-        RingManager wiped = firstOfAll();
+        RingAgreement wiped = firstOfAll();
         Proposal inProgress = proposal(three, 4);
         wiped.merge(new RingSnapshot(three, inProgress, List.of()), 0, N2);
         persist(wiped, topologyToPersist(wiped));
@@ -160,8 +160,8 @@ class RingLostWithDiskTest {
         Proposal leaving = new Proposal(1, N2, three.version(), without, new TreeSet<>());
         for (Phase phase : Phase.values()) {
             RingSnapshot table = new RingSnapshot(three, leaving, List.of());
-            RingManager back =
-                    ringManager(null, new PersistedTopology(table, phase, new BitSet(), new TreeMap<>(), 0, false));
+            RingAgreement back =
+                    agreement(null, new PersistedTopology(table, phase, new BitSet(), new TreeMap<>(), 0, false));
             back.merge(new RingSnapshot(without, null, List.of()), 0, N2);
             assertEquals(phase != Phase.READY, topologyToPersist(back).incompleteBefore() > 0, phase.name());
         }
@@ -170,8 +170,8 @@ class RingLostWithDiskTest {
     @Test
     void a_member_removed_after_a_change_in_which_it_stayed_hands_on_what_it_holds() {
         RingSnapshot table = new RingSnapshot(three, proposal(three, 4), List.of());
-        RingManager back =
-                ringManager(null, new PersistedTopology(table, Phase.READY, new BitSet(), new TreeMap<>(), 0, false));
+        RingAgreement back =
+                agreement(null, new PersistedTopology(table, Phase.READY, new BitSet(), new TreeMap<>(), 0, false));
         Ring without = Claim.change(Claim.change(three, members(4)), members(4).subList(1, 4));
         back.merge(new RingSnapshot(without, null, List.of()), 0, N2);
         assertTrue(topologyToPersist(back).incompleteBefore() > 0);
@@ -179,7 +179,7 @@ class RingLostWithDiskTest {
 
     @Test
     void a_wiped_node_decides_nothing_about_a_transition_that_it_may_have_locked() {
-        RingManager wiped = firstOfAll();
+        RingAgreement wiped = firstOfAll();
         wiped.merge(new RingSnapshot(three, proposal(three, 4), List.of()), 0, N2);
         persist(wiped, topologyToPersist(wiped));
         for (ClusterCommand command : List.of(new ClusterCommand.Plan(), new ClusterCommand.Cancel())) {
@@ -191,14 +191,14 @@ class RingLostWithDiskTest {
 
     @Test
     void a_node_that_gives_up_its_own_ring_hands_on_what_it_was_given_in_the_last_moment() {
-        RingManager first = firstOfAll();
+        RingAgreement first = firstOfAll();
         first.giveUpRing();
         assertTrue(topologyToPersist(first).incompleteBefore() > 0);
     }
 
     @Test
     void a_wiped_first_node_recognises_a_transition_that_it_had_proposed() {
-        RingManager wiped = firstOfAll();
+        RingAgreement wiped = firstOfAll();
         Ring target = Claim.change(alone, members(3));
         Proposal own = new Proposal(1, N1, alone.version(), target, new TreeSet<>());
         wiped.merge(new RingSnapshot(alone, own, List.of()), 0, N2);
@@ -208,7 +208,7 @@ class RingLostWithDiskTest {
 
     @Test
     void a_wiped_first_node_recognises_that_others_knew_its_ring_before() {
-        RingManager wiped = firstOfAll();
+        RingAgreement wiped = firstOfAll();
         wiped.membersChanged(records(1));
         wiped.merge(new RingSnapshot(alone, proposal(alone, 3), List.of()), 0, N2);
         assertTrue(topologyToPersist(wiped).incompleteBefore() > 0);
@@ -216,7 +216,7 @@ class RingLostWithDiskTest {
 
     @Test
     void a_new_first_node_marks_no_loss_when_others_join() {
-        RingManager first = firstOfAll();
+        RingAgreement first = firstOfAll();
         first.membersChanged(records(0));
         first.membersChanged(records(1));
         first.merge(new RingSnapshot(alone, proposal(alone, 3), List.of()), 0, N2);
@@ -238,7 +238,7 @@ class RingLostWithDiskTest {
 
     @Test
     void a_wiped_only_member_can_return_into_its_first_transition() {
-        RingManager wiped = ringManager(null, null);
+        RingAgreement wiped = agreement(null, null);
         wiped.merge(new RingSnapshot(alone, proposal(alone, 3), List.of()), 0, N2);
         persist(wiped, topologyToPersist(wiped));
         assertEquals(alone, wiped.topology().settled(), "there is no other member that could confirm the transition");
@@ -246,10 +246,10 @@ class RingLostWithDiskTest {
 
     @Test
     void a_wiped_node_still_decides_nothing_about_the_transition_after_another_restart() {
-        RingManager wiped = firstOfAll();
+        RingAgreement wiped = firstOfAll();
         wiped.merge(new RingSnapshot(three, proposal(three, 4), List.of()), 0, N2);
         byte[] disk = PersistedTopologyCodec.encode(topologyToPersist(wiped).topology());
-        RingManager again = ringManager(alone, PersistedTopologyCodec.decode(disk));
+        RingAgreement again = agreement(alone, PersistedTopologyCodec.decode(disk));
         String refusal = again.administer(new ClusterCommand.Cancel(), new TreeMap<>(), new TreeMap<>())
                 .refusal();
         assertTrue(refusal.contains("ask another member"), refusal);
@@ -257,7 +257,7 @@ class RingLostWithDiskTest {
 
     @Test
     void a_wiped_node_ends_the_transition_if_the_other_member_is_gone() {
-        RingManager wiped = firstOfAll();
+        RingAgreement wiped = firstOfAll();
         wiped.membersChanged(records(1));
         wiped.merge(new RingSnapshot(alone, proposal(alone, 2), List.of()), 0, N2);
         persist(wiped, topologyToPersist(wiped));

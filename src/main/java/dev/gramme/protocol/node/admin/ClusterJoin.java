@@ -6,7 +6,7 @@ import dev.gramme.model.version.Now;
 import dev.gramme.protocol.membership.CompatibilityCheck;
 import dev.gramme.protocol.membership.Discovery;
 import dev.gramme.protocol.node.Effect;
-import dev.gramme.protocol.node.RingManager;
+import dev.gramme.protocol.node.RingAgreement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
@@ -23,7 +23,7 @@ public final class ClusterJoin {
     private static final long MIN_WAIT_NANOS = 1_000_000_000L;
 
     private final NodeId self;
-    private final RingManager ring;
+    private final RingAgreement ring;
     private final List<Effect> answers = new ArrayList<>();
     private boolean isRunning;
     private boolean isSeeking;
@@ -32,7 +32,7 @@ public final class ClusterJoin {
     private long startedNanos;
     private String refusal = "";
 
-    public ClusterJoin(NodeId self, RingManager ring) {
+    public ClusterJoin(NodeId self, RingAgreement ring) {
         this.self = self;
         this.ring = ring;
     }

@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
  *
  * <p>A node that is configured alone and finds its disk empty starts a cluster. If it was wiped while others were
  * joining, they still use the same first ring. Then only the transition in progress shows that this node had a part in
- * it. If the others had joined already, their ring shows it ({@link dev.gramme.protocol.node.RingManager}).
+ * it. If the others had joined already, their ring shows it ({@link RingAdoption}).
  */
 public final class WipedFirstNode {
     private final NodeId self;

@@ -28,7 +28,7 @@ import dev.gramme.protocol.message.TransitionProgress;
 import dev.gramme.protocol.node.ControlSettings;
 import dev.gramme.protocol.node.Effect;
 import dev.gramme.protocol.node.Event;
-import dev.gramme.protocol.node.RingManager;
+import dev.gramme.protocol.node.RingAgreement;
 import dev.gramme.protocol.node.transition.PersistedTopology;
 import dev.gramme.protocol.node.transition.PersistedTopologyCodec;
 import java.util.ArrayList;
@@ -55,7 +55,7 @@ class ClusterAdminTest {
     private Catalogue buckets = Catalogue.EMPTY;
     private int format = 1;
     private final Ring first;
-    private final RingManager ringManager;
+    private final RingAgreement agreement;
 
     ClusterAdminTest() {
         List<RingMember> members = new ArrayList<>();
@@ -65,13 +65,13 @@ class ClusterAdminTest {
             up(id, "zone-" + i % 3, 100);
         }
         first = Claim.first(64, 3, members);
-        ringManager = ringManager(null);
-        ringManager.memberAnswered();
+        agreement = agreement(null);
+        agreement.memberAnswered();
         carryOut();
     }
 
-    private RingManager ringManager(@Nullable PersistedTopology persisted) {
-        return new RingManager(
+    private RingAgreement agreement(@Nullable PersistedTopology persisted) {
+        return new RingAgreement(
                 new ControlSettings(
                         N1,
                         1,
@@ -121,25 +121,25 @@ class ClusterAdminTest {
 
     /** Every write to the disk succeeds, and every data plane catches up. */
     private void carryOut() {
-        ringManager.handle(new Event.LoopCaughtUp(0, ringManager.topology().epoch()), NOW);
-        for (Effect.PersistTopology keep = topologyToPersist(ringManager);
+        agreement.handle(new Event.LoopCaughtUp(0, agreement.topology().epoch()), NOW);
+        for (Effect.PersistTopology keep = topologyToPersist(agreement);
                 keep != null;
-                keep = topologyToPersist(ringManager)) {
-            ringManager.handle(new Event.TopologyPersisted(keep.sequence(), ""), NOW);
-            ringManager.handle(new Event.LoopCaughtUp(0, ringManager.topology().epoch()), NOW);
+                keep = topologyToPersist(agreement)) {
+            agreement.handle(new Event.TopologyPersisted(keep.sequence(), ""), NOW);
+            agreement.handle(new Event.LoopCaughtUp(0, agreement.topology().epoch()), NOW);
         }
     }
 
-    private static Effect.@Nullable PersistTopology topologyToPersist(RingManager ringManager) {
+    private static Effect.@Nullable PersistTopology topologyToPersist(RingAgreement agreement) {
         Effect.PersistTopology keep = null;
-        for (Effect effect : ringManager.effects()) {
+        for (Effect effect : agreement.effects()) {
             keep = effect instanceof Effect.PersistTopology found ? found : keep;
         }
         return keep;
     }
 
-    private static Effect.PersistTopology requireTopologyToPersist(RingManager ringManager) {
-        Effect.PersistTopology keep = topologyToPersist(ringManager);
+    private static Effect.PersistTopology requireTopologyToPersist(RingAgreement agreement) {
+        Effect.PersistTopology keep = topologyToPersist(agreement);
         if (keep == null) {
             throw new AssertionError("there is no topology to store");
         }
@@ -147,8 +147,8 @@ class ClusterAdminTest {
     }
 
     private ClusterCommandOutcome ask(ClusterCommand command) {
-        ClusterCommandOutcome answer = ringManager.administer(command, records, liveness);
-        ringManager.membersChanged(records);
+        ClusterCommandOutcome answer = agreement.administer(command, records, liveness);
+        agreement.membersChanged(records);
         carryOut();
         return answer;
     }
@@ -173,7 +173,7 @@ class ClusterAdminTest {
     }
 
     private Proposal proposal() {
-        Proposal proposal = ringManager.topology().proposal();
+        Proposal proposal = agreement.topology().proposal();
         if (proposal == null) {
             throw new AssertionError("no change is under way");
         }
@@ -181,7 +181,7 @@ class ClusterAdminTest {
     }
 
     private void allPublish(Phase phase, NodeId... but) {
-        for (NodeId node : ringManager.topology().requiredMembers()) {
+        for (NodeId node : agreement.topology().requiredMembers()) {
             if (!List.of(but).contains(node) && !node.equals(N1)) {
                 publishes(
                         node,
@@ -190,7 +190,7 @@ class ClusterAdminTest {
                         new TransitionProgress(1, proposal().id(), phase, 0, 0, 0, 0));
             }
         }
-        ringManager.membersChanged(records);
+        agreement.membersChanged(records);
         carryOut();
     }
 
@@ -206,7 +206,7 @@ class ClusterAdminTest {
 
         assertEquals("", followLeaveOfN4(1_000_000));
 
-        Ring target = ringManager.topology().latest();
+        Ring target = agreement.topology().latest();
         assertThat(target.members().values()).hasSize(3).allMatch(member -> member.weight() == 100);
         assertThat(followLeaveOfN4(1_000_000)).contains("another change");
     }
@@ -214,7 +214,7 @@ class ClusterAdminTest {
     @Test
     void a_followed_size_is_refused_if_it_would_fill_a_disk() {
         assertThat(followLeaveOfN4(33_000)).contains("n1 would receive", "Enlarge its disk");
-        assertThat(ringManager.topology().target()).isNull();
+        assertThat(agreement.topology().target()).isNull();
     }
 
     private String followLeaveOfN4(long freeBytes) {
@@ -237,7 +237,7 @@ class ClusterAdminTest {
         assertTrue(plan.moves() >= plan.leastMoves() && plan.leastMoves() > 0, plan.moves() + " moves");
         // Four members with 48 of the 192 places each hold 48,000 bytes each.
         assertEquals(1_000L * plan.moves(), plan.bytesToMove());
-        assertNull(ringManager.topology().proposal());
+        assertNull(agreement.topology().proposal());
     }
 
     @Test
@@ -247,11 +247,11 @@ class ClusterAdminTest {
         RingPlan shown = plan();
         assertEquals("", stage(StagedChange.Kind.WEIGHT, N2, 50, null));
         assertContains(ask(new ClusterCommand.Commit(shown.id())).refusal(), "stale plan", "gramme cluster plan");
-        assertNull(ringManager.topology().proposal());
+        assertNull(agreement.topology().proposal());
         RingPlan committed = commit();
         assertEquals(committed.after(), proposal().target());
         assertContains(ask(new ClusterCommand.Commit(committed.id())).refusal(), "already in progress");
-        assertEquals(proposal(), ringManager.table().proposal());
+        assertEquals(proposal(), agreement.table().proposal());
     }
 
     @Test
@@ -287,7 +287,7 @@ class ClusterAdminTest {
         down(N5);
         assertContains(ask(new ClusterCommand.Commit(shown.id())).refusal(), "can't leave: 2 members would be left");
         assertContains(stage(StagedChange.Kind.LEAVE, N2, 0, null), "n2 can't leave: 2 members would be left", "N = 3");
-        assertNull(ringManager.topology().proposal());
+        assertNull(agreement.topology().proposal());
     }
 
     @Test
@@ -302,7 +302,7 @@ class ClusterAdminTest {
         assertContains(plan.warnings().toString(), "n2 is removed permanently");
         liveness.put(N2, Liveness.UP);
         assertContains(ask(new ClusterCommand.Commit(plan.id())).refusal(), "n2 is alive", "gramme cluster cancel");
-        assertNull(ringManager.topology().proposal());
+        assertNull(agreement.topology().proposal());
     }
 
     @Test
@@ -362,8 +362,8 @@ class ClusterAdminTest {
         commit();
         Proposal one = proposal();
         assertEquals("", ask(new ClusterCommand.Cancel()).refusal());
-        assertNull(ringManager.topology().proposal());
-        Proposal withdrawal = ringManager.table().proposal();
+        assertNull(agreement.topology().proposal());
+        Proposal withdrawal = agreement.table().proposal();
         assertTrue(withdrawal != null && withdrawal.isWithdrawal() && withdrawal.compareTo(one) > 0);
     }
 
@@ -373,33 +373,33 @@ class ClusterAdminTest {
         commit();
         allPublish(Phase.PREPARED);
         for (int p = 0; p < 64; p++) {
-            ringManager.handle(new Event.PartitionReceived(proposal().id(), p, 1, 1), NOW);
+            agreement.handle(new Event.PartitionReceived(proposal().id(), p, 1, 1), NOW);
         }
         carryOut();
         allPublish(Phase.RECEIVED);
-        assertEquals(Phase.LOCKED, ringManager.topology().phase());
+        assertEquals(Phase.LOCKED, agreement.topology().phase());
         Proposal locked = proposal();
         assertContains(ask(new ClusterCommand.Cancel()).refusal(), "about to complete");
         assertEquals("", stage(StagedChange.Kind.WEIGHT, N2, 300, null));
         assertContains(ask(new ClusterCommand.Plan()).refusal(), "about to complete", "remove --force");
         allPublish(Phase.LOCKED, N4);
-        assertEquals(Phase.LOCKED, ringManager.topology().phase());
+        assertEquals(Phase.LOCKED, agreement.topology().phase());
         down(N4);
         assertContains(waitingFor(), "n4 (down)", "gramme cluster remove --force n4");
         assertEquals("", stage(StagedChange.Kind.REMOVE, N4, 0, null));
         assertContains(commit().warnings().toString(), "completes without waiting for [n4]", "n4 is still in ring 2");
         assertTrue(proposal().id().isSameChange(locked.id()));
         assertNotEquals(locked.id(), proposal().id());
-        assertEquals(Phase.LOCKED, ringManager.topology().phase());
+        assertEquals(Phase.LOCKED, agreement.topology().phase());
         allPublish(Phase.LOCKED, N4);
-        assertEquals(Phase.READY, ringManager.topology().phase());
+        assertEquals(Phase.READY, agreement.topology().phase());
         allPublish(Phase.READY, N4);
-        assertEquals(2, ringManager.topology().settled().version());
-        assertEquals(locked.target(), ringManager.topology().settled());
+        assertEquals(2, agreement.topology().settled().version());
+        assertEquals(locked.target(), agreement.topology().settled());
     }
 
     private String waitingFor() {
-        return ringManager.status(records, liveness, NOW).waitingFor().toString();
+        return agreement.status(records, liveness, NOW).waitingFor().toString();
     }
 
     @Test
@@ -413,7 +413,7 @@ class ClusterAdminTest {
         liveness.put(N5, Liveness.UP);
         allPublish(Phase.PREPARED);
         publishes(N5, "zone-2", 100, new TransitionProgress(1, proposal().id(), Phase.PREPARED, 77, 40, 0, 0));
-        ringManager.membersChanged(records);
+        agreement.membersChanged(records);
         carryOut();
         assertContains(waitingFor(), "transfers: n5 has 40 of 77 partitions");
     }
@@ -423,27 +423,27 @@ class ClusterAdminTest {
         assertEquals("", stage(StagedChange.Kind.WEIGHT, N1, 200, null));
         commit();
         for (int partition = 10; partition < 20; partition++) {
-            ringManager.handle(
+            agreement.handle(
                     new Event.TransferRefused(proposal().id(), partition, N2, ReplicaStatus.STORAGE_BROKEN), NOW);
         }
-        ringManager.handle(
+        agreement.handle(
                 new Event.TransferRefused(new Proposal.Id(99, N4, 1), 30, N4, ReplicaStatus.STORAGE_BROKEN), NOW);
-        ringManager.handle(new Event.TransferProgressed(proposal().id(), 10, 5), NOW);
-        ringManager.handle(new Event.PartitionReceived(proposal().id(), 11, 5, 5), NOW);
+        agreement.handle(new Event.TransferProgressed(proposal().id(), 10, 5), NOW);
+        agreement.handle(new Event.PartitionReceived(proposal().id(), 11, 5, 5), NOW);
         assertContains(
                 waitingFor(),
                 "n2 can't read its store of partitions [12, 13, 14, 15, 16, 17, 18, 19],",
                 "gramme cluster remove --force n2");
         for (int partition = 20; partition < 23; partition++) {
-            ringManager.handle(
+            agreement.handle(
                     new Event.TransferRefused(proposal().id(), partition, N2, ReplicaStatus.STORAGE_BROKEN), NOW);
         }
         assertContains(waitingFor(), "[12, 13, 14, 15, 16, 17, 18, 19] and 3 more");
-        ringManager.handle(new Event.TransferRefused(proposal().id(), 12, N4, ReplicaStatus.LACKING), NOW);
+        agreement.handle(new Event.TransferRefused(proposal().id(), 12, N4, ReplicaStatus.LACKING), NOW);
         assertContains(waitingFor(), "n4 may have lost some of partitions [12],", "room on its disk");
         assertEquals(
                 "",
-                ringManager
+                agreement
                         .administer(new ClusterCommand.Cancel(), records, liveness)
                         .refusal());
         assertEquals("[]", waitingFor());
@@ -453,19 +453,19 @@ class ClusterAdminTest {
     void a_failed_write_holds_the_phase_back_and_is_repeated() {
         assertEquals("", stage(StagedChange.Kind.WEIGHT, N2, 200, null));
         RingPlan plan = plan();
-        ringManager.administer(new ClusterCommand.Commit(plan.id()), records, liveness);
-        Effect.PersistTopology keep = requireTopologyToPersist(ringManager);
-        ringManager.handle(new Event.TopologyPersisted(keep.sequence(), "the disk is full"), NOW);
-        assertNull(topologyToPersist(ringManager));
-        assertNull(ringManager.progress(NOW).proposal());
-        assertNull(ringManager.table().proposal());
+        agreement.administer(new ClusterCommand.Commit(plan.id()), records, liveness);
+        Effect.PersistTopology keep = requireTopologyToPersist(agreement);
+        agreement.handle(new Event.TopologyPersisted(keep.sequence(), "the disk is full"), NOW);
+        assertNull(topologyToPersist(agreement));
+        assertNull(agreement.progress(NOW).proposal());
+        assertNull(agreement.table().proposal());
         assertContains(waitingFor(), "this node can't store the ring on its disk", "the disk is full");
         Now later = new Now(2_000_000_000L, 2_000);
-        ringManager.progress(later);
-        Effect.PersistTopology again = requireTopologyToPersist(ringManager);
+        agreement.progress(later);
+        Effect.PersistTopology again = requireTopologyToPersist(agreement);
         assertTrue(again.sequence() > keep.sequence());
-        ringManager.handle(new Event.TopologyPersisted(again.sequence(), ""), later);
-        assertEquals(proposal().id(), ringManager.progress(later).proposal());
+        agreement.handle(new Event.TopologyPersisted(again.sequence(), ""), later);
+        assertEquals(proposal().id(), agreement.progress(later).proposal());
     }
 
     @Test
@@ -474,13 +474,13 @@ class ClusterAdminTest {
         commit();
         allPublish(Phase.PREPARED);
         PersistedTopology persisted = new PersistedTopology(
-                ringManager.table(),
+                agreement.table(),
                 Phase.PREPARED,
-                ringManager.topology().received(),
+                agreement.topology().received(),
                 new TreeMap<>(),
-                ringManager.lineage(),
+                agreement.lineage(),
                 false);
-        RingManager again = ringManager(PersistedTopologyCodec.decode(PersistedTopologyCodec.encode(persisted)));
+        RingAgreement again = agreement(PersistedTopologyCodec.decode(PersistedTopologyCodec.encode(persisted)));
         assertEquals(Phase.PREPARED, again.progress(NOW).phase());
         assertEquals(proposal().id(), again.progress(NOW).proposal());
         assertNull(topologyToPersist(again));
@@ -568,14 +568,13 @@ class ClusterAdminTest {
     void an_older_node_is_kept_out_while_a_change_of_n_is_pending() {
         MemberRecord older = records.get(N2);
         upgradeAll();
-        assertEquals("", CompatibilityCheck.objectionToReplicas(3, older, ringManager.table(), true));
-        assertContains(CompatibilityCheck.objectionToReplicas(2, older, ringManager.table(), true), "it has N = 2");
+        assertEquals("", CompatibilityCheck.objectionToReplicas(3, older, agreement.table(), true));
+        assertContains(CompatibilityCheck.objectionToReplicas(2, older, agreement.table(), true), "it has N = 2");
 
         ask(ClusterCommand.Stage.replicas(4));
 
-        assertContains(
-                CompatibilityCheck.objectionToReplicas(3, older, ringManager.table(), true), "Upgrade that node");
-        assertEquals("", CompatibilityCheck.objectionToReplicas(2, records.get(N2), ringManager.table(), true));
+        assertContains(CompatibilityCheck.objectionToReplicas(3, older, agreement.table(), true), "Upgrade that node");
+        assertEquals("", CompatibilityCheck.objectionToReplicas(2, records.get(N2), agreement.table(), true));
     }
 
     @Test
@@ -583,11 +582,11 @@ class ClusterAdminTest {
         Ring original = Claim.first(64, 1, first.members().values());
         RingSnapshot raised =
                 new RingSnapshot(Claim.change(original, 3, first.members().values()), null, List.of());
-        assertContains(ringManager.merge(raised, original.lineageIfFirst() + 1, N2), "another cluster");
+        assertContains(agreement.merge(raised, original.lineageIfFirst() + 1, N2), "another cluster");
 
-        assertEquals("", ringManager.merge(raised, original.lineageIfFirst(), N2));
+        assertEquals("", agreement.merge(raised, original.lineageIfFirst(), N2));
 
-        Effect.PersistTopology saved = requireTopologyToPersist(ringManager);
+        Effect.PersistTopology saved = requireTopologyToPersist(agreement);
         assertEquals(raised, saved.topology().table());
         assertEquals(original.lineageIfFirst(), saved.topology().lineage());
         assertTrue(saved.incompleteBefore() > 0);

@@ -97,7 +97,7 @@ public final class RingInvariants {
             boolean same = theirProposal != null && theirProposal.id().isSameChange(proposal.id());
             int behind = !same || theirPhase == null ? -1 : theirPhase.ordinal();
             boolean left = theirs.settled().version() == proposal.base()
-                    && other.ringManager().table().proposal() != null
+                    && other.agreement().table().proposal() != null
                     && !same
                     && !phase.isAtLeast(Phase.READY);
             if (phase.ordinal() - behind > 1 && !left && world.data.checked) {

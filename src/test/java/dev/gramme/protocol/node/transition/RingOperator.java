@@ -269,7 +269,7 @@ public final class RingOperator {
                 if (topology.proposal() != null) {
                     changing.add(process.id + " " + topology.phase() + " "
                             + topology.proposal().id() + " "
-                            + process.ringManager()
+                            + process.agreement()
                                     .status(process.records(), world.liveness(), world.now())
                                     .waitingFor());
                 }

@@ -11,7 +11,7 @@ import dev.gramme.protocol.message.RingSnapshot;
 import dev.gramme.protocol.message.TransitionProgress;
 import dev.gramme.protocol.node.Effect;
 import dev.gramme.protocol.node.Event;
-import dev.gramme.protocol.node.RingManager;
+import dev.gramme.protocol.node.RingAgreement;
 import dev.gramme.protocol.node.admin.ClusterCommand;
 import dev.gramme.protocol.node.admin.ClusterCommandOutcome;
 import java.util.BitSet;
@@ -20,11 +20,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** One node of a {@link RingSimulation}: a {@link RingManager}, its disk, and the loops that use its topologies. */
+/** One node of a {@link RingSimulation}: a {@link RingAgreement}, its disk, and the loops that use its topologies. */
 public final class RingProcess {
     public final NodeId id;
     private final RingSimulation world;
-    private @Nullable RingManager ringManager;
+    private @Nullable RingAgreement agreement;
     private @Nullable PersistedTopology disk;
     private SortedMap<NodeId, MemberRecord> records = new TreeMap<>();
     private Topology published;
@@ -51,11 +51,11 @@ public final class RingProcess {
     }
 
     public boolean isUp() {
-        return ringManager != null;
+        return agreement != null;
     }
 
-    public RingManager ringManager() {
-        RingManager running = ringManager;
+    public RingAgreement agreement() {
+        RingAgreement running = agreement;
         if (running == null) {
             throw new IllegalStateException(id + " is down");
         }
@@ -68,7 +68,7 @@ public final class RingProcess {
     }
 
     public Topology topology() {
-        return ringManager().topology();
+        return agreement().topology();
     }
 
     public SortedMap<NodeId, MemberRecord> records() {
@@ -76,10 +76,10 @@ public final class RingProcess {
     }
 
     public void start() {
-        ringManager = new RingManager(world.settings(id), disk, () -> Catalogue.EMPTY, world.rules);
+        agreement = new RingAgreement(world.settings(id), disk, () -> Catalogue.EMPTY, world.rules);
         records = new TreeMap<>();
         pulling.clear();
-        published = ringManager.topology();
+        published = agreement.topology();
         for (int loop = 0; loop < RingSimulation.LOOPS; loop++) {
             views[loop] = published;
             // A loop of a PREPARED node need not catch up again.
@@ -91,7 +91,7 @@ public final class RingProcess {
     }
 
     public void crash() {
-        ringManager = null;
+        agreement = null;
         runId++;
         world.data.forget(this);
     }
@@ -107,21 +107,21 @@ public final class RingProcess {
     }
 
     void handle(Event.ForControl event) {
-        if (ringManager != null) {
-            ringManager.handle(event, world.now());
+        if (agreement != null) {
+            agreement.handle(event, world.now());
             afterEvent();
         }
     }
 
     public ClusterCommandOutcome execute(ClusterCommand command) {
-        ClusterCommandOutcome answer = ringManager().administer(command, records, world.liveness());
+        ClusterCommandOutcome answer = agreement().administer(command, records, world.liveness());
         afterEvent();
         return answer;
     }
 
     public void exchangeWith(RingProcess peer, boolean answerWanted) {
-        RingSnapshot table = ringManager().table();
-        long lineage = ringManager().lineage();
+        RingSnapshot table = agreement().table();
+        long lineage = agreement().lineage();
         TreeMap<NodeId, MemberRecord> known = new TreeMap<>(records);
         world.send(id, peer.id, () -> peer.hears(this, table, lineage, known, answerWanted));
     }
@@ -132,7 +132,7 @@ public final class RingProcess {
             long lineage,
             SortedMap<NodeId, MemberRecord> known,
             boolean answerWanted) {
-        if (ringManager == null) {
+        if (agreement == null) {
             return;
         }
         known.forEach((node, record) -> {
@@ -141,9 +141,9 @@ public final class RingProcess {
                 records.put(node, record);
             }
         });
-        world.checks.merged(this, ringManager.merge(table, lineage, from.id));
-        ringManager.membersChanged(records);
-        ringManager.memberAnswered();
+        world.checks.merged(this, agreement.merge(table, lineage, from.id));
+        agreement.membersChanged(records);
+        agreement.memberAnswered();
         afterEvent();
         if (answerWanted) {
             exchangeWith(from, false);
@@ -152,7 +152,7 @@ public final class RingProcess {
 
     /** Does what the control plane does after each event. */
     private void afterEvent() {
-        RingManager running = ringManager();
+        RingAgreement running = agreement();
         for (int round = 0; round < 10; round++) {
             TransitionProgress progress = running.progress(world.now());
             MemberRecord own = records.get(id);
@@ -285,7 +285,7 @@ public final class RingProcess {
     }
 
     private void inThisRun(int ofRun, Runnable task) {
-        if (ringManager != null && runId == ofRun) {
+        if (agreement != null && runId == ofRun) {
             task.run();
         }
     }

@@ -18,7 +18,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@link RingManager}s under simulated time, with as little as possible around them. Exchanges of tables and records
+ * {@link RingAgreement}s under simulated time, with as little as possible around them. Exchanges of tables and records
  * are random, and can be lost, late, doubled and reordered. Loops learn of a topology late. Processes end and start
  * again from their disks. All randomness comes from one seed.
  */

@@ -1,4 +1,4 @@
-package dev.gramme.protocol.node;
+package dev.gramme.protocol.node.admin;
 
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.ring.Liveness;
@@ -7,9 +7,8 @@ import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.protocol.message.MemberRecord;
 import dev.gramme.protocol.message.TransitionProgress;
-import dev.gramme.protocol.node.admin.ClaimCache;
-import dev.gramme.protocol.node.admin.ClaimRequest;
-import dev.gramme.protocol.node.admin.ClusterAdmin;
+import dev.gramme.protocol.node.ControlSettings;
+import dev.gramme.protocol.node.Event;
 import dev.gramme.protocol.node.transition.RingStatus;
 import dev.gramme.protocol.node.transition.RingTransition;
 import dev.gramme.protocol.node.transition.StagedChanges;
@@ -22,8 +21,11 @@ import java.util.SortedMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The operators' side of the ring: commands, claims that were computed in advance, and the state of the transfers. */
-final class RingOperations {
+/**
+ * The operators' side of {@link dev.gramme.protocol.node.RingAgreement}. It creates the {@link ClusterAdmin} that
+ * carries out a command, and collects the data planes' reports about transfers for the {@link RingStatus}.
+ */
+public final class RingOperations {
     private final ControlSettings settings;
     private final RingTransition transition;
     private final StagedChanges staged;
@@ -32,7 +34,7 @@ final class RingOperations {
     private final TransferProgress transferProgress = new TransferProgress();
     private final TransferRefusals transferRefusals = new TransferRefusals();
 
-    RingOperations(
+    public RingOperations(
             ControlSettings settings, RingTransition transition, StagedChanges staged, Supplier<Catalogue> buckets) {
         this.settings = settings;
         this.transition = transition;
@@ -41,7 +43,7 @@ final class RingOperations {
     }
 
     /** @param rival a higher proposal that this node can't switch to; null if there is none */
-    ClusterAdmin clusterAdmin(
+    public ClusterAdmin clusterAdmin(
             @Nullable Proposal rival, SortedMap<NodeId, MemberRecord> known, SortedMap<NodeId, Liveness> liveness) {
         return new ClusterAdmin(
                 settings.self(),
@@ -55,38 +57,38 @@ final class RingOperations {
                 settings.timings().zoneRoundTripMillis() > 0);
     }
 
-    void cacheClaim(ClaimRequest request, Ring answer) {
+    public void cacheClaim(ClaimRequest request, Ring answer) {
         claimCache.put(request, answer);
     }
 
-    TransferProgress transferProgress() {
+    public TransferProgress transferProgress() {
         return transferProgress;
     }
 
     /** Another transition has begun, or the last one has ended. */
-    void transitionChanged() {
+    public void transitionChanged() {
         transferProgress.restart();
         transferRefusals.clearAll();
     }
 
-    void received(Event.PartitionReceived received) {
+    public void received(Event.PartitionReceived received) {
         transferRefusals.resolved(received.partition());
     }
 
-    void progressed(Event.TransferProgressed progressed) {
-        if (isPresent(progressed.proposal())) {
+    public void progressed(Event.TransferProgressed progressed) {
+        if (isCurrentChange(progressed.proposal())) {
             transferProgress.add(progressed.bytes());
             transferRefusals.resolved(progressed.partition());
         }
     }
 
-    void refused(Event.TransferRefused refused) {
-        if (isPresent(refused.proposal())) {
+    public void refused(Event.TransferRefused refused) {
+        if (isCurrentChange(refused.proposal())) {
             transferRefusals.add(refused.partition(), refused.source(), refused.why());
         }
     }
 
-    private boolean isPresent(Proposal.Id change) {
+    private boolean isCurrentChange(Proposal.Id change) {
         Proposal proposal = transition.proposal();
         return proposal != null && proposal.id().isSameChange(change);
     }
@@ -95,7 +97,7 @@ final class RingOperations {
      * @param error why the newest state of the ring is not on the disk; empty if it is
      * @param missingZones why there is no first ring yet; empty if that does not wait for a zone
      */
-    RingStatus status(
+    public RingStatus status(
             @Nullable Proposal rival,
             String error,
             SortedMap<NodeId, TransitionProgress> progress,

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** The ring that a node uses: its first ring, and the rings of others that it merges or refuses. */
-class RingManagerTest {
+class RingTableMergeTest {
     private static final Now NOW = new Now(1, 1);
     private static final NodeId N1 = new NodeId("n1");
     private static final NodeId N2 = new NodeId("n2");
@@ -31,11 +31,11 @@ class RingManagerTest {
     private static final NodeId N6 = new NodeId("n6");
 
     private final Ring first = Claim.first(64, 3, members(4));
-    private final RingManager ringManager = ringManager(null);
+    private final RingAgreement agreement = agreement(null);
 
-    RingManagerTest() {
-        ringManager.memberAnswered();
-        persist(ringManager);
+    RingTableMergeTest() {
+        agreement.memberAnswered();
+        persist(agreement);
     }
 
     private static List<RingMember> members(int count) {
@@ -46,25 +46,25 @@ class RingManagerTest {
         return members;
     }
 
-    private RingManager ringManager(@Nullable PersistedTopology persisted) {
+    private RingAgreement agreement(@Nullable PersistedTopology persisted) {
         ControlSettings settings = new ControlSettings(
                 N1, 1, "test", 64, 3, "", 100, "b", "h", "test", 1, Timings.DEFAULT, first, new TreeMap<>());
-        return new RingManager(settings, persisted, () -> Catalogue.EMPTY);
+        return new RingAgreement(settings, persisted, () -> Catalogue.EMPTY);
     }
 
     /** Every write to the disk succeeds, and the data plane catches up. */
-    private static void persist(RingManager ringManager) {
-        for (Effect.PersistTopology keep = topologyToPersist(ringManager);
+    private static void persist(RingAgreement agreement) {
+        for (Effect.PersistTopology keep = topologyToPersist(agreement);
                 keep != null;
-                keep = topologyToPersist(ringManager)) {
-            ringManager.handle(new Event.TopologyPersisted(keep.sequence(), ""), NOW);
-            ringManager.handle(new Event.LoopCaughtUp(0, ringManager.topology().epoch()), NOW);
+                keep = topologyToPersist(agreement)) {
+            agreement.handle(new Event.TopologyPersisted(keep.sequence(), ""), NOW);
+            agreement.handle(new Event.LoopCaughtUp(0, agreement.topology().epoch()), NOW);
         }
     }
 
-    private static Effect.@Nullable PersistTopology topologyToPersist(RingManager ringManager) {
+    private static Effect.@Nullable PersistTopology topologyToPersist(RingAgreement agreement) {
         Effect.PersistTopology keep = null;
-        for (Effect effect : ringManager.effects()) {
+        for (Effect effect : agreement.effects()) {
             keep = effect instanceof Effect.PersistTopology found ? found : keep;
         }
         return keep;
@@ -78,7 +78,7 @@ class RingManagerTest {
 
     @Test
     void the_first_ring_is_published_at_once_and_stored_for_a_restart() {
-        RingManager fresh = ringManager(null);
+        RingAgreement fresh = agreement(null);
         assertEquals(0, fresh.topology().settled().version());
         fresh.memberAnswered();
         assertEquals(first, fresh.topology().settled());
@@ -87,20 +87,20 @@ class RingManagerTest {
         assertNotNull(keep);
         fresh.handle(new Event.TopologyPersisted(keep.sequence(), ""), NOW);
         assertNull(topologyToPersist(fresh));
-        assertEquals(first, ringManager(keep.topology()).topology().settled());
+        assertEquals(first, agreement(keep.topology()).topology().settled());
     }
 
     @Test
     void two_first_rings_that_differ_are_never_merged() {
         Ring other = Claim.first(64, 3, List.of(new RingMember(N1, "", 100), new RingMember(N5, "", 100)));
         assertContains(
-                ringManager.merge(new RingSnapshot(other, null, List.of()), 0, N5),
+                agreement.merge(new RingSnapshot(other, null, List.of()), 0, N5),
                 "of the same version 1",
                 "make them the same",
                 "empty data directory");
         Ring shape = Claim.first(32, 3, first.members().values());
-        assertContains(ringManager.merge(new RingSnapshot(shape, null, List.of()), 0, N5), "Q = 32", "another cluster");
-        assertEquals(first, ringManager.topology().settled());
+        assertContains(agreement.merge(new RingSnapshot(shape, null, List.of()), 0, N5), "Q = 32", "another cluster");
+        assertEquals(first, agreement.topology().settled());
     }
 
     @Test
@@ -109,14 +109,14 @@ class RingManagerTest {
         Ring one = Claim.first(64, 3, others);
         Ring later = new Ring(7, 3, one.members(), one.owners());
         for (Ring other : List.of(one, later)) {
-            String objection = ringManager.merge(new RingSnapshot(other, null, List.of()), 0, N5);
+            String objection = agreement.merge(new RingSnapshot(other, null, List.of()), 0, N5);
             assertContains(objection, "no member in common", "another cluster of the same name");
-            assertEquals(first, ringManager.topology().settled());
+            assertEquals(first, agreement.topology().settled());
         }
         Ring grown = Claim.change(first, with(first, N5));
-        assertEquals("", ringManager.merge(new RingSnapshot(grown, null, List.of()), 0, N5));
-        persist(ringManager);
-        assertEquals(grown, ringManager.topology().settled());
+        assertEquals("", agreement.merge(new RingSnapshot(grown, null, List.of()), 0, N5));
+        persist(agreement);
+        assertEquals(grown, agreement.topology().settled());
     }
 
     @Test
@@ -124,34 +124,34 @@ class RingManagerTest {
         List<RingMember> some = List.of(new RingMember(N1, "", 100), new RingMember(N5, "", 100));
         Ring foreign = Claim.first(64, 3, some);
         Ring later = Claim.change(foreign, with(foreign, N2));
-        String objection = ringManager.merge(new RingSnapshot(later, null, List.of()), foreign.lineageIfFirst(), N5);
+        String objection = agreement.merge(new RingSnapshot(later, null, List.of()), foreign.lineageIfFirst(), N5);
         assertContains(objection, "descends from another first ring", "another cluster of the same name");
-        persist(ringManager);
-        assertEquals(first, ringManager.topology().settled());
+        persist(agreement);
+        assertEquals(first, agreement.topology().settled());
         Ring grown = Claim.change(first, with(first, N5));
-        assertEquals("", ringManager.merge(new RingSnapshot(grown, null, List.of()), first.lineageIfFirst(), N5));
-        persist(ringManager);
-        assertEquals(grown, ringManager.topology().settled());
+        assertEquals("", agreement.merge(new RingSnapshot(grown, null, List.of()), first.lineageIfFirst(), N5));
+        persist(agreement);
+        assertEquals(grown, agreement.topology().settled());
     }
 
     @Test
     void every_later_ring_has_the_lineage_of_the_first() {
         Ring grown = Claim.change(first, with(first, N5));
-        assertEquals(first.lineageIfFirst(), ringManager.lineage());
-        ringManager.merge(new RingSnapshot(grown, null, List.of()), first.lineageIfFirst(), N5);
-        assertEquals(first.lineageIfFirst(), ringManager.lineage());
+        assertEquals(first.lineageIfFirst(), agreement.lineage());
+        agreement.merge(new RingSnapshot(grown, null, List.of()), first.lineageIfFirst(), N5);
+        assertEquals(first.lineageIfFirst(), agreement.lineage());
         PersistedTopology later = new PersistedTopology(
                 new RingSnapshot(grown, null, List.of()),
                 null,
                 new BitSet(),
                 new TreeMap<>(),
-                ringManager.lineage(),
+                agreement.lineage(),
                 false);
         assertEquals(
                 first.lineageIfFirst(),
-                ringManager(PersistedTopologyCodec.decode(PersistedTopologyCodec.encode(later)))
+                agreement(PersistedTopologyCodec.decode(PersistedTopologyCodec.encode(later)))
                         .lineage());
-        RingManager fresh = ringManager(null);
+        RingAgreement fresh = agreement(null);
         fresh.merge(new RingSnapshot(grown, null, List.of()), first.lineageIfFirst(), N5);
         assertEquals(first.lineageIfFirst(), fresh.lineage(), "learnt from the other member");
     }
@@ -162,10 +162,10 @@ class RingManagerTest {
                 new RingSnapshot(first, null, List.of()), null, new BitSet(), new TreeMap<>(), 0, false);
         assertEquals(
                 first.lineageIfFirst(),
-                ringManager(PersistedTopologyCodec.decode(PersistedTopologyCodec.encode(persisted)))
+                agreement(PersistedTopologyCodec.decode(PersistedTopologyCodec.encode(persisted)))
                         .lineage());
         Ring grown = Claim.change(first, with(first, N5));
-        RingManager later = ringManager(new PersistedTopology(
+        RingAgreement later = agreement(new PersistedTopology(
                 new RingSnapshot(grown, null, List.of()), null, new BitSet(), new TreeMap<>(), 0, false));
         assertEquals(0, later.lineage());
         assertEquals("", later.merge(new RingSnapshot(grown, null, List.of()), first.lineageIfFirst(), N5));

@@ -3,10 +3,10 @@ package dev.gramme.protocol.node;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.model.ring.Phase;
 import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Topology;
+import dev.gramme.model.version.Invariants;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.message.MemberRecord;
@@ -15,7 +15,10 @@ import dev.gramme.protocol.message.TransitionProgress;
 import dev.gramme.protocol.node.admin.ClaimRequest;
 import dev.gramme.protocol.node.admin.ClusterCommand;
 import dev.gramme.protocol.node.admin.ClusterCommandOutcome;
+import dev.gramme.protocol.node.admin.RingOperations;
 import dev.gramme.protocol.node.transition.PersistedTopology;
+import dev.gramme.protocol.node.transition.RingAdoption;
+import dev.gramme.protocol.node.transition.RingAdoption.Verdict;
 import dev.gramme.protocol.node.transition.RingBootstrap;
 import dev.gramme.protocol.node.transition.RingGossip;
 import dev.gramme.protocol.node.transition.RingStatus;
@@ -23,7 +26,6 @@ import dev.gramme.protocol.node.transition.RingTransition;
 import dev.gramme.protocol.node.transition.StagedChanges;
 import dev.gramme.protocol.node.transition.TopologyWriteTracker;
 import dev.gramme.protocol.node.transition.TransitionRules;
-import dev.gramme.protocol.node.transition.WipedFirstNode;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
@@ -35,35 +37,41 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node's part in agreeing on the ring: it receives the ring tables and records of the other members, advances the
- * transition, and publishes how far this node is. {@link TransitionRules} decides; the essay of {@code node.transition}
- * explains the agreement.
+ * This node's part in agreeing on the ring. The {@link ControlPlane} passes it the ring tables and member records that
+ * gossip brings, the reports of the data planes, and operators' commands. After each event it asks for the {@link
+ * #topology} to use, the {@link #progress} to publish, and the {@link #effects}. The essay of {@code node.transition}
+ * explains the protocol.
+ *
+ * <p>{@link RingAdoption} decides whether another member's settled ring replaces this node's. {@link RingTransition}
+ * takes a proposed ring through its phases. This class connects the two with each other and with the disk.
  *
  * <p>The data planes use a proposal, or its withdrawal, only when it is on this node's disk, and only then do others
  * hear of it. This node publishes the proposal that it uses, not the highest that it has heard of. So a node with an
  * empty disk learns from a LOCKED member the proposal that can still succeed.
  */
-public final class RingManager {
+public final class RingAgreement {
     private final ControlSettings settings;
     private final RingTransition transition;
     private final StagedChanges staged;
     private final TopologyWriteTracker persister;
     private final RingBootstrap ringBootstrap;
-    private final WipedFirstNode wipedFirstNode;
+    private final RingAdoption adoption;
     private final RingOperations operations;
     private SortedMap<NodeId, MemberRecord> records = new TreeMap<>();
+    /** The addresses of the other members, which are stored with the ring so that a restarted node finds them. */
     private SortedMap<NodeId, String> bridges;
-    private Topology topology;
-    private @Nullable Proposal rival;
-    private final List<Effect> observed = new ArrayList<>();
-    /** The lineage of the ring that this node uses; 0 if it is not known. */
-    private long lineage;
 
-    public RingManager(ControlSettings settings, @Nullable PersistedTopology persisted, Supplier<Catalogue> buckets) {
+    private Topology topology;
+    /** The highest competing proposal that this node could not switch to. Each {@link #advance} tries it again. */
+    private @Nullable Proposal rival;
+
+    private final List<Effect> observed = new ArrayList<>();
+
+    public RingAgreement(ControlSettings settings, @Nullable PersistedTopology persisted, Supplier<Catalogue> buckets) {
         this(settings, persisted, buckets, TransitionRules.UNANIMITY);
     }
 
-    public RingManager(
+    public RingAgreement(
             ControlSettings settings,
             @Nullable PersistedTopology persisted,
             Supplier<Catalogue> buckets,
@@ -83,10 +91,11 @@ public final class RingManager {
                         "the ring on this node's disk " + objection + ": start it with its previous settings");
             }
             transition.resume(persisted);
-            lineage = RingGossip.lineage(persisted);
         }
-        this.wipedFirstNode = new WipedFirstNode(settings.self());
+
         this.ringBootstrap = new RingBootstrap(settings.self(), persisted == null ? settings.initial() : null, staged);
+        long lineage = persisted == null ? 0 : RingGossip.lineage(persisted);
+        this.adoption = new RingAdoption(settings.self(), transition, ringBootstrap, lineage);
         this.operations = new RingOperations(settings, transition, staged, buckets);
         this.topology = transition.topology();
         this.persister = new TopologyWriteTracker(currentState());
@@ -98,8 +107,11 @@ public final class RingManager {
         return topology;
     }
 
-    private void publish() {
+    private void publishIfDurable() {
         if (RingGossip.matches(persister.durable().table(), transition)) {
+            Invariants.check(
+                    transition.topology().epoch() >= topology.epoch(),
+                    "data planes never get an older topology after a newer one");
             topology = transition.topology();
         }
     }
@@ -133,7 +145,10 @@ public final class RingManager {
                         && transition.topology().serves(settings.self()));
     }
 
-    /** For this node's record: only what is on the disk. Must be called after each event. */
+    /**
+     * Returns the progress to publish in this node's member record, which is only what is on the disk. Must be called
+     * after each event, because it also drives the timers.
+     */
     public TransitionProgress progress(Now now) {
         operations.transferProgress().tick(now);
         persister.tick(now);
@@ -153,20 +168,17 @@ public final class RingManager {
     void adoptFirst(@Nullable Ring initial) {
         if (initial != null && transition.settled().version() == 0) {
             settle(initial);
-            lineage = initial.lineageIfFirst();
-            if (initial.members().size() == 1) {
-                wipedFirstNode.clusterStarted();
-            }
+            adoption.founded(initial);
             if (Objects.equals(initial, settings.initial())) {
                 persister.assumeDurable(currentState());
             }
-            publish();
+            publishIfDurable();
         }
     }
 
     /** The lineage of the ring that this node uses; 0 if it is not known. */
     public long lineage() {
-        return lineage;
+        return adoption.lineage();
     }
 
     /**
@@ -177,41 +189,23 @@ public final class RingManager {
      */
     public String merge(RingSnapshot other, long theirLineage, NodeId from) {
         Ring theirs = other.settled();
-        Ring mine = transition.settled();
         Proposal proposal = other.proposal();
-        if (theirs.version() == 0) {
-            return "";
-        }
-        ringBootstrap.ringReceived();
-        String shapeObjection = RingGossip.shapeObjection(theirs, mine);
-        if (!shapeObjection.isEmpty()) {
-            return "its ring " + shapeObjection + ": it belongs to another cluster";
-        }
-        if (lineage != theirLineage && wipedFirstNode.isRefoundedWithLaterReplicas(mine, theirs, theirLineage)) {
-            lineage = theirLineage;
-        }
-        String lineageObjection = RingGossip.lineageObjection(theirs, mine, lineage, theirLineage);
-        if (!lineageObjection.isEmpty()) {
-            return lineageObjection;
-        }
-        boolean isForgotten = hasForgotten(theirs) || (theirs.equals(mine) && hasForgotten(proposal));
-        if (mine.version() == 0 || isForgotten) {
-            if (proposal != null && !ringBootstrap.mayAdoptTransitionFrom(from, theirs, proposal, records)) {
+        switch (adoption.judge(other, theirLineage, from, records)) {
+            case Verdict.Ignore ignore -> {
                 return "";
             }
-            adoptWithoutMemory(theirs, proposal, isForgotten);
-        } else if (theirs.version() > mine.version()) {
-            boolean isLeftOut = isLeftOut(theirs, mine);
-            settle(theirs);
-            if (isLeftOut) {
-                persister.incompleteBefore(transition.topology().epoch());
+            case Verdict.Refuse refuse -> {
+                return refuse.reason();
             }
-        } else if (theirs.version() == mine.version() && !theirs.equals(mine)) {
-            return "its ring differs from this node's ring of the same version " + mine.version()
-                    + ": their lists of members, zones, weights or --replicas differ; make them the same, and start the node whose"
-                    + " list was wrong with an empty data directory, because the ring on its disk takes precedence";
+            case Verdict.AdoptWithoutMemory adopt -> adoptWithoutMemory(theirs, proposal, adopt.isForgotten());
+            case Verdict.AdoptLater adopt -> {
+                settle(theirs);
+                if (adopt.isLeftOut()) {
+                    markAllIncomplete();
+                }
+            }
+            case Verdict.KeepOwn keep -> {}
         }
-        lineage = lineage == 0 ? theirLineage : lineage;
         if (theirs.version() == transition.settled().version()) {
             staged.merge(other.staged());
             if (proposal != null) {
@@ -220,37 +214,6 @@ public final class RingManager {
         }
         advance();
         return "";
-    }
-
-    /**
-     * Whether this node has lost its disk since it became a member of {@code theirs}. No transition completes without
-     * its members, so a member that knows nothing of the transition was one with another disk. Examples: the first node
-     * of a cluster that has grown was wiped and has started a cluster of its own again; or an old disk was put back.
-     */
-    private boolean hasForgotten(Ring theirs) {
-        Ring target = transition.topology().target();
-        return theirs.version() > transition.settled().version()
-                && theirs.members().containsKey(settings.self())
-                && (target == null || !theirs.equals(target));
-    }
-
-    /**
-     * Whether the others made {@code theirs} without this member, because it was removed by force. It may have the only
-     * copy of its data, so it hands that over before it drops it. A member that leaves in order is READY by then.
-     */
-    private boolean isLeftOut(Ring theirs, Ring mine) {
-        Ring target = transition.topology().target();
-        boolean hasLeft = transition.phase() == Phase.READY
-                && target != null
-                && !target.members().containsKey(settings.self());
-        return mine.members().containsKey(settings.self())
-                && !theirs.members().containsKey(settings.self())
-                && !hasLeft;
-    }
-
-    /** Whether this node took part in this transition before it lost its disk. */
-    private boolean hasForgotten(@Nullable Proposal inProgress) {
-        return inProgress != null && transition.proposal() == null && wipedFirstNode.tookPartIn(inProgress, records);
     }
 
     /**
@@ -266,9 +229,14 @@ public final class RingManager {
             transition.adoptWithoutMemory(theirs, inProgress);
         }
         if (isForgotten) {
-            observed(MetricEvent.RING_FORGOTTEN);
-            persister.incompleteBefore(transition.topology().epoch());
+            count(MetricEvent.RING_FORGOTTEN);
+            markAllIncomplete();
         }
+    }
+
+    /** Has the next write of the topology mark all data that this node has held so far as incomplete. */
+    private void markAllIncomplete() {
+        persister.incompleteBefore(transition.topology().epoch());
     }
 
     private void settle(Ring ring) {
@@ -277,12 +245,16 @@ public final class RingManager {
     }
 
     private void ringSettled() {
-        observed(MetricEvent.RING_SETTLED);
+        count(MetricEvent.RING_SETTLED);
         rival = null;
         operations.transitionChanged();
         ringBootstrap.settled(transition.settled());
     }
 
+    /**
+     * Switches to a proposal if the rules allow that. Otherwise remembers it as the {@link #rival}, if it is the
+     * highest.
+     */
     private void offer(Proposal proposal) {
         Proposal before = transition.proposal();
         if (transition.offer(proposal, progressOf(records))) {
@@ -290,9 +262,9 @@ public final class RingManager {
             if (before == null || !before.id().isSameChange(proposal.id())) {
                 operations.transitionChanged();
                 if (proposal.isWithdrawal()) {
-                    observed(MetricEvent.PROPOSAL_WITHDRAWN);
+                    count(MetricEvent.PROPOSAL_WITHDRAWN);
                 } else if (before != null && !before.isWithdrawal()) {
-                    observed(MetricEvent.PROPOSAL_SUPERSEDED);
+                    count(MetricEvent.PROPOSAL_SUPERSEDED);
                 }
             }
         } else if (before != null
@@ -303,6 +275,7 @@ public final class RingManager {
         }
     }
 
+    /** Takes all steps of the transition that are possible now. */
     private void advance() {
         ringBootstrap.noteOwnStagedChange();
         Proposal waiting = rival;
@@ -314,7 +287,7 @@ public final class RingManager {
         if (!transition.settled().equals(before)) {
             ringSettled();
         }
-        publish();
+        publishIfDurable();
     }
 
     private SortedMap<NodeId, TransitionProgress> progressOf(SortedMap<NodeId, MemberRecord> known) {
@@ -325,9 +298,9 @@ public final class RingManager {
     }
 
     /** Must be called whenever a member's record changes; this node's own is among them. */
-    public void membersChanged(SortedMap<NodeId, MemberRecord> now) {
-        records = Collections.unmodifiableSortedMap(new TreeMap<>(now));
-        wipedFirstNode.membersChanged(records);
+    public void membersChanged(SortedMap<NodeId, MemberRecord> known) {
+        records = Collections.unmodifiableSortedMap(new TreeMap<>(known));
+        adoption.membersChanged(records);
         adoptFirst(ringBootstrap.membersChanged(records));
         bridges = RingGossip.bridges(transition.topology().members(), settings.self(), records, bridges);
         advance();
@@ -375,8 +348,8 @@ public final class RingManager {
      */
     public void giveUpRing() {
         settle(Ring.empty(settings.partitions(), settings.replicas()));
-        persister.incompleteBefore(transition.topology().epoch());
-        lineage = 0;
+        markAllIncomplete();
+        adoption.forgetLineage();
         ringBootstrap.reset();
     }
 
@@ -389,9 +362,9 @@ public final class RingManager {
     public List<Effect> effects() {
         List<Effect> due = new ArrayList<>(observed);
         observed.clear();
-        Effect keep = persister.nextWrite(currentState());
-        if (keep != null) {
-            due.add(keep);
+        Effect write = persister.nextWrite(currentState());
+        if (write != null) {
+            due.add(write);
         }
         return due;
     }
@@ -401,7 +374,7 @@ public final class RingManager {
         return observed.contains(new Effect.Observed(MetricEvent.RING_FORGOTTEN, 1));
     }
 
-    private void observed(MetricEvent metricEvent) {
+    private void count(MetricEvent metricEvent) {
         observed.add(new Effect.Observed(metricEvent, 1));
     }
 
@@ -412,7 +385,7 @@ public final class RingManager {
                 changing ? transition.phase() : null,
                 changing ? transition.received() : new BitSet(),
                 bridges,
-                lineage,
+                adoption.lineage(),
                 changing && transition.isLockAssumed());
     }
 }
