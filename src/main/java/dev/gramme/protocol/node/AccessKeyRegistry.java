@@ -16,7 +16,14 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** The access keys that this node knows: changed by operators, merged with those of other members. */
+/**
+ * The control plane's copy of the cluster's access keys. It validates and applies an operator's changes, merges the
+ * tables that other members send ({@link TableExchange}), and publishes each new table with an {@link
+ * Effect.PublishAccessKeys}.
+ *
+ * <p>The table is a CRDT in which each new secret is identified by a dot, so any node may change it. {@link
+ * dev.gramme.protocol.node.admin.KeyAgreement} checks whether a majority has the same table.
+ */
 final class AccessKeyRegistry {
     /** How long a key is still listed after it has expired. Then the next new key takes its place. */
     private static final long LISTED_AFTER_END_MILLIS = TimeUnit.DAYS.toMillis(7);
@@ -24,7 +31,9 @@ final class AccessKeyRegistry {
     /** The actor of the dots that this run creates. No other run has the same. */
     private final long runId;
 
+    /** Whether an earlier run has stored a table. */
     private final boolean isSaved;
+
     private AccessKeyTable table;
     private long hash;
     /** The digest of the table that is on the disk. */
@@ -61,8 +70,9 @@ final class AccessKeyRegistry {
     }
 
     /**
-     * Publishes the keys of the previous run. If there were none, the cluster may have got its first one since, or
-     * removed the one that this node is configured with: {@link #publish} follows when that is known.
+     * Publishes the keys that the previous run has stored. Without a stored table this node can't know whether the
+     * cluster has got its first key meanwhile, or has removed the one that this node is configured with. The control
+     * plane then calls {@link #publish} later, after asking the other members.
      */
     void start(List<Effect> effects) {
         if (isSaved) {
@@ -102,8 +112,8 @@ final class AccessKeyRegistry {
     }
 
     /**
-     * Forgets what was done about keys at this node alone, because it takes the keys of a cluster that it did not know.
-     * Clients are let in as before until it has them.
+     * Discards the changes that were made at this node alone, because it is about to take the keys of a cluster that it
+     * did not know. Clients are authenticated as before until those keys arrive.
      */
     void forgetOwnChanges() {
         forgottenCounter = lastCounter();

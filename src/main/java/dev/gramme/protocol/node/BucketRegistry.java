@@ -28,7 +28,13 @@ import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bucket properties that this node knows: set by clients, merged with those of other members, published on change.
+ * The control plane's copy of the catalogue: the properties of all buckets. It validates and applies the changes that
+ * clients ask for, merges those that other members send ({@link TableExchange}), and publishes each new catalogue to
+ * the data planes with an {@link Effect.PublishBuckets}.
+ *
+ * <p>Much of this class serves rolling upgrades. A property is refused until all members run a version that supports
+ * it, and a node whose version does not support a property in use is kept out. An <em>older member</em> is one that
+ * {@linkplain #isOlder exchanges the catalogue in an earlier format}.
  */
 final class BucketRegistry {
     private static final long EXPIRY_CHECK_NANOS = 60_000_000_000L;
@@ -65,7 +71,7 @@ final class BucketRegistry {
         return member.wireFormat() < Formats.CATALOGUES;
     }
 
-    /** Takes a pass over the table after each change. */
+    /** The hash that an older member computes for the same catalogue. The first call after a change scans the table. */
     long hashOfOlderMembers() {
         ofOlderMembers();
         return hashOfOlderMembers;
@@ -80,7 +86,12 @@ final class BucketRegistry {
         return ofOlderMembers;
     }
 
-    /** @param theirs what the member has just sent. It may use tables that were deleted earlier than it remembers */
+    /**
+     * Returns the whole catalogue in the form that an older member understands.
+     *
+     * @param theirs the catalogue that the member has just sent. If it still uses a table that was deleted here, the
+     *     deletion is added to the result
+     */
     Message.BucketTable forOlderMember(Message.@Nullable BucketTable theirs) {
         List<BucketProperties> all = new ArrayList<>(ofOlderMembers().buckets());
         for (BucketProperties bucket : theirs == null ? List.<BucketProperties>of() : theirs.buckets()) {
@@ -173,6 +184,7 @@ final class BucketRegistry {
         return new Effect.BucketSet(set.request(), objection.isEmpty() ? next : asked, objection);
     }
 
+    /** If the change ends the bucket's stream, records it as an ended stream, which can be read until it expires. */
     private static BucketProperties keepingEndedStream(BucketProperties present, BucketProperties next) {
         if (next.stream() != null || !(present.stream() instanceof ChangeStream ended)) {
             return next;
@@ -200,7 +212,10 @@ final class BucketRegistry {
         publish(pruned, effects);
     }
 
-    /** A stream that stays is not set again: that could undo its end at another node, and leave a gap in it. */
+    /**
+     * Applies the named properties. An unchanged stream is not set again: that could override its concurrent end at
+     * another node, and leave a gap in it.
+     */
     private BucketProperties merged(BucketProperties present, BucketProperties asked, Set<Property> named) {
         ChangeStream stream = asked.stream();
         Set<Property> changed = EnumSet.allOf(Property.class);
@@ -224,6 +239,7 @@ final class BucketRegistry {
         }
     }
 
+    /** Names the feature of the bucket that needs the newest version, for error messages. */
     private static String newestProperty(BucketProperties asked) {
         if (asked.indexes().isAnyComposite()) {
             return "index keys of several attributes";
@@ -246,8 +262,12 @@ final class BucketRegistry {
         return switch (asked.policy()) {
             case MERGE -> "conflictPolicy merge";
             case STRONG -> "consistency strong";
-            case SIBLINGS, LAST_WRITE_WINS ->
-                asked.indexes().wereAny() ? "indexes" : asked.hasRecords() ? "records" : "resolve";
+            case SIBLINGS, LAST_WRITE_WINS -> {
+                if (asked.indexes().wereAny()) {
+                    yield "indexes";
+                }
+                yield asked.hasRecords() ? "records" : "resolve";
+            }
         };
     }
 

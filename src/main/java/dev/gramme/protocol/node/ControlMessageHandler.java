@@ -24,8 +24,12 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The control messages of this node: decides whose messages count, passes them to failure detection, discovery and the
- * exchange of tables, and collects what these send.
+ * Receives and sends the messages of the {@link ControlPlane}. It refuses senders that can't be members of this
+ * cluster, and passes the messages of the others to failure detection ({@link Swim}), {@link Discovery} and the {@link
+ * TableExchange}. It owns these components, and collects what they send as {@link #effects}.
+ *
+ * <p>An <em>exchange</em> here is a {@link Message.Exchange}, by which two nodes introduce themselves and compare their
+ * tables. It has nothing to do with anti-entropy.
  */
 final class ControlMessageHandler implements MembershipEffects {
     /**
@@ -57,6 +61,7 @@ final class ControlMessageHandler implements MembershipEffects {
     private Now now;
     private long duplicateSeenNanos;
     private boolean isDuplicateSeen;
+    /** Whether a member has sent back the record of this very process, and so takes it for the owner of its id. */
     private boolean isAccepted;
 
     ControlMessageHandler(
@@ -181,20 +186,7 @@ final class ControlMessageHandler implements MembershipEffects {
             return;
         }
         MemberRecord theirs = recordOf(from, exchange.gossip());
-        String objection = compatibilityCheck.objection(exchange);
-        if (objection.isEmpty() && theirs != null) {
-            objection = CompatibilityCheck.objection(theirs);
-        }
-        if (objection.isEmpty() && theirs != null) {
-            objection = CompatibilityCheck.objectionToReplicas(
-                    exchange.replicas(),
-                    theirs,
-                    ring.table(),
-                    settings.bridges().containsKey(from));
-        }
-        if (objection.isEmpty() && theirs != null) {
-            objection = buckets.objectionTo(theirs);
-        }
+        String objection = objectionTo(from, exchange, theirs);
         if (!objection.isEmpty()) {
             refuse(from, runId, objection);
         } else if (theirs == null || theirs.runId() != runId) {
@@ -203,6 +195,20 @@ final class ControlMessageHandler implements MembershipEffects {
         } else if (swim.introduce(theirs) == SenderKind.MEMBER) {
             merge(from, exchange);
         }
+    }
+
+    /** Returns why the sender can't be a member; empty if it can. */
+    private String objectionTo(NodeId from, Message.Exchange exchange, @Nullable MemberRecord theirs) {
+        String objection = compatibilityCheck.objection(exchange);
+        if (!objection.isEmpty() || theirs == null) {
+            return objection;
+        }
+        objection = CompatibilityCheck.objection(theirs);
+        if (objection.isEmpty()) {
+            boolean isListed = settings.bridges().containsKey(from);
+            objection = CompatibilityCheck.objectionToReplicas(exchange.replicas(), theirs, ring.table(), isListed);
+        }
+        return objection.isEmpty() ? buckets.objectionTo(theirs) : objection;
     }
 
     private static @Nullable MemberRecord recordOf(NodeId id, Gossip gossip) {
@@ -235,7 +241,10 @@ final class ControlMessageHandler implements MembershipEffects {
         }
     }
 
-    /** Only a node that has heard from the cluster knows its ring. An old one may name nobody who is still there. */
+    /**
+     * Stops searching for nodes that are not in the ring. Call this only after hearing from the cluster, because the
+     * ring on the disk may be too old to name any current member.
+     */
     private void lookForRingMembers() {
         if (ring.topology().settled().version() > 0) {
             discovery.retain(ring.topology().members());

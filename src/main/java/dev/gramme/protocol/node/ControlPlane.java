@@ -29,7 +29,13 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a node that knows the members, the ring, the bucket properties and the access keys.
+ * The state machine for everything that a node knows about its cluster: the members, the ring, the bucket properties
+ * and the access keys. The runtime, or the simulator, calls {@link #handle} with one event at a time and carries out
+ * the effects that it returns.
+ *
+ * <p>Each event goes to the component that it concerns: {@link ControlMessageHandler} for gossip, {@link RingAgreement}
+ * for the ring, {@link BucketRegistry} and {@link AccessKeyRegistry} for the two other tables. Afterwards, any changes
+ * are published to the other members and to this node's data planes.
  *
  * <p>Not thread-safe: it runs on a serial loop of its own. That loop must tick it when a tick is {@linkplain #dueNanos
  * due}, because it takes a late tick for a pause of the process.
@@ -52,13 +58,13 @@ public final class ControlPlane {
     private final RingConfirmation ringConfirmation;
     private final LocalMemberRecord self;
     private final ClusterJoin clusterJoin;
-    private final Following following;
+    private final SizeFollowing sizeFollowing;
     private final SortedMap<NodeId, String> persistedBridges;
     private final ViewPublisher publisher;
     private @Nullable ControlMessageHandler controlMessageHandler;
-    private boolean published;
+    private boolean hasStarted;
     private boolean stopping;
-    private long lastRingChange = -1;
+    private long memberChangesSeenByRing = -1;
     private long startedNanos;
 
     /**
@@ -79,14 +85,14 @@ public final class ControlPlane {
         this.ringConfirmation = new RingConfirmation(settings.self());
         this.self = new LocalMemberRecord(settings);
         this.clusterJoin = new ClusterJoin(settings.self(), ring);
-        this.following = new Following(settings, ring);
+        this.sizeFollowing = new SizeFollowing(settings, ring);
         this.persistedBridges = persisted == null ? new TreeMap<>() : new TreeMap<>(persisted.bridges());
         this.publisher = new ViewPublisher(settings, ring.topology(), ringConfirmation);
     }
 
     /** Makes this node follow the sizes in {@link Event.PodObserved}. Call it before the first event. */
     public void follow(FollowTimings timings) {
-        following.begin(timings);
+        sizeFollowing.begin(timings);
     }
 
     /**
@@ -97,8 +103,8 @@ public final class ControlPlane {
     public List<Effect> handle(Event event, Now now) {
         List<Effect> effects = new ArrayList<>();
         ControlMessageHandler messages = messages(now);
-        if (!published) {
-            published = true;
+        if (!hasStarted) {
+            hasStarted = true;
             buckets.start(now, effects);
             accessKeys.start(effects);
             publisher.publishPeers(messages, effects);
@@ -110,9 +116,9 @@ public final class ControlPlane {
                 buckets.tick(now, effects);
                 messages.tick();
             }
-            case Event.PodObserved pod -> effects.addAll(following.observed(pod.observation(), messages, now));
+            case Event.PodObserved pod -> effects.addAll(sizeFollowing.observed(pod.observation(), messages, now));
             case Event.Received(NodeId from, Message.PodPoll poll) ->
-                effects.addAll(following.received(from, poll, messages, now));
+                effects.addAll(sizeFollowing.received(from, poll, messages, now));
             case Event.Received received -> messages.receive(received.from(), control(received, received.message()));
             case Event.Undeliverable undelivered ->
                 messages.undeliverable(undelivered.to(), control(undelivered, undelivered.message()));
@@ -258,10 +264,10 @@ public final class ControlPlane {
         for (int round = 0; round < MAX_ROUNDS; round++) {
             Topology topology = ring.topology();
             self.update(messages.swim(), ring.progress(now), topology.serves(settings.self()), now);
-            if (messages.swim().changes() == lastRingChange) {
+            if (messages.swim().changes() == memberChangesSeenByRing) {
                 break;
             }
-            lastRingChange = messages.swim().changes();
+            memberChangesSeenByRing = messages.swim().changes();
             ring.membersChanged(new TreeMap<>(messages.swim().records()));
         }
         publisher.publishPeers(messages, effects);
@@ -276,9 +282,9 @@ public final class ControlPlane {
     }
 
     /**
-     * Lets clients in without keys, if this node knows of none. It may have been away when the cluster got its first
-     * key, or have lost its disk, so it asks the other members before. If too few answer in time, it goes by what it
-     * knows, and serves.
+     * Publishes the access keys of a node that started without a stored table. An empty table admits every client, but
+     * the node may have been away when the cluster got its first key, or have lost its disk. So it first waits to hear
+     * from a majority. If too few members answer in time, it serves with what it knows.
      */
     private void publishOpenAccess(ControlMessageHandler messages, Now now, List<Effect> effects) {
         long patienceNanos = TimeUnit.MILLISECONDS.toNanos(settings.timings().joinMillis());

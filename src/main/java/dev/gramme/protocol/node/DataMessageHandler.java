@@ -26,8 +26,11 @@ import dev.gramme.protocol.strong.Acceptor;
 import dev.gramme.protocol.tombstone.TombstonePurge;
 
 /**
- * The messages of a data plane: passes each request, each reply and each failed delivery to the components that it
- * concerns.
+ * Routes the messages that reach a {@link DataPlane}: requests of other nodes, replies, and reports of failed
+ * deliveries.
+ *
+ * <p>A request is routed by its type. Most replies are routed by their id, which says whether the {@link Coordinator}
+ * or some background work has sent the request ({@link RequestIds}).
  */
 final class DataMessageHandler {
     private final RingAccess ringAccess;

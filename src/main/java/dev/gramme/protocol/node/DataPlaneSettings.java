@@ -16,7 +16,7 @@ import dev.gramme.protocol.tombstone.PurgeLimits;
  * @param replicaTimeoutMillis how long a put waits for a replica before it asks a fallback
  * @param hintBatch hints in delivery to one owner at once
  * @param pullsAtOnce partitions that this node receives at once, split over its loops; each loop receives at least one
- * @param pullPageBytes bytes of states that a transfer asks for at once, about
+ * @param pullPageBytes the approximate size of the states that a transfer asks for at once
  * @param exchanges limits of anti-entropy
  * @param hints limits of the hints for owners that are down
  * @param purges limits of the tombstone purge
@@ -37,6 +37,12 @@ public record DataPlaneSettings(
     public static final int DEFAULT_PULLS_AT_ONCE = 4;
     public static final int DEFAULT_PULL_PAGE_BYTES = 512 << 10;
 
+    private static final int DEFAULT_MAX_REQUESTS_PER_LOOP = 4_096;
+    private static final int DEFAULT_MAX_IN_FLIGHT_PER_PEER = 4_096;
+    private static final int DEFAULT_HEDGE_CAP_MILLIS = 20;
+    private static final int DEFAULT_REPLICA_TIMEOUT_MILLIS = 400;
+    private static final int DEFAULT_HINT_BATCH = 32;
+
     /** @throws IllegalArgumentException if a limit of transfers makes no sense */
     public DataPlaneSettings {
         if (pullsAtOnce < 1 || pullPageBytes < 1) {
@@ -52,11 +58,11 @@ public record DataPlaneSettings(
         return new DataPlaneSettings(
                 self,
                 loops,
-                4_096,
-                4_096,
-                20,
-                400,
-                32,
+                DEFAULT_MAX_REQUESTS_PER_LOOP,
+                DEFAULT_MAX_IN_FLIGHT_PER_PEER,
+                DEFAULT_HEDGE_CAP_MILLIS,
+                DEFAULT_REPLICA_TIMEOUT_MILLIS,
+                DEFAULT_HINT_BATCH,
                 DEFAULT_PULLS_AT_ONCE,
                 DEFAULT_PULL_PAGE_BYTES,
                 exchanges,

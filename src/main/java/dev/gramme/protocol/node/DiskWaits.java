@@ -15,8 +15,11 @@ import dev.gramme.protocol.replica.ReplicaStore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells which events of a data plane may wait for the disk. Requests and replies about one key do not if the key's
- * state is in memory, and if this node keeps no hint of the partition.
+ * Predicts whether handling an event may block on the disk, for {@link DataPlane#mayWaitForDisk}. If it can't, the
+ * runtime may handle the event on an event loop, which must never block.
+ *
+ * <p>The prediction errs on the side of "may block". The main exception is a request or reply about one key whose state
+ * is in memory, in a partition of which this node keeps no hint.
  */
 final class DiskWaits {
     private final NodeId self;

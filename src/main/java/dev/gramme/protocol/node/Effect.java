@@ -30,8 +30,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Something that a plane wants done. The caller carries out the effects of an event in order, before the plane's next
- * event.
+ * An action that a {@link DataPlane} or the {@link ControlPlane} returns instead of performing it, such as sending a
+ * message, writing to the log or answering a client. The runtime, or the simulator, carries out the effects of an event
+ * in order, before the plane's next event. Results come back as {@link Event}s.
  */
 public sealed interface Effect {
     /** Only from the control plane. */
@@ -153,13 +154,19 @@ public sealed interface Effect {
      */
     record VersionAltered(Key key) implements OfData {}
 
-    /** Have this node's {@link dev.gramme.protocol.transaction.Transactions} settle what {@code key} holds. */
+    /**
+     * A transaction has left a lock or an unfinished record at {@code key} for too long. Have this node's {@link
+     * dev.gramme.protocol.transaction.Transactions} commit or abort it.
+     */
     record Overdue(Key key, KeyLock lock) implements OfData {}
 
     /** A purge round that loop {@code loop} led has ended, for operators to see. */
     record PurgeRoundEnded(int loop, PurgeReport purgeReport) implements OfData {}
 
-    /** Carry out this decision of a node that follows a size. A first ring has been created already. */
+    /**
+     * Carry out this decision of the {@link dev.gramme.protocol.node.follow.SizeFollower}. If it is to create the first
+     * ring, the control plane has done that already.
+     */
     record Followed(FollowDecision decision) implements OfControl {}
 
     /** This node must stop, because it can't be part of the cluster. */

@@ -29,7 +29,10 @@ import java.util.SortedMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Something that happens to a node, and that a plane must handle. */
+/**
+ * The input of a {@link DataPlane} or the {@link ControlPlane}: a client's request, a message, the result of an earlier
+ * {@link Effect}, or the passing of time. A plane handles one event at a time.
+ */
 public sealed interface Event {
     /** Only for the control plane. */
     sealed interface ForControl extends Event {}
@@ -109,7 +112,7 @@ public sealed interface Event {
     /** Answers {@link Effect.Resume}. */
     record Resumed(long id) implements ForData {}
 
-    /** The keys are in memory that a part of the plane has asked for. Only the plane itself creates this event. */
+    /** The keys that a component has asked for are in memory now. Only the plane itself creates this event. */
     record Loaded(Consumer<EventContext> then) implements ForData {}
 
     /** The control plane published a new view. */
@@ -160,7 +163,7 @@ public sealed interface Event {
      */
     record SelfChanged(boolean ready, boolean writable) implements ForControl {}
 
-    /** The size of the states that this node holds as an owner, in bytes, about. Reported now and then. */
+    /** The approximate size of the states that this node holds as an owner, in bytes. Reported periodically. */
     record StoredBytesChanged(long bytes) implements ForControl {}
 
     /** A node that {@linkplain ControlPlane#follow follows a size} has read it again. */

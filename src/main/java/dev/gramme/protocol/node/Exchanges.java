@@ -13,7 +13,11 @@ import dev.gramme.protocol.core.BackgroundWork;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.pending.PendingRequests;
 
-/** The exchanges of one data plane: those that it begins, and its answers to those of other owners. */
+/**
+ * Groups the anti-entropy components of one data plane: the {@link ExchangeInitiator} for the exchanges that this node
+ * begins, the {@link ExchangeResponder} for those that other owners begin, and the queue that builds Merkle trees for
+ * both.
+ */
 final class Exchanges {
     private final ExchangeInitiator initiator;
     private final ExchangeResponder responder;

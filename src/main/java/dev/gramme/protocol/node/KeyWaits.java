@@ -13,7 +13,10 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A snapshot of what the requests of one plane wait for. It is valid until the plane's next event. */
+/**
+ * A snapshot of what the requests of one data plane are waiting for, by key. The runtime samples it through {@link
+ * DataPlane#waits} to report where a slow request spends its time. It is valid until the plane's next event.
+ */
 public final class KeyWaits implements Wait.Observer {
     private final NodeId self;
     private final ReplicaStore store;

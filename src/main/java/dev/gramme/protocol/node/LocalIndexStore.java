@@ -17,7 +17,10 @@ import dev.gramme.protocol.replica.ReplicaStore;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** The parts of this plane that the upkeep of indexes uses. */
+/**
+ * Adapts the store, replica and coordinator of a data plane to the {@link IndexStore} port, through which {@link
+ * dev.gramme.protocol.index.IndexUpkeep} maintains secondary indexes.
+ */
 final class LocalIndexStore implements IndexStore {
     private final Replica replica;
     private final ReplicaStore store;

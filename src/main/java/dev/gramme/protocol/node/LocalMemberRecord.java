@@ -9,11 +9,14 @@ import dev.gramme.protocol.message.TransitionProgress;
 import java.util.Objects;
 
 /**
- * The record of this node that gossip spreads. Changes that others must act on are published at once, mere figures now
- * and then.
+ * Keeps this node's own {@link MemberRecord}, which gossip spreads, up to date. The control plane calls {@link #update}
+ * after each event.
+ *
+ * <p>Changes that other members must act on, such as a full disk or a new phase of a ring transition, are published at
+ * once. Statistics, such as the stored bytes, are published at most once a second.
  */
 final class LocalMemberRecord {
-    /** Time between two records that differ only in figures, such as the stored bytes. */
+    /** Time between two records that differ only in statistics, such as the stored bytes. */
     private static final long MIN_INTERVAL_NANOS = 1_000_000_000L;
 
     /** A change of the stored bytes by less than this, or by less than a sixteenth, is not published. */
@@ -62,7 +65,8 @@ final class LocalMemberRecord {
     /** @param serves whether this node is in the ring */
     void update(Swim swim, TransitionProgress progress, boolean serves, Now now) {
         MemberRecord published = swim.localRecord();
-        Standing standing = !ready ? Standing.LEAVING_FOR_RESTART : serves ? Standing.SERVING : Standing.IDLE;
+        Standing whenReady = serves ? Standing.SERVING : Standing.IDLE;
+        Standing standing = ready ? whenReady : Standing.LEAVING_FOR_RESTART;
         boolean urgent = standing != published.standing()
                 || writable != published.writable()
                 || isNewStep(progress, published.progress());

@@ -28,9 +28,16 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The parts of this plane that the tombstone purge uses: its store, its hints, and the writes that it coordinates. */
+/**
+ * Implements the {@link PurgeStore} port, through which {@link dev.gramme.protocol.tombstone.TombstonePurge} reaches
+ * the store, the hints and the coordinator of one data plane. The essay of {@code tombstone} explains the purge and its
+ * fences.
+ *
+ * <p>Besides delegating, this class decides which states are old enough to be purged: those that hold only tombstones
+ * or expired values, and take part in no undecided proposal or transaction.
+ */
 final class LocalPurgeStore implements PurgeStore {
-    /** Looking at an entry costs little, so a page holds more of them than one whose entries are merged. */
+    /** The least that an entry counts towards the size of a page. It is low, because candidates are only inspected. */
     private static final int MIN_ENTRY_BYTES = 128;
 
     private static final System.Logger LOG = System.getLogger(LocalPurgeStore.class.getName());

@@ -22,8 +22,11 @@ import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This plane's stores as transfers, exchanges and the delivery of hints use them. A store itself reports when it is
- * broken; here a broken store only means null or false.
+ * Adapts the store, hints and replica of a data plane to the ports of transfers, anti-entropy, bulk copies and hinted
+ * handoff.
+ *
+ * <p>These ports report an unreadable store as null or false, so a {@link StoreBrokenException} is dropped here. The
+ * store itself has reported the damage by then.
  */
 final class LocalStores implements TransferStore, HintDelivery.Holder, BulkCopies.Receiver {
     private final Replica replica;

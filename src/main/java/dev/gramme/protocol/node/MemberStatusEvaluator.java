@@ -24,10 +24,23 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Combines gossip, the ring, and which nodes this node reaches itself: into the liveness that routing uses, and into
- * the status for operators.
+ * Derives the status of each node from gossip, the ring, and this node's own probes. {@link ViewPublisher} takes the
+ * liveness for routing from it, and {@link ControlPlane#snapshot} the status for operators. An instance is made for one
+ * topology, and used at once.
  */
-public record MemberStatusEvaluator(ControlSettings settings, Swim swim, Discovery discovery, Topology topology) {
+public final class MemberStatusEvaluator {
+    private final ControlSettings settings;
+    private final Swim swim;
+    private final Discovery discovery;
+    private final Topology topology;
+
+    public MemberStatusEvaluator(ControlSettings settings, Swim swim, Discovery discovery, Topology topology) {
+        this.settings = settings;
+        this.swim = swim;
+        this.discovery = discovery;
+        this.topology = topology;
+    }
+
     /**
      * The liveness of every known node, in the ring or not. A member that leaves to be restarted is down, and a member
      * that this node can't reach is suspect, even if others reach it.
@@ -100,8 +113,7 @@ public record MemberStatusEvaluator(ControlSettings settings, Swim swim, Discove
 
     private MemberState state(NodeId id, String bridge, String problem) {
         MemberRecord record = swim.records().get(id);
-        long silence = swim.silenceNanos(id);
-        boolean self = id.equals(settings.self());
+        long lastHeardMillis = lastHeardMillis(id);
         return new MemberState(
                 id,
                 record == null || topology.members().contains(id)
@@ -113,7 +125,7 @@ public record MemberStatusEvaluator(ControlSettings settings, Swim swim, Discove
                 liveness(id).state(),
                 record != null && record.standing() == Standing.SERVING,
                 record == null || record.writable(),
-                self ? 0 : silence < 0 ? -1 : TimeUnit.NANOSECONDS.toMillis(silence),
+                lastHeardMillis,
                 topology.settled().ownedPartitions(id),
                 problem,
                 standing(id),
@@ -122,6 +134,15 @@ public record MemberStatusEvaluator(ControlSettings settings, Swim swim, Discove
                 record == null ? TransitionProgress.NONE : record.progress(),
                 topology.latest().ownedPartitions(id),
                 swim.roundTripNanos(id));
+    }
+
+    /** See {@link MemberState#lastHeardMillis}. */
+    private long lastHeardMillis(NodeId id) {
+        long silenceNanos = swim.silenceNanos(id);
+        if (id.equals(settings.self())) {
+            return 0;
+        }
+        return silenceNanos < 0 ? -1 : TimeUnit.NANOSECONDS.toMillis(silenceNanos);
     }
 
     /** The weight that the claim uses: the ring's, if the node is in it. */

@@ -34,7 +34,10 @@ final class NextTick {
     private long awakeUntilNanos;
     private long dueNanos;
 
-    /** The same budgets, but whoever is refused gets a tick soon, so that it can ask again before it loses its turn. */
+    /**
+     * Wraps the budgets of background work, so that a refusal schedules an early tick. The work can then ask again
+     * before it loses its place among those that wait.
+     */
     BackgroundBudgets watching(BackgroundBudgets backgroundBudgets) {
         return work -> watched(backgroundBudgets.of(work));
     }

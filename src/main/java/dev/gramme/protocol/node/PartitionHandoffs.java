@@ -15,7 +15,11 @@ import dev.gramme.protocol.transfer.IncomingTransfers;
 import dev.gramme.protocol.transfer.PartitionCleanup;
 import dev.gramme.protocol.transfer.TransferSource;
 
-/** Moves data between this plane and other nodes apart from requests: hints, and partitions when the ring changes. */
+/**
+ * Groups the components of one data plane that hand data to other owners in the background: hinted handoff, both sides
+ * of a partition's transfer when the ring changes, the sending side of bulk copies, and the removal of partitions that
+ * this node no longer owns.
+ */
 final class PartitionHandoffs {
     private final HintDelivery hintDelivery;
     private final IncomingTransfers incomingTransfers;

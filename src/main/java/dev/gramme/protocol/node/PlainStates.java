@@ -8,7 +8,10 @@ import dev.gramme.protocol.transaction.Sweep;
 import java.util.function.BiPredicate;
 
 /**
- * Tells the states that a merge into an empty store would only store, so that a bulk copy may bring them.
+ * Decides which states a {@linkplain dev.gramme.protocol.bulk bulk copy} may install without a merge. A state is
+ * <em>plain</em> if merging it into an empty store would do nothing but store it. It is not if the merge would also
+ * renew this node's actor, advance its clock, or add an entry to its outbox. Such states are left out of the copy, and
+ * arrive later by an ordinary merge.
  *
  * @param actor of this node. It must renew its actor if it has lost versions of its own
  * @param wallMillis of this node. Its hybrid clock must advance if it sees a later version

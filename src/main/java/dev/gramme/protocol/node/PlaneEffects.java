@@ -21,8 +21,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** Collects the effects of a data plane's components while it handles one event. */
+/**
+ * Collects the {@link Effect}s of a data plane while it handles one event. Components see it as the {@link Effects}
+ * port, and the plane {@linkplain #take takes} the list at the end of the event. It also issues the ids of requests and
+ * the tokens that identify writes.
+ */
 public final class PlaneEffects implements Effects {
+    /** One shared effect for each metric, so that counting allocates nothing. */
     private static final Effect.Observed[] SINGLE = Arrays.stream(MetricEvent.values())
             .map(each -> new Effect.Observed(each, 1))
             .toArray(Effect.Observed[]::new);

@@ -16,11 +16,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what a node keeps and what it drops of a partition when its disk turns out to be older than a purge that it
- * had promised.
+ * Plans the log records with which a node discards outdated data of a partition. A node whose disk has missed a purge,
+ * for example because it was restored from a snapshot, may hold values that were deleted since. It moves the partition
+ * to quarantine and drops the hints. Only versions that it has written since it started are known to be fresh, and this
+ * class picks them out for {@link LocalPurgeStore}.
  *
- * <p>Each record that it makes is small enough for the queue of a busy log. A larger one might be refused again and
- * again, and the stale data would stay in use.
+ * <p>Each record is small enough for the queue of a busy log. A larger one might be refused again and again, and the
+ * outdated data would stay in use.
  */
 final class QuarantinePlanner {
     private static final System.Logger LOG = System.getLogger(QuarantinePlanner.class.getName());
@@ -125,10 +127,11 @@ final class QuarantinePlanner {
         for (int limit = FIRST_HINTS; ; limit *= 2) {
             List<Hints.Hint> kept = hints.first(owner, partition, limit);
             for (Hints.Hint hint : kept.subList(seen, kept.size())) {
-                boolean pointer = hint.state().isEmpty();
-                boolean isFresh = !pointer && replica.isHintFenceAtLeast(hint.key(), fence);
+                // A hint without a state refers to the state that this node holds as an owner.
+                boolean isReference = hint.state().isEmpty();
+                boolean isFresh = !isReference && replica.isHintFenceAtLeast(hint.key(), fence);
                 VersionSet retained = keepsMinted ? replica.mintedInThisRun(hint.state()) : VersionSet.EMPTY;
-                boolean isDropped = pointer || (!isFresh && !retained.equals(hint.state()));
+                boolean isDropped = isReference || (!isFresh && !retained.equals(hint.state()));
                 if (isDropped && !drops.add(drop(hint, retained), hint.key(), retained)) {
                     return false;
                 }

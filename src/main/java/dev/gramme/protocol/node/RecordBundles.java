@@ -15,9 +15,13 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the writes of records beneath one key together. Each record has a put of its own, and the puts of a batch take
- * each step in the same event. At its end, their mutations become one record of the log, and their messages to a node
- * one message. So a crash or a lost message takes all of them or none. Not thread-safe.
+ * Keeps together the writes of a batch of records beneath one key, so that a crash or a lost message takes all of them
+ * or none. Not thread-safe.
+ *
+ * <p>Each record has a put of its own, and the puts of a batch take each step in the same event. At the end of that
+ * event, {@link DataPlane} passes the effects through {@link #bundle}, which joins their mutations into one record of
+ * the log, and their messages to each node into one message. When the joined write ends, {@link #ended} says which puts
+ * were waiting for it.
  */
 final class RecordBundles {
     /** A frame between two nodes holds 12 MiB. More than this is sent in several messages. */

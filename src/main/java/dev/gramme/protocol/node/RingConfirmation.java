@@ -22,7 +22,7 @@ import java.util.TreeSet;
  * last node of two could not even read with R = 1.
  */
 final class RingConfirmation {
-    /** In a small cluster, all members have answered by then without being asked. */
+    /** The wait after a start before members are asked. In a small cluster, all have sent a message by then anyway. */
     private static final long PATIENCE_NANOS = 200_000_000L;
 
     private static final long INTERVAL_NANOS = 1_000_000_000L;

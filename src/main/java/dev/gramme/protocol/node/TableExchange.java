@@ -22,9 +22,13 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the ring table, the bucket table and the access keys equal on all members. A member sends a table that it has
- * changed to some others, and exchanges tables with members whose digests differ from its own. Buckets and keys share a
- * digest. Of the bucket table, only the differences are sent: see {@link dev.gramme.protocol.catalogue}.
+ * Keeps the three tables of the control plane equal on all members: the ring, the bucket properties and the access
+ * keys. {@link ControlMessageHandler} calls it for each message with gossip.
+ *
+ * <p>A table spreads in two ways. A member that has changed one {@linkplain #push pushes} it to a few others. And all
+ * gossip carries two digests, one of the ring and one of the buckets and keys together, so that a member that
+ * {@linkplain #compare notices a difference} begins an exchange of {@link Message.Exchange}s. Of the bucket table, only
+ * the differences are sent: see {@link dev.gramme.protocol.catalogue}.
  */
 final class TableExchange {
     /** A changed table goes to this many members at once. The others receive it from them, or notice by its digest. */
@@ -37,7 +41,7 @@ final class TableExchange {
     private static final long EXCHANGE_INTERVAL_NANOS = 200_000_000L;
 
     /** Marks the digest of a member that has the same tables, but may have forgotten access keys with its disk. */
-    private static final long LACKING = 0x5DEECE66D1CE4E5BL;
+    private static final long MAY_LACK_KEYS = 0x5DEECE66D1CE4E5BL;
 
     /** A member's ring that can't be merged with ours. There is no use in trying again while the member keeps it. */
     private record Conflict(long ringHash, String text) {}
@@ -56,10 +60,10 @@ final class TableExchange {
     private long pushedBucketsHash;
     private long lastPushNanos;
 
-    /** Whether a member is from before format 14, and the {@link Swim#changes} for which that was found out. */
-    private boolean isMixed;
+    /** Whether any member {@linkplain BucketRegistry#isOlder is older}; cached until {@link Swim#changes} moves on. */
+    private boolean hasOlderMembers;
 
-    private long mixedChanges = -1;
+    private long olderMembersCheckedAt = -1;
     /** The digest of the ring table that was received last. */
     private long receivedRingHash;
 
@@ -97,16 +101,16 @@ final class TableExchange {
     void updateDigests() {
         long keysHash = accessKeys.savedHash();
         boolean lacksKeys = keysHash != 0 && keyAgreement.mayLack();
-        long ownHash = isMixed() ? buckets.hashOfOlderMembers() : buckets.hash();
-        swim.setTableHashes(ring.tableHash(), ownHash ^ keysHash ^ (lacksKeys ? LACKING : 0));
+        long ownHash = hasOlderMembers() ? buckets.hashOfOlderMembers() : buckets.hash();
+        swim.setTableHashes(ring.tableHash(), ownHash ^ keysHash ^ (lacksKeys ? MAY_LACK_KEYS : 0));
     }
 
-    private boolean isMixed() {
-        if (mixedChanges != swim.changes()) {
-            mixedChanges = swim.changes();
-            isMixed = swim.records().values().stream().anyMatch(BucketRegistry::isOlder);
+    private boolean hasOlderMembers() {
+        if (olderMembersCheckedAt != swim.changes()) {
+            olderMembersCheckedAt = swim.changes();
+            hasOlderMembers = swim.records().values().stream().anyMatch(BucketRegistry::isOlder);
         }
-        return isMixed;
+        return hasOlderMembers;
     }
 
     private long bucketsHash() {
@@ -148,7 +152,7 @@ final class TableExchange {
         if (table != null && !isOfAnotherRing(from, gossip)) {
             boolean hasNews = buckets.merge(table, now, effects);
             if (!table.segments().isEmpty()) {
-                // Pages follow each other for as long as they bring news.
+                // A large catalogue arrives in pages. One more round trip follows while they bring news.
                 boolean isFetchingBuckets =
                         (hasNews || (answers > 0 && table.buckets().isEmpty()))
                                 && buckets.table().differsFrom(table.segments());
@@ -187,13 +191,13 @@ final class TableExchange {
     }
 
     private boolean hasSameBuckets(Gossip gossip) {
-        return isOurs(gossip.bucketsHash()) || isOurs(gossip.bucketsHash() ^ LACKING);
+        return isOurs(gossip.bucketsHash()) || isOurs(gossip.bucketsHash() ^ MAY_LACK_KEYS);
     }
 
     /** The sender may not know of an older member that this node knows. Then it uses the newer hash. */
     private boolean isOurs(long digest) {
         long ofBuckets = digest ^ accessKeys.hash();
-        return ofBuckets == buckets.hash() || (isMixed() && ofBuckets == buckets.hashOfOlderMembers());
+        return ofBuckets == buckets.hash() || (hasOlderMembers() && ofBuckets == buckets.hashOfOlderMembers());
     }
 
     /** A member has answered a ping. */

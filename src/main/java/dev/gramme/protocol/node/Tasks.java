@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** The parts of a data plane that work with each tick, in their order. */
+/**
+ * The components of a data plane that do periodic work, in the order in which each {@link Event.Tick} reaches them.
+ * {@link PlaneComponents} fills the list. While any task is busy, {@link NextTick} makes the ticks frequent.
+ */
 final class Tasks {
     private final List<Consumer<EventContext>> ticks = new ArrayList<>();
     private final List<BooleanSupplier> busyChecks = new ArrayList<>();

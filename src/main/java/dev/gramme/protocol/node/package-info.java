@@ -27,12 +27,14 @@
  * dev.gramme.protocol.node.background.BackgroundController}, which admits background work. In production a lock guards
  * it.
  *
- * <p>Three parts have packages of their own:
+ * <p>These parts have packages of their own:
  *
  * <ul>
  *   <li>{@code node.transition}: how all members agree on a new ring without a leader.
  *   <li>{@code node.admin}: what operators can ask of a node.
  *   <li>{@code node.background}: how background work is throttled in favour of clients.
+ *   <li>{@code node.reads}: how a data plane keeps working while keys are read from the disk.
+ *   <li>{@code node.follow}: how the ring follows the size of a Kubernetes StatefulSet.
  * </ul>
  */
 @NullMarked

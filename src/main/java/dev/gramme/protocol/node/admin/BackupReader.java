@@ -40,12 +40,14 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Gives a backup what this node holds, one page at a time, so that no request blocks the loop for long. The reader
- * remembers nothing between pages. A write made meanwhile may be on a later page or missing, and each page shows the
- * state of one moment.
+ * Answers the {@link BackupRequest}s of a backup for the partitions of one data plane. The backup asks for one page at
+ * a time, so that no request blocks the loop for long, and pages are throttled like other background work.
+ *
+ * <p>The reader remembers nothing between pages. Each page shows the state of one moment, and a write made between two
+ * pages may be on a later one or missing.
  */
 public final class BackupReader {
-    /** Bytes of states read for one page, about; a single state may be larger. */
+    /** The approximate size of the states in one page; a single state may be larger. */
     static final int PAGE_BYTES = 256 << 10;
     /**
      * Hints of a partition for one owner that a page holds; if there are more, the page is marked as not complete.
@@ -142,7 +144,7 @@ public final class BackupReader {
         DiskReads reads = context.out().reads();
         switch (asked.section()) {
             case STATES, SNAPSHOT, DIGESTS -> {
-                // The page is dated by the event in which its read begins.
+                // The page is at least as new as the purge fence at the moment when its read begins.
                 long fence = clusterState.purgeFences().fence(partition);
                 int mostBytes = backgroundBudget.sliceBytes(PAGE_BYTES);
                 reads.readPage(

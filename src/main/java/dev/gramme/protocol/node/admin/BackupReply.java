@@ -6,7 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A page for a backup.
+ * A node's answer to a {@link BackupRequest}: one page of a partition. It comes with purge fences, by which a later
+ * restore can tell whether tombstones were purged since, so that the page could bring deleted values back.
  *
  * @param status OK; NOT_OWNER if the node does not own the partition by the settled ring, or lacks the snapshot that
  *     was asked for; STORAGE_BROKEN if it can't read its store; LACKING if it may have lost some of the partition.

@@ -16,7 +16,11 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
-/** Checks changes of the ring. An objection says what is in the way and what to do; it is empty if nothing is. */
+/**
+ * Checks whether a {@link StagedChange} is possible, given the ring and the state of the members. {@link ClusterAdmin}
+ * asks when an operator stages the change, and {@link RingPlanner} again for each plan. The answer is an
+ * <em>objection</em>: a text that says what is in the way and what to do, or an empty one if nothing is.
+ */
 final class ChangeValidator {
     private static final Pattern ZONE = Pattern.compile("[^\\p{Cntrl}\\s]{0,64}");
 

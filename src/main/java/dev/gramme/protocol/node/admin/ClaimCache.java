@@ -4,8 +4,9 @@ import dev.gramme.model.ring.Ring;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the last claim that another thread computed in advance, and computes any other claim itself. The result is the
- * same; only the time differs.
+ * Holds the answer to the last {@link ClaimRequest} that another thread has computed in advance. The claim, which
+ * assigns owners to partitions, can take long enough for a blocked control loop to look like a failed node. On a miss
+ * it is computed on the calling thread, with the same result.
  */
 public final class ClaimCache {
     private @Nullable ClaimRequest request;

@@ -19,7 +19,13 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Carries out one operator's command about the ring. */
+/**
+ * Carries out one {@link ClusterCommand} of an operator. {@link RingOperations} creates an instance for each command.
+ *
+ * <p>A ring is changed in three steps. The operator <em>stages</em> changes, such as a join or a leave, looks at the
+ * <em>plan</em> that {@link RingPlanner} makes of them, and <em>commits</em> it. The commit becomes a {@link Proposal},
+ * which {@code node.transition} carries out. It can be cancelled until a member has reached {@link Phase#LOCKED}.
+ */
 public final class ClusterAdmin {
     /** The share of a disk's free space that a plan may fill if no operator has reviewed it. Merges need the rest. */
     private static final double MAX_SHARE_OF_FREE_SPACE = 0.8;
@@ -62,13 +68,7 @@ public final class ClusterAdmin {
             return ClusterCommandOutcome.refused(
                     self + " knows no ring yet: wait until it has heard from a member, or ask a member");
         }
-        Proposal mine = transition.proposal();
-        if (mine != null
-                && transition.isLockAssumed()
-                && !isLockSeen(mine)
-                && isAnotherUp()
-                && transition.topology().serves(self)
-                && !(command instanceof ClusterCommand.Join)) {
+        if (shouldAskAnotherMember() && !(command instanceof ClusterCommand.Join)) {
             return ClusterCommandOutcome.refused(self + " has lost its disk during this change of the ring, and does"
                     + " not know how far it went: ask another member");
         }
@@ -82,6 +82,16 @@ public final class ClusterAdmin {
             case ClusterCommand.Follow follow -> follow(follow, propose);
             case ClusterCommand.Cancel ignored -> cancel(propose);
         };
+    }
+
+    /** Whether this node has lost its disk during a transition, and another member knows better how far that is. */
+    private boolean shouldAskAnotherMember() {
+        Proposal mine = transition.proposal();
+        return mine != null
+                && transition.isLockAssumed()
+                && !isLockSeen(mine)
+                && isAnotherUp()
+                && transition.topology().serves(self);
     }
 
     private ClusterCommandOutcome stage(ClusterCommand.Stage stage) {

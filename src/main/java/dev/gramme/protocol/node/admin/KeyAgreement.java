@@ -16,16 +16,18 @@ import java.util.function.Predicate;
 /**
  * Finds out whether a majority of the members has the same access keys as this node.
  *
- * <p>A node asks before each request that needs the permission {@code admin}, and after each change of the keys before
- * it answers. Two majorities have a member in common. So once the removal of a key is answered, no node lets that key
- * change anything about the cluster, even if it was down, paused or cut off meanwhile. Reads and writes of values do
- * not ask.
+ * <p>A node checks this before each request that needs the permission {@code admin}, and before it acknowledges a
+ * change of the keys. Two majorities have a member in common. So once the removal of a key is acknowledged, no node
+ * lets that key change anything about the cluster, even if the node was down, paused or cut off meanwhile. Reads and
+ * writes of values skip the check.
  *
- * <p>The questions are pings, whose answers bear the digest of the member's keys. A member with others exchanges them
- * with this node, and is asked again. Questions that come while others are in progress go out together.
+ * <p>The check sends a <em>wave</em> of pings to all members, whose answers carry the digest of their keys. A member
+ * with different keys exchanges them with this node, and is asked again in the next wave. Concurrent checks share their
+ * waves.
  *
- * <p>A node that may have lost its disk may have forgotten a removal that it had confirmed. Its word does not count
- * before it has compared its keys with half of the members, which together know of each removal, or with all others.
+ * <p>A node that may have lost its disk may have forgotten a removal that it had confirmed. It does not count towards a
+ * majority until it has compared its keys with half of the members, which together know of each removal, or with all
+ * others.
  */
 public final class KeyAgreement {
     /** The time for a majority to agree. A node that has just started needs most of it to find the others. */
@@ -80,7 +82,7 @@ public final class KeyAgreement {
         this.pings = pings;
         this.mayLack = mayLack;
         this.startedNanos = nowNanos;
-        // Far from the numbers of failure detection, and of other runs.
+        // The top bits keep these pings apart from those of failure detection, and the run id from other runs.
         this.firstSequence = 1L << 62 | runId >>> 24 << 20;
     }
 
@@ -102,18 +104,18 @@ public final class KeyAgreement {
         agreed.clear();
     }
 
-    /** An operator on this machine says that most members are permanently gone. It holds until a majority is back. */
+    /** Waives the majority until one is back, because an operator on this host says that most members are gone. */
     public void membersLost() {
         areMembersLost = true;
         remembering.clear();
     }
 
-    /** Whether this node may have forgotten keys, so that its word does not count. */
+    /** Whether this node may have forgotten keys, so that it does not count towards a majority. */
     public boolean mayLack() {
         return mayLack;
     }
 
-    /** @param remembers whether the word of the member counts */
+    /** @param remembers false if the member may have forgotten keys with its disk */
     public void sameKeys(NodeId member, boolean remembers) {
         compared.add(member);
         if (remembers) {
@@ -142,16 +144,16 @@ public final class KeyAgreement {
             return List.of();
         }
         KeyVoters voters = KeyVoters.of(situation.topology(), situation.records());
-        mayLack = mayLack && !isReminded(voters, now);
+        mayLack = mayLack && !hasRelearnedKeys(voters, now);
         areMembersLost = areMembersLost && !voters.isMajority(id -> id.equals(self) || remembering.contains(id));
         List<Effect> answers = new ArrayList<>();
         waiting.removeIf(question -> {
             KeyComparison result = compare(question, voters, situation);
-            boolean isOver = now.nanos() >= question.deadlineNanos()
-                    || result.isMajority()
-                            && (!question.toAll()
-                                    || areMembersLost
-                                    || result.others().stream().noneMatch(situation.isAlive()));
+            boolean isDecided = result.isMajority()
+                    && (!question.toAll()
+                            || areMembersLost
+                            || result.others().stream().noneMatch(situation.isAlive()));
+            boolean isOver = now.nanos() >= question.deadlineNanos() || isDecided;
             if (isOver) {
                 answers.add(new Effect.AccessKeysCompared(question.request(), result));
             }
@@ -161,7 +163,8 @@ public final class KeyAgreement {
         return answers;
     }
 
-    private boolean isReminded(KeyVoters voters, Now now) {
+    /** Whether this node has compared its keys with enough members to know every change that it may have forgotten. */
+    private boolean hasRelearnedKeys(KeyVoters voters, Now now) {
         SortedSet<NodeId> others = voters.all();
         boolean isAlone = !others.isEmpty() && others.stream().allMatch(self::equals);
         others.remove(self);

@@ -14,8 +14,8 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * The members whose word about the access keys counts, for each ring in use. During a transition both rings need a
- * majority.
+ * The members that count towards a majority in {@link KeyAgreement}, for each ring in use. During a transition both
+ * rings need a majority.
  *
  * <p>Members with a version that knows no access keys do not count: nobody can remove a key there, and their clients
  * need none.

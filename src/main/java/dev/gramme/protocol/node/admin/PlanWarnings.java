@@ -12,7 +12,10 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 
-/** The costs of a plan in safety and in traffic, one line each, for operators. */
+/**
+ * Writes the warnings of a {@link RingPlan}: what the change costs in safety and in traffic, one line each, for the
+ * operator to read before the commit. A <em>place</em> is one replica of one partition.
+ */
 final class PlanWarnings {
     /** A plan that moves more than this share of all places gets a warning. */
     private static final int MANY_MOVES_PERCENT = 50;

@@ -14,7 +14,11 @@ import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** The members of the ring after some changes, and the ring that they will have. */
+/**
+ * Applies staged changes to the members of the settled ring, and computes the next ring from the result, for {@link
+ * RingPlanner}. Most changes need a new {@linkplain ClaimRequest claim}, which reassigns partitions. A replacement
+ * alone does not, because the successor inherits the partitions of the old member.
+ */
 final class PlannedMembers {
     private final Ring settled;
     private final TreeMap<NodeId, RingMember> byId;

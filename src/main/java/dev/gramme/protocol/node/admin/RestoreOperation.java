@@ -45,7 +45,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores the records of a backup again, or reads them back.
+ * Handles {@link Event.Restore} for one data plane: stores a page of a backup's states, or, with {@link
+ * RestoreOptions#isCheck}, reads their keys to verify an earlier restore.
  *
  * <p>Most states are merged ({@link BackupRestore}), and are restored when they are durable at this node. A key of a
  * strong bucket goes to its proposer, like a client's write, and is restored when its owners have agreed. Only if all
@@ -64,7 +65,9 @@ public final class RestoreOperation {
         final RestoreOptions options;
         final PlaneEffects out;
         final List<KeptValue> kept = new ArrayList<>();
+        /** Starts at 1 for the request itself, so that it is not answered before all its parts have begun. */
         int openParts = 1;
+
         boolean isAnswered;
 
         Page(Event.Restore event, PlaneEffects out) {
@@ -88,7 +91,7 @@ public final class RestoreOperation {
     private final Replica replica;
     private final BackupRestore backupRestore;
     private final Coordinator coordinator;
-    /** The memory for request bodies bounds it. */
+    /** Bounded by the limit on the memory for request bodies. */
     private final Queue<Waiting> waiting = new ArrayDeque<>();
 
     private int inFlight;
@@ -209,7 +212,10 @@ public final class RestoreOperation {
         return !waiting.isEmpty();
     }
 
-    /** Begins the next writes and reads. Their answers begin none, because that may have to wait for the disk. */
+    /**
+     * Begins the next writes and reads. Their answers do not begin further ones, because an answer may be handled on a
+     * thread that must not wait for the disk.
+     */
     public void tick(EventContext context) {
         for (int room = MAX_IN_FLIGHT - inFlight;
                 room > 0 && bytesInFlight < MAX_BYTES_IN_FLIGHT && !waiting.isEmpty(); ) {

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * One site, as this node sees it.
+ * The status of one site (a zone that is a separate data centre) as this node sees it, for operators.
  *
  * @param members its members in either ring
  * @param up those of them that are up

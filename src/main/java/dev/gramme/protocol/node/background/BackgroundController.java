@@ -11,18 +11,19 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Admits a node's background work in slices, as fast as clients' latency allows: the admission controller of the Dynamo
- * paper, section 6.5. Not thread-safe.
+ * Throttles a node's background work to what clients' latency allows: the admission controller of the Dynamo paper,
+ * section 6.5. Each kind of work in each loop or thread has a {@link BackgroundBudget}. It asks the budget before each
+ * <em>slice</em>, a small amount of work measured in bytes, and reports afterwards what it has used. Not thread-safe.
  *
- * <p><b>Rate.</b> Without clients the rate is the highest. Under load it follows their latency: four times a second
- * the {@link AdaptiveRate} falls if more than one answer in a hundred was slow, and otherwise rises while work is
- * waiting. The rate never falls to zero, because postponed work piles up.
+ * <p><b>Rate.</b> Without clients the rate is the highest. Under load it follows their latency: four times a second the
+ * {@link AdaptiveRate} falls if more than one answer in a hundred was slow, and otherwise rises while work is waiting.
+ * The rate never falls to zero, because postponed work piles up.
  *
- * <p><b>Slow.</b> {@link SlowSamples} learns in quiet times what is usual. A node that has had no quiet time yet, such
- * as one that joins a busy cluster, learns it while the rate is at its minimum.
+ * <p><b>Baseline.</b> {@link SlowSamples} learns the usual latency while no background work runs. A node that has had
+ * no such quiet time yet, such as one that joins a busy cluster, learns it while the rate is at its minimum.
  *
- * <p><b>Turns.</b> Each loop and thread with work gets a slice in turn, whatever kind of work it does. A slice is a
- * fixed fraction of the rate, because a loop or a disk does nothing else while it handles one.
+ * <p><b>Fairness.</b> The budgets that are waiting get their slices round-robin, whatever their kind of work. A slice
+ * is a fixed fraction of the rate, because a loop or a disk does nothing else while it handles one.
  */
 public final class BackgroundController implements BackgroundAdmission {
     static final double IDLE_BYTES_PER_SECOND = 1 << 30;
@@ -55,7 +56,9 @@ public final class BackgroundController implements BackgroundAdmission {
     /** The longest time that a loop or thread waits after a slice, however large that was. */
     private static final long MAX_DEBT_NANOS = 2 * SECOND_NANOS;
 
-    /** Work that takes more than a slice at once, and does not keep others waiting for the rest. */
+    /**
+     * Work whose steps are larger than a slice. It delays other work by one slice only, and waits out the rest itself.
+     */
     private static final Set<BackgroundWork> OF_FILES = EnumSet.of(BackgroundWork.CHECKPOINTS, BackgroundWork.SCRUB);
 
     private final boolean isAdaptive;
@@ -65,8 +68,11 @@ public final class BackgroundController implements BackgroundAdmission {
     private boolean isStarted;
     private final AdaptiveRate rate = new AdaptiveRate();
 
+    /** When the next slice of any budget may begin. Each slice moves it on by its size divided by the rate. */
     private long nextSliceNanos;
+
     private long lastClientNanos;
+    /** Counts the admitted slices. The waiting budget whose last slice is the oldest goes next. */
     private long turns;
 
     private long windowNanos;
@@ -177,7 +183,7 @@ public final class BackgroundController implements BackgroundAdmission {
         private boolean isHeldBack;
         private long askedNanos;
         private long usedNanos;
-        /** How long it waited at that time for what it had used beyond slices. */
+        /** How long after {@link #usedNanos} this budget stays closed, because it has used more than its slices. */
         private long debtNanos;
         /** The number of its last turn. */
         private long turn;

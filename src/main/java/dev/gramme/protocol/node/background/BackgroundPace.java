@@ -1,6 +1,6 @@
 package dev.gramme.protocol.node.background;
 
-/** Whether background work gives way to clients. */
+/** Whether background work is throttled in favour of clients: the values of {@code --background-pace}. */
 public enum BackgroundPace {
     /** As fast as possible without clients noticing. */
     ADAPTIVE,

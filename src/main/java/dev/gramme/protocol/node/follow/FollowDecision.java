@@ -4,7 +4,7 @@ import dev.gramme.model.ring.NodeId;
 import java.util.List;
 
 /**
- * A node's decision after one poll.
+ * The result of one poll of the {@link SizeFollower}: what to do about the ring, and whether the node may stop.
  *
  * @param mayStop whether it has received SIGTERM, and need not wait any longer
  * @param stopObstacle what it waits for after SIGTERM; otherwise empty

@@ -8,7 +8,11 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Remembers since when the size, the zones and the absent members have been what they are. */
+/**
+ * Measures for the {@link SizeFollower} how long the StatefulSet's size and the pods' zones have been unchanged, and
+ * how long members have been absent. It compares these times with the {@link FollowTimings}, so that the rules need no
+ * clock.
+ */
 final class FollowTimers {
     private final FollowTimings timings;
     private final SortedMap<NodeId, Long> absentSinceNanos = new TreeMap<>();

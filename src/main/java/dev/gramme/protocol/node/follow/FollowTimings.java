@@ -3,7 +3,7 @@ package dev.gramme.protocol.node.follow;
 import java.time.Duration;
 
 /**
- * How long a node waits before it acts.
+ * How long a node that follows the size of a StatefulSet waits before it acts.
  *
  * @param stableSize how long a size must stay the same before the ring follows it
  * @param stableZones the same for zones. It is long, so that a rollout that changes all of them moves data once

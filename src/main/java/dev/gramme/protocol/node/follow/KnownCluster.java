@@ -10,7 +10,7 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ring and the nodes, as a control plane knows them.
+ * The control plane's knowledge of the ring and the nodes, as an input of the {@link SizeFollower}.
  *
  * @param liveness of all known nodes, in the ring or not
  * @param hasSites whether zones are data centres

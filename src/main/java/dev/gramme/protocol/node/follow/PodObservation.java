@@ -1,7 +1,8 @@
 package dev.gramme.protocol.node.follow;
 
 /**
- * The facts about a node that its control plane does not know.
+ * The facts about a node's own pod that the control plane does not know. The runtime reports them to the {@link
+ * SizeFollower} every second.
  *
  * @param isTerminating whether it had received SIGTERM before it read {@code size}
  * @param isComplete whether it is in the ring, and is not rebuilding a lost disk

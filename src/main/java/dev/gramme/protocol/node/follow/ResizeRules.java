@@ -16,7 +16,13 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Decides how the ring follows the size. Every pod finds the obstacles, but only the lowest one acts. */
+/**
+ * Decides which change makes the ring match the size of the StatefulSet: creating the first ring, or committing joins,
+ * leaves and changes of zones. It is a pure function of a {@link Situation}.
+ *
+ * <p>Every pod evaluates the rules, so that each can report what blocks a change. Only the member with the lowest
+ * ordinal acts, so that pods do not commit rival changes.
+ */
 final class ResizeRules {
     /** The zones of a node without {@code --zone}, and of a pod whose host has no label. */
     private static final List<String> NO_ZONES = List.of("default", RingMember.UNLABELLED_ZONE);

@@ -4,7 +4,7 @@ import dev.gramme.model.ring.RingMember;
 import dev.gramme.protocol.node.admin.ClusterCommand;
 import java.util.List;
 
-/** A node's next step towards a ring that matches the size. */
+/** A node's next step towards a ring that matches the size of its StatefulSet, as {@link ResizeRules} decides it. */
 public sealed interface RingStep {
     RingStep NONE = new None();
 

@@ -8,7 +8,8 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 
 /**
- * Everything that a decision depends on.
+ * The input of {@link ResizeRules} and {@link StopRules}, which the {@link SizeFollower} collects. The <em>size</em> is
+ * the number of pods that the StatefulSet asks for.
  *
  * @param size the last size that this node could read; {@link PodStatus#UNKNOWN_SIZE} if there was none
  * @param answers of the nodes that have answered the latest poll, this one included

@@ -10,7 +10,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Collects a {@link Situation} after each observation, by polling the other nodes if need be, and applies the rules.
+ * Makes the ring follow the size of a Kubernetes StatefulSet, and decides when a terminating pod may stop. See the
+ * essay of this package.
+ *
+ * <p>The control plane passes it a {@link PodObservation} every second. If there is no ring yet, a change is due or
+ * this pod is terminating, it first polls the other nodes for their {@link PodStatus}. It then applies {@link
+ * ResizeRules} and {@link StopRules} to the {@link Situation}, and reports a {@link FollowDecision}.
  */
 public final class SizeFollower {
     /** After this time, a poll ends without the answers that are missing. */

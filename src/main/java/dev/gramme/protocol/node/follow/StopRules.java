@@ -8,7 +8,14 @@ import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** Decides when a node that has received SIGTERM may stop. Until then it serves its peers. */
+/**
+ * Decides when a pod that has received SIGTERM may stop. Until then it serves its peers. It is a pure function of a
+ * {@link Situation}.
+ *
+ * <p>A <em>surplus</em> pod, whose ordinal is not below the size of the StatefulSet, is never started again. It waits
+ * until it has left the ring and handed off its data. Any other pod is only being restarted. It waits until the other
+ * owners of its partitions are up, so that they restart one at a time. If the whole set is stopping, no pod waits.
+ */
 final class StopRules {
     private StopRules() {}
 

@@ -4,7 +4,7 @@ import dev.gramme.model.ring.Ring;
 import dev.gramme.protocol.message.PodStatus;
 
 /**
- * The result of one attempt to read the size.
+ * The result of one attempt to read how many pods the StatefulSet asks for.
  *
  * @param pods 0 if the StatefulSet is gone; {@link PodStatus#UNKNOWN_SIZE} if the attempt failed
  * @param failure its cause and remedy; empty if there was none

@@ -10,7 +10,10 @@ import dev.gramme.protocol.message.PurgeRequest;
 import dev.gramme.protocol.node.Event;
 import java.util.List;
 
-/** Tells which keys an event is going to read, as far as the event itself shows that. */
+/**
+ * Finds the keys that an event is going to read, as far as the event itself shows that, so that {@link ParkedEvents}
+ * can load them first.
+ */
 final class EventKeys {
     private EventKeys() {}
 

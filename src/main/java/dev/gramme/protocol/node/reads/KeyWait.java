@@ -10,7 +10,11 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 
-/** Waits until some keys are in memory, and until earlier waits have ended. Then it has the plane resume its work. */
+/**
+ * The wait of one {@linkplain ParkedEvents parked event}. It loads the event's keys, a few at a time, and emits an
+ * {@link Effect.Resume} when they are in memory. A wait can also {@linkplain #follow follow} earlier ones, which keeps
+ * the requests for one key in order.
+ */
 final class KeyWait implements KeyLoads.Listener {
     private static final int MAX_LOADS_IN_FLIGHT = 16;
 

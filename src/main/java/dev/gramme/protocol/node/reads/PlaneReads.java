@@ -18,7 +18,11 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Turns the reads of a data plane's components into effects. Not thread-safe. */
+/**
+ * Implements the {@link DiskReads} port for a data plane: turns a component's read into an {@link Effect.Read}, which
+ * runs on another thread, and calls the component back on the loop. If the topology changes or the partition's data is
+ * lost during the read of a page, the result is discarded and the component starts over. Not thread-safe.
+ */
 public final class PlaneReads implements DiskReads {
     /** While so many pages are in flight, the loop reads further ones itself, and its queue holds back new requests. */
     static final int MAX_PAGES = 1_024;

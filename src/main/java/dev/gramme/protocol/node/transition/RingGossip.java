@@ -13,7 +13,11 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The news about the ring that members publish, and how they judge the news of others. */
+/**
+ * Functions for the gossip about the ring: the digest and the progress that a member publishes, and the checks that
+ * another member's ring belongs to the same cluster. A <em>lineage</em> is the number that identifies a cluster by its
+ * first ring ({@link Ring#lineageIfFirst}).
+ */
 public final class RingGossip {
     private RingGossip() {}
 
@@ -78,7 +82,10 @@ public final class RingGossip {
      */
     public static long lineage(PersistedTopology persisted) {
         Ring settled = persisted.table().settled();
-        return persisted.lineage() != 0 ? persisted.lineage() : settled.version() == 1 ? settled.lineageIfFirst() : 0;
+        if (persisted.lineage() != 0) {
+            return persisted.lineage();
+        }
+        return settled.version() == 1 ? settled.lineageIfFirst() : 0;
     }
 
     /**

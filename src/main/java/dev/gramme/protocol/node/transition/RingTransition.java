@@ -15,14 +15,19 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node's ring, and its progress with the transition: takes the steps that {@link TransitionRules} allow.
+ * The state machine of one member in a ring transition: its settled ring, the proposal that it uses, and the {@link
+ * Phase} that it has reached. {@link dev.gramme.protocol.node.RingAgreement} feeds it proposals and the progress of all
+ * members, and {@link #advance} takes the steps that {@link TransitionRules} allow. The essay of this package explains
+ * the phases.
  *
- * <p>This node reaches a phase when its own work is done. It publishes the phase when that is on the disk, too.
+ * <p>This state is in memory and may be ahead of the disk. Other members hear of a phase only once it is stored.
  */
 public final class RingTransition {
     private final NodeId self;
     private final TransitionRules rules;
+    /** By loop, the latest epoch for which the data plane has reported that it has answered all earlier requests. */
     private final long[] caughtUp;
+
     private Ring settled;
     private @Nullable Proposal proposal;
     private @Nullable Phase phase;
@@ -30,7 +35,9 @@ public final class RingTransition {
     private boolean isTransferring;
     private boolean isReadingNew;
     private boolean isLockAssumed;
+    /** Grows whenever requests must go to other owners than before. */
     private long epoch = 1;
+
     private Topology topology;
     private int gained;
     /** The rings that {@link #gained} was counted for. */
@@ -253,13 +260,11 @@ public final class RingTransition {
 
     private Topology snapshot() {
         boolean changing = proposal != null && !proposal.isWithdrawal();
-        return new Topology(
-                epoch,
-                settled,
-                changing ? proposal : null,
-                !changing ? null : isReadingNew ? Phase.READY : phase,
-                changing && isTransferring,
-                received(),
-                changing && isLockAssumed);
+        if (!changing) {
+            return new Topology(epoch, settled, null, null, false, received(), false);
+        }
+        // Reads switch to the new owners before this node has reached READY, which waits for the earlier reads.
+        Phase phaseForRouting = isReadingNew ? Phase.READY : phase;
+        return new Topology(epoch, settled, proposal, phaseForRouting, isTransferring, received(), isLockAssumed);
     }
 }

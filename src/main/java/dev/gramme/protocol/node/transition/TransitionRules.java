@@ -70,9 +70,19 @@ public class TransitionRules {
             return Step.WAIT;
         }
         return switch (phase) {
-            case PREPARED -> !isTransferring ? Step.PULL : work.receivedAll() ? Step.RECEIVE : Step.WAIT;
+            case PREPARED -> {
+                if (!isTransferring) {
+                    yield Step.PULL;
+                }
+                yield work.receivedAll() ? Step.RECEIVE : Step.WAIT;
+            }
             case RECEIVED -> Step.LOCK;
-            case LOCKED -> !isReadingNew ? Step.READ : work.caughtUp() ? Step.CONFIRM : Step.WAIT;
+            case LOCKED -> {
+                if (!isReadingNew) {
+                    yield Step.READ;
+                }
+                yield work.caughtUp() ? Step.CONFIRM : Step.WAIT;
+            }
             case READY -> Step.SETTLE;
         };
     }

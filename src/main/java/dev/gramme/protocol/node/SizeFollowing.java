@@ -15,15 +15,19 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Connects a {@link SizeFollower}, if the node has one, to the rest of the control plane. */
-final class Following implements SizeFollower.Out {
+/**
+ * Connects a {@link SizeFollower} to the control plane: gives it the current ring and members, and turns its output
+ * into effects. A node has a follower only if it was started with {@code --follow}, to make the ring track the size of
+ * a Kubernetes StatefulSet. A node without one still answers the polls of others.
+ */
+final class SizeFollowing implements SizeFollower.Out {
     private final ControlSettings settings;
     private final RingAgreement ring;
     private final List<Effect> effects = new ArrayList<>();
     private @Nullable SizeFollower follower;
     private boolean isSearching;
 
-    Following(ControlSettings settings, RingAgreement ring) {
+    SizeFollowing(ControlSettings settings, RingAgreement ring) {
         this.settings = settings;
         this.ring = ring;
     }
