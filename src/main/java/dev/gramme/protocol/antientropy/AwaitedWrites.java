@@ -6,7 +6,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** The writes of this node for which one exchange waits. */
+/**
+ * The local writes that an {@link Exchange} waits for, by their tokens. It does not end before the states that it has
+ * merged are durable.
+ */
 final class AwaitedWrites {
     private final WriteWaiter waiter;
     private final Set<Long> tokens = new HashSet<>();

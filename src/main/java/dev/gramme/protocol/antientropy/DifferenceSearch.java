@@ -13,8 +13,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the keys in which two owners of a partition differ: compares their trees, fetches the leaves that only the peer
- * has, and compares the others that differ, a few at a time. The peer answers questions about its side.
+ * Finds the keys in which this node and the peer of an {@link Exchange} differ. The exchange sends the questions that
+ * {@link #nextRequest} makes, and passes the answers back. The search has three stages:
+ *
+ * <ol>
+ *   <li>{@link TreeDiff} descends both Merkle trees to the leaves that differ.
+ *   <li>{@link MissingLeaves} fetches whole those leaves in which this node holds nothing.
+ *   <li>{@link LeafComparison} compares the keys and digests of the other leaves, a few at a time.
+ * </ol>
  */
 final class DifferenceSearch {
     /** Leaves whose keys are requested at a time. */

@@ -21,7 +21,14 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Begins the exchanges of one loop when they are due, and runs them, a few at a time. Not thread-safe. */
+/**
+ * Begins the anti-entropy {@link Exchange}s of one loop and drives them, a few at a time, as far as the budget of
+ * background work allows. The data plane calls it with each tick. Not thread-safe.
+ *
+ * <p>Exchanges come from three sources, in this order of priority: the rebuild of partitions of which this node has
+ * lost data ({@link PartitionRebuild}), an operator's request, and the regular {@link ExchangeSchedule}. A rebuild
+ * first tries to fetch the partition's file as a {@linkplain BulkCopies bulk copy}.
+ */
 public final class ExchangeInitiator {
     private final NodeId self;
     private final ExchangeLimits limits;
@@ -121,11 +128,11 @@ public final class ExchangeInitiator {
             proceed(exchange, event);
         }
         removeEnded(event);
-        begin(event);
+        beginDue(event);
     }
 
     /** Begins the exchanges that rebuild incomplete partitions. They come before all others. */
-    private void rebuild(EventContext event) {
+    private void beginRebuilds(EventContext event) {
         for (int i = 0; i < limits.atOnce() && hasRoom(); i++) {
             PartitionPeer next =
                     partitionRebuild.next(event.cluster(), this::isBeingCompared, event.nanos(), event.out());
@@ -163,7 +170,7 @@ public final class ExchangeInitiator {
         partitionRebuild.bulkCopyEnded(
                 pair.partition(), isInstalled, event.cluster().view().topology());
         adoptView(event.cluster().view(), event.nanos());
-        rebuild(event);
+        beginRebuilds(event);
     }
 
     private boolean isBeingCompared(int partition) {
@@ -184,8 +191,8 @@ public final class ExchangeInitiator {
         return false;
     }
 
-    private void begin(EventContext event) {
-        rebuild(event);
+    private void beginDue(EventContext event) {
+        beginRebuilds(event);
         while (hasRoom() && schedule.isAnyDue(event.nanos()) && backgroundBudget.isOpen(event.nanos())) {
             ExchangeSchedule.Request requested = schedule.takeRequested(event.nanos());
             PartitionPeer partitionPeer =
@@ -323,7 +330,7 @@ public final class ExchangeInitiator {
                 proceed(exchange, event);
             }
             removeEnded(event);
-            begin(event);
+            beginDue(event);
         }
 
         @Override
@@ -345,7 +352,7 @@ public final class ExchangeInitiator {
         }
         if (isAwaited) {
             removeEnded(event);
-            begin(event);
+            beginDue(event);
         }
     }
 }

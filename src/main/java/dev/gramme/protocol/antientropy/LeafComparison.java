@@ -42,16 +42,26 @@ record LeafComparison(
             if (own == null && other == null) {
                 return new LeafComparison(differing, missingThere, compared, until);
             }
-            int order = own == null ? 1 : other == null ? -1 : own.key().compareTo(other.key());
+            int order = order(own, other);
             if (own != null && order < 0) {
                 missingThere.add(own.key());
-            } else if (other != null && (own == null || order > 0 || own.digest() != other.digest())) {
-                differing.add(new Differing(other.key(), other.digest(), own == null || order > 0 ? 0 : own.digest()));
+            } else if (other != null && order > 0) {
+                differing.add(new Differing(other.key(), other.digest(), 0));
+            } else if (own != null && other != null && own.digest() != other.digest()) {
+                differing.add(new Differing(other.key(), other.digest(), own.digest()));
             }
             i += order <= 0 ? 1 : 0;
             j += order >= 0 ? 1 : 0;
             compared++;
         }
+    }
+
+    /** Compares by key. A list that has ended comes last. */
+    private static int order(@Nullable KeyDigest own, @Nullable KeyDigest other) {
+        if (own == null) {
+            return 1;
+        }
+        return other == null ? -1 : own.key().compareTo(other.key());
     }
 
     private static @Nullable KeyDigest at(List<KeyDigest> entries, int index, @Nullable Key until) {

@@ -10,7 +10,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads what a partition holds in some leaves of its Merkle tree, page by page. */
+/**
+ * Reads the states in some leaves of a partition's Merkle tree, page by page. A leaf is a range of tokens and the store
+ * is ordered by token, so each range of leaves is one scan. Exchanges, transfers and backups use it to read only the
+ * leaves that differ.
+ */
 public final class LeafScan {
     /** Reads the keys between two positions, as {@link OwnedStates#page} does. Fails if it can't. */
     @FunctionalInterface

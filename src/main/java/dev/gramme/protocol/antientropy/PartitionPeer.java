@@ -19,13 +19,14 @@ record PartitionPeer(int partition, NodeId peer) implements Comparable<Partition
      * equally often.
      */
     boolean isInitiatedBy(NodeId self) {
-        boolean firstById =
-                (hash(self.compareTo(peer) < 0 ? self : peer, peer.compareTo(self) < 0 ? self : peer) & 1) == 0;
-        return firstById == self.compareTo(peer) < 0;
+        boolean isSelfFirst = self.compareTo(peer) < 0;
+        long hashOfPair = isSelfFirst ? hash(self, peer) : hash(peer, self);
+        boolean doesFirstBegin = (hashOfPair & 1) == 0;
+        return doesFirstBegin == isSelfFirst;
     }
 
     /**
-     * Returns a part of {@code span} that is always the same for this pair. The parts of all pairs are spread evenly.
+     * Returns an offset within {@code span} that is fixed for this pair, so that exchanges are spread evenly over time.
      */
     long spread(NodeId self, long span) {
         return span <= 0 ? 0 : Long.remainderUnsigned(hash(self, peer) >>> 1, span);

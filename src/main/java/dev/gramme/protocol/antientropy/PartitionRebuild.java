@@ -84,7 +84,7 @@ final class PartitionRebuild {
     private final IncompletePartitions incompletePartitions;
     private final OwnedStates ownedStates;
     private final SortedMap<Integer, Rebuild> rebuilds = new TreeMap<>();
-    /** The partitions that lack only their comparisons. They come first. */
+    /** The partitions of which a bulk copy is installed. They come first, because little is left to do for them. */
     private final SortedSet<Integer> copied = new TreeSet<>();
 
     /** The partition that is checked next. */
@@ -144,6 +144,10 @@ final class PartitionRebuild {
                 && topology.settled().owns(self, partition);
     }
 
+    /**
+     * Returns the owner to compare with now; null if there is none. Once all are compared, it writes a barrier to the
+     * log, whose end marks the partition as complete.
+     */
     private @Nullable PartitionPeer check(int partition, ClusterState cluster, long nowNanos, Effects out) {
         ClusterView view = cluster.view();
         Rebuild rebuild = rebuild(partition, view.topology());

@@ -9,8 +9,9 @@ import java.util.BitSet;
 import java.util.List;
 
 /**
- * Builds the trees that exchanges and transfers need. Each tick builds a part of one tree, and any number of empty
- * trees before it.
+ * Builds the Merkle trees that exchanges and transfers ask for and that are {@linkplain MerkleTrees#isReady not ready}.
+ * Building reads the partition, so it is throttled as background work: each tick builds a part of one tree, after any
+ * empty trees that come before it.
  */
 public final class TreeBuildQueue {
     /** The cost of building a part of a tree, in bytes of states. */

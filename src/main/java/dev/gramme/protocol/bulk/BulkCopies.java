@@ -15,7 +15,11 @@ import java.util.function.BiPredicate;
 import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
 
-/** The bulk copies that one loop receives, at most one for each partition. Not thread-safe. */
+/**
+ * Starts and drives the {@link BulkCopy bulk copies} that one loop receives, at most one for each partition. A transfer
+ * or a rebuild calls {@link #start} to fetch a partition as a file, which is faster than merging its keys one by one.
+ * Whether or not that succeeds, it then continues key by key. Not thread-safe.
+ */
 public final class BulkCopies {
     /** Follows one copy. */
     @FunctionalInterface

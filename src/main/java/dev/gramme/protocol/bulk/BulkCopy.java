@@ -22,7 +22,13 @@ import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Fetches one partition's file piece by piece, checks it and installs it. After a failure it starts over. */
+/**
+ * Receives one partition's file from the {@link BulkSource} of another node. It requests and writes the file piece by
+ * piece, checks every state in it, and installs it. The steps that touch the disk run on another thread.
+ *
+ * <p>After a failure it starts over, up to {@link #ATTEMPTS} times. Giving up is harmless, because a bulk copy only
+ * saves work: see the essay of this package.
+ */
 final class BulkCopy implements Requester {
     /** How long a source may take to answer. It flushes its memtable before the first piece. */
     static final int TIMEOUT_MILLIS = 5_000;
@@ -65,9 +71,13 @@ final class BulkCopy implements Requester {
 
     private Step step = Step.READY_TO_ASK;
     private BulkStore.Incoming file;
+    /** The number by which the source knows this copy; it comes with the first piece. */
     private long copy = BulkRequest.NEW_COPY;
+    /** Where the next piece begins, in the source's encoding; empty before the first piece and after the last. */
     private Bytes position = Bytes.EMPTY;
+    /** The purge fence that the source had when it opened the file. */
     private long fence;
+
     private int failedCopies;
     private int unanswered;
     private long patienceEndsNanos;

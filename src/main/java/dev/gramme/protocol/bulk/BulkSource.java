@@ -17,7 +17,11 @@ import java.util.Iterator;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Sends the files of one loop's partitions to the nodes that ask for them. Not thread-safe. */
+/**
+ * The sending side of a {@link BulkCopy}: answers requests for the files of one loop's partitions, piece by piece, as
+ * background work. It keeps each file open between requests. It declines if its own partition is incomplete, small, or
+ * not much larger than what the receiver holds already. Not thread-safe.
+ */
 public final class BulkSource {
     private static final int MAX_PIECE_BYTES = 2 << 20;
 

@@ -15,9 +15,13 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks for the purged fences of all incomplete partitions of a loop, one after the other. A node that learns of a
- * missed purge sets the partition aside, and can install a copy only after the next checkpoint. If it learnt of each
- * purge with that partition's copy, it would need a checkpoint for each. Not thread-safe.
+ * Finds out early in which partitions this node has missed a purge of tombstones, by asking another owner of each
+ * incomplete partition for its purged fence. {@link BulkCopies} begins the survey when a copy reveals the first such
+ * purge. Not thread-safe.
+ *
+ * <p>This saves time. A node that learns of a missed purge moves the partition to quarantine, and can install a copy
+ * only after the next checkpoint. If it learnt of each purge only with that partition's copy, it would wait for one
+ * checkpoint per partition.
  */
 final class FenceSurvey implements Requester {
     private final NodeId self;

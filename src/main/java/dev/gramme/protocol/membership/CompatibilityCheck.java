@@ -10,8 +10,11 @@ import dev.gramme.protocol.message.Rumour;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Checks that another node belongs to this cluster, and that its record makes sense. */
-public record CompatibilityCheck(String cluster, int partitions) {
+/**
+ * Checks, when another node introduces itself, that it belongs to this cluster and that its record is valid. A node
+ * that fails a check is refused with the text that the check returns.
+ */
+public final class CompatibilityCheck {
     private static final Pattern ADDRESS =
             Pattern.compile("(?:\\[[0-9A-Za-z:.%]{2,64}]|[^:\\s\\[\\]/]{1,255}):([0-9]{1,5})");
 
@@ -27,6 +30,14 @@ public record CompatibilityCheck(String cluster, int partitions) {
      * that a node beyond it is refused with a reason.
      */
     private static final long MAX_INCARNATION = MemberRecord.MAX_INCARNATION / 2;
+
+    private final String cluster;
+    private final int partitions;
+
+    public CompatibilityCheck(String cluster, int partitions) {
+        this.cluster = cluster;
+        this.partitions = partitions;
+    }
 
     /** Returns why the sender can't be a member of this cluster, as text for its operator; empty if it can. */
     public String objection(Exchange exchange) {

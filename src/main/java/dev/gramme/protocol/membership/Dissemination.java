@@ -69,7 +69,7 @@ final class Dissemination {
         bySubject.tailMap(new Subject(rumour.member(), "")).values().stream()
                 .map(QueuedRumour::rumour)
                 .takeWhile(old -> old.member().equals(rumour.member()))
-                .filter(old -> isObsoleteBeside(rumour, old))
+                .filter(old -> supersedes(rumour, old))
                 .map(Subject::of)
                 .toList()
                 .forEach(this::remove);
@@ -77,13 +77,11 @@ final class Dissemination {
         put(Subject.of(rumour), new QueuedRumour(rumour, GossipCodec.size(rumour), 0, ++number));
     }
 
-    private static boolean isObsoleteBeside(Rumour fresh, Rumour old) {
+    private static boolean supersedes(Rumour fresh, Rumour old) {
         if (old.incarnation() != fresh.incarnation()) {
             return old.incarnation() < fresh.incarnation();
         }
-        return fresh instanceof Rumour.Accused(var m, var i, boolean down, var b)
-                && down
-                && old instanceof Rumour.Accused;
+        return fresh instanceof Rumour.Accused accused && accused.down() && old instanceof Rumour.Accused;
     }
 
     private void put(Subject subject, QueuedRumour queued) {

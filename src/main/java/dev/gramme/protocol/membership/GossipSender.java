@@ -8,7 +8,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Sends the messages of the membership protocol, each with some rumours. */
+/**
+ * Builds and sends the messages of {@link Swim}. Each carries some pending rumours ({@link Dissemination}) and the
+ * digests of this node's tables, by which the receiver notices that it differs.
+ */
 final class GossipSender {
     private final Members members;
     private final MembershipEffects out;

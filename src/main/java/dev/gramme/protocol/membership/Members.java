@@ -146,7 +146,7 @@ final class Members {
                 }
                 if (aboutSelf) {
                     refute(accused);
-                } else if (isVerdictFromAfar(accused)) {
+                } else if (isDownVerdictOfOtherSite(accused)) {
                     learn(new Rumour.Accused(accused.member(), accused.incarnation(), false, accused.accuser()));
                 } else {
                     learn(accused);
@@ -159,7 +159,7 @@ final class Members {
      * When a cut link returns, the other site reports all members of this one as down. That counts only as a suspicion,
      * or local requests would fail until they have refuted it.
      */
-    private boolean isVerdictFromAfar(Rumour.Accused accused) {
+    private boolean isDownVerdictOfOtherSite(Rumour.Accused accused) {
         return accused.down()
                 && timings.zoneRoundTripMillis() > 0
                 && isNear(accused.member())

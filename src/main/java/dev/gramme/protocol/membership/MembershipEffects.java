@@ -4,8 +4,8 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.message.Message;
 
 /**
- * Sends the messages of the membership protocol. Implementations must not deliver anything before the calling method
- * has returned.
+ * The port through which {@link Swim} and {@link Discovery} send messages. Implementations must not deliver anything
+ * before the calling method has returned.
  */
 public interface MembershipEffects {
     /** Sends one message, which may be lost. */

@@ -1,6 +1,10 @@
 package dev.gramme.protocol.membership;
 
-/** This node's own observations of one peer. It is never gossiped. */
+/**
+ * This node's own observations of one peer: when it was last heard, whether it answers pings, and since when it is
+ * down. Unlike the {@link MembershipTable} they are never gossiped, so a node can route around a peer that only it
+ * can't reach.
+ */
 final class PeerHealth {
     /**
      * For this time, a new member or one with a new address is not probed, and failures to send to it do not count,

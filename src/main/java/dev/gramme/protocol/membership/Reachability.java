@@ -6,7 +6,10 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** This node's own observations of its peers. It is never gossiped. */
+/**
+ * Holds the {@link PeerHealth} of each peer, and the set of <em>doubtful</em> peers: those that missed their last ping
+ * or could not be sent a message. {@link Swim} probes these more often. None of this is gossiped.
+ */
 final class Reachability {
     private final SortedMap<NodeId, PeerHealth> peers = new TreeMap<>();
     /** Kept apart, so that looking for doubtful members costs little in a large cluster. */

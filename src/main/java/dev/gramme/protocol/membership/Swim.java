@@ -13,8 +13,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One node's part of SWIM with Lifeguard: it probes the other members in turn, agrees with them on who is down, and
- * passes on what it hears. Not thread-safe. Randomness comes from a seed, and the time from {@link #advanceTime}, which
- * must be called first in each event.
+ * passes on what it hears. The essay of this package describes the protocol.
+ *
+ * <p>This is the entry point for the control plane, which passes it messages and ticks and reads the members' records.
+ * It keeps the timers; {@link MemberProbes} does the pinging, {@link Members} applies rumours, and {@link GossipSender}
+ * builds the messages.
+ *
+ * <p>Not thread-safe. Randomness comes from a seed, and the time from {@link #advanceTime}, which must be called first
+ * in each event.
  */
 public final class Swim {
     /**

@@ -36,8 +36,20 @@ public record Timings(
         int forgetMillis,
         boolean lifeguard,
         int zoneRoundTripMillis) {
-    public static final Timings DEFAULT =
-            new Timings(250, 150, 400, 50, 6, 3, 5_000, 10_000, 10_000, 0, 3_600_000, true, 0);
+    public static final Timings DEFAULT = new Timings(
+            /* periodMillis= */ 250,
+            /* directMillis= */ 150,
+            /* probeMillis= */ 400,
+            /* gossipMillis= */ 50,
+            /* suspicionPeriods= */ 6,
+            /* suspicionStretch= */ 3,
+            /* exchangeMillis= */ 5_000,
+            /* joiningNodeMillis= */ 10_000,
+            /* joinMillis= */ 10_000,
+            /* unansweredMillis= */ 0,
+            /* forgetMillis= */ 3_600_000,
+            /* lifeguard= */ true,
+            /* zoneRoundTripMillis= */ 0);
 
     /**
      * For connections that report what they can't deliver. A peer that is starting on a busy machine may accept

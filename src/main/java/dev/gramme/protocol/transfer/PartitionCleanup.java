@@ -25,7 +25,10 @@ public final class PartitionCleanup {
     static final int DROPS_PER_TICK = 8;
     /** A drop that the disk refused is tried again after this time. */
     static final int RETRY_MILLIS = 10_000;
-    /** The node's time between two pages that it hands off. It can't notice how long the owners' clients wait. */
+    /**
+     * The pause between two pages that a node hands off. It is fixed, because this node can't see the latency of the
+     * owners' clients.
+     */
     static final int PAGE_GAP_MILLIS = 50;
 
     /** Switches to a new actor for owned keys, because versions of the current one were dropped. */

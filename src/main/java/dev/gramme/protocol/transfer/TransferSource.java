@@ -23,8 +23,11 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Sends partitions to their new owners. A new owner must have the same proposal as this node. Then coordinators send it
- * every write that this node accepts from now on, so it misses nothing that is not in its pages.
+ * The sending side of a {@link PartitionTransfer}: answers a new owner's requests for pages of a partition, as
+ * background work. Apart from the requests that wait for admission, it keeps no state about a transfer.
+ *
+ * <p>It answers only a node with the same proposal as its own. Coordinators then send that node every write that this
+ * one accepts from now on, so it misses nothing that is not in its pages.
  */
 public final class TransferSource {
     /** The most bytes of states in a page, whatever the new owner requests; a page with one state may be larger. */

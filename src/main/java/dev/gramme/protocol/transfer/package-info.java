@@ -34,10 +34,10 @@
  *       quarantines its own data, promises the purge's fence, and then requests the page again.
  * </ul>
  *
- * <p><b>Pace.</b> The new owner limits how many partitions it copies at a time, and the size of a page. Both sides
- * yield to clients ({@link dev.gramme.protocol.core.BackgroundBudget}). The new owner asks later and for less; the
- * source sends smaller pages and lets requests wait. A request that has waited for half of its timeout is answered with
- * "ask later", so a transfer also succeeds at the lowest pace.
+ * <p><b>Throttling.</b> The new owner limits how many partitions it copies at a time, and the size of a page. Both
+ * sides yield to clients ({@link dev.gramme.protocol.core.BackgroundBudget}). The new owner asks later and for less;
+ * the source sends smaller pages and lets requests wait. A request that has waited for half of its timeout is answered
+ * with "ask later", so a transfer also succeeds at the lowest rate.
  *
  * <p><b>Dropping.</b> While the ring does not change, {@link PartitionCleanup} drops the partitions
  * that this node does not own, once their owners have the data ({@code HandoffBeforeDrop}). The node then continues as
