@@ -4,7 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The flags of the JVMs that this program starts: those that the launcher would set. */
+/**
+ * The JVM flags for the child processes of {@code gramme demo} and {@code gramme capacity} (see {@link OwnExecutable}).
+ * A user starts the program through the launcher, the shell script {@code gramme}, which tunes the JVM. Child processes
+ * bypass that script, so its flags are repeated here. The script gives the reasons for them.
+ */
 public final class JvmFlags {
     /** Limits a node's heap, because several nodes share one machine. */
     static final String HEAP = "-Xmx512m";
@@ -41,11 +45,12 @@ public final class JvmFlags {
         if (!given.matches("(?s).*-XX:\\+Use\\w*GC.*")) {
             flags.addAll(collector);
         }
+        // Keeps the C2 compiler from compiling the request path again into each of its callers.
         flags.add("-XX:FreqInlineSize=100");
         if (javaVersion >= 25) {
             flags.add("-XX:+UseCompactObjectHeaders");
         }
-        // The manifest of the jar allows that too, but a start cache fits only the same flag.
+        // The jar's manifest enables native access too, but the StartCache is valid only with this flag.
         if (javaVersion >= 22) {
             flags.add("--enable-native-access=ALL-UNNAMED");
         }
@@ -64,6 +69,10 @@ public final class JvmFlags {
                 .toList();
     }
 
+    /**
+     * The flags of a client command. Except in {@code bench}, the C2 compiler is reserved for very hot code and for
+     * checksums.
+     */
     public static List<String> ofClient(String command, int javaVersion) {
         List<String> flags = new ArrayList<>(List.of("-XX:+UseSerialGC", "-XX:-UsePerfData"));
         if (!command.equals("bench")) {

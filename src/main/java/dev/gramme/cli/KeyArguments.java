@@ -8,7 +8,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The arguments that name a bucket and a key, or a record of that key. */
+/**
+ * The picocli mixin for {@code BUCKET KEY [--sort SORT]}, which names a key or one of the sorted records beneath it.
+ * Its static methods percent-encode names for the paths of the REST API, and all commands use them.
+ */
 public final class KeyArguments {
     public static final String SORT_HELP = "Sort key of a record under KEY. The bucket must have records enabled.";
 
@@ -29,7 +32,11 @@ public final class KeyArguments {
     @Mixin
     public SortAsFlag sortAs = new SortAsFlag();
 
-    /** Returns {@code /v1/PLACE/bucket/key}, and for a record {@code /sort} behind it, percent-encoded. */
+    /**
+     * Returns the percent-encoded path {@code /v1/PLACE/BUCKET/KEY}, followed by {@code /SORT} for a record.
+     *
+     * @param place the resource, such as {@code kv} or {@code explain}
+     */
     public String path(String place) {
         return path(place, bucket, utf8(key), utf8(sortKey()));
     }
@@ -57,7 +64,7 @@ public final class KeyArguments {
     /** Empty for the value of the key itself. */
     private String sortKey() {
         if (sort == null && sortAs.isGiven()) {
-            throw sortAs.wrong("--sort-as has nothing to convert. Name a record with --sort.");
+            throw sortAs.usageError("--sort-as has nothing to convert. Name a record with --sort.");
         }
         String converted = sortAs.convert("--sort", sort);
         return converted == null ? "" : converted;

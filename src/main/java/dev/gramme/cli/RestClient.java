@@ -26,7 +26,9 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /**
- * The nodes that a client command may ask, from {@code --url}.
+ * The HTTP client of the commands, and the picocli mixin for the flags that configure it: {@code --url}, {@code --key},
+ * {@code --ca} and {@code --cert}. It is set up at the first request, because picocli fills in the fields after
+ * construction.
  *
  * <p>Any node can serve any request. If one can't be reached, does not answer in time, or reports that it can't take
  * requests now, the next one is asked. Unlike the Java client, a command asks each of its {@link Nodes} only once,
@@ -50,7 +52,7 @@ public final class RestClient {
             descriptionKey = "GRAMME_URL",
             description = "Addresses of nodes, separated by commas. If one can't be reached, the next one is"
                     + " tried.%nDefault: $GRAMME_URL, or else http://127.0.0.1:8080")
-    private List<String> given = List.of("http://127.0.0.1:8080");
+    private List<String> givenUrls = List.of("http://127.0.0.1:8080");
 
     @Option(
             names = "--ca",
@@ -76,8 +78,8 @@ public final class RestClient {
                     + " $GRAMME_CERT")
     private @Nullable Path certificate;
 
-    /** Whether the first answer was prepared for. */
-    private volatile boolean isPrepared;
+    /** Whether a background thread has been started to initialize Jackson. */
+    private volatile boolean isJsonWarmedUp;
 
     private @Nullable HttpClient client;
     private @Nullable Nodes nodes;
@@ -86,7 +88,7 @@ public final class RestClient {
     /** Returns a client for other nodes of the same cluster. */
     public RestClient to(String... others) {
         RestClient client = new RestClient();
-        client.given = List.of(others);
+        client.givenUrls = List.of(others);
         client.authorities = authorities;
         client.certificate = certificate;
         client.authorization = authorization();
@@ -101,7 +103,7 @@ public final class RestClient {
     private synchronized Nodes nodes() {
         if (nodes == null) {
             try {
-                nodes = new Nodes(given, this::client, this::authorization);
+                nodes = new Nodes(givenUrls, this::client, this::authorization);
             } catch (IllegalArgumentException e) {
                 throw new UnusableSettingException(
                         String.valueOf(e.getMessage()).replaceFirst("URL", "--url"));
@@ -121,7 +123,7 @@ public final class RestClient {
             if (key != null) {
                 authorization = "Bearer " + OwnSecret.ofFlag(key.strip());
             } else if (!nodes().basicAuthorization().isEmpty() || variable == null || certificate != null) {
-                // Nodes prefer a secret to a certificate, and the variable may be for other commands.
+                // --cert overrides GRAMME_KEY, because a node that gets both uses the secret.
                 authorization = nodes().basicAuthorization();
             } else {
                 authorization = "Bearer " + OwnSecret.ofVariable(variable);
@@ -256,9 +258,9 @@ public final class RestClient {
     }
 
     private <T> T answer(String path, Class<T> type, UnaryOperator<HttpRequest.Builder> request) {
-        if (!isPrepared) {
-            isPrepared = true;
-            // In a program that has just started, this takes as long as the first request.
+        if (!isJsonWarmedUp) {
+            isJsonWarmedUp = true;
+            // Jackson's start takes about as long as the first request, so the two run in parallel.
             Thread.ofPlatform().daemon().start(() -> Json.prepareToRead(type));
         }
         HttpResponse<byte[]> response = send(path, RequestFlags.DEFAULT_PATIENCE, request);

@@ -7,7 +7,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The flag that converts the sort keys in the other flags of a command. */
+/**
+ * The picocli mixin for {@code --sort-as}. It applies a {@link SortAs} conversion to the values of {@code --sort},
+ * {@code --from} and {@code --to}, so that the user can write {@code 42} for a sort key that is stored padded with
+ * zeros.
+ */
 public final class SortAsFlag {
     @Spec(Spec.Target.MIXEE)
     private @Nullable CommandSpec spec;
@@ -29,16 +33,16 @@ public final class SortAsFlag {
             return null;
         }
         if (value.isEmpty()) {
-            throw wrong(flag + " is empty. Give a sort key, or leave the flag out.");
+            throw usageError(flag + " is empty. Give a sort key, or leave the flag out.");
         }
         try {
             return kind == null ? value : kind.convert(value);
         } catch (IllegalArgumentException e) {
-            throw wrong(flag + " " + e.getMessage() + ".");
+            throw usageError(flag + " " + e.getMessage() + ".");
         }
     }
 
-    ParameterException wrong(String message) {
+    ParameterException usageError(String message) {
         return new ParameterException(Objects.requireNonNull(spec).commandLine(), message);
     }
 }

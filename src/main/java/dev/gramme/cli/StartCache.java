@@ -7,9 +7,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The program's classes as one JVM has loaded and linked them, in files that the build puts next to the jar: one for
- * nodes, which start in half the time with it, and one for client commands. {@code src/main/packages/start-cache.sh}
- * makes them, and the launcher uses them too.
+ * Finds the JVM's class archives (an AOT cache or CDS archives) for the child processes that {@link OwnExecutable}
+ * starts. A node starts in half the time with its archive.
+ *
+ * <p>{@code src/main/packages/start-cache.sh} puts the archives next to the jar: one for nodes and one for client
+ * commands. They fit only the JVM that made them, whose {@code release} file is saved as {@code gramme.jvm}. The
+ * launcher script makes the same choice as this class.
  */
 public final class StartCache {
     private StartCache() {}
@@ -22,7 +25,7 @@ public final class StartCache {
      */
     public static List<String> flags(Path program, Path javaHome, @Nullable String given) throws IOException {
         boolean chosen = given != null && given.matches("(?s).*(-Xshare|-XX:AOT|-XX:SharedArchive).*");
-        if (chosen || !isOf(program, javaHome)) {
+        if (chosen || !isMadeByJvm(program, javaHome)) {
             return List.of();
         }
         // A JVM whose other flags do not fit the cache starts without it. It need not warn about that.
@@ -35,12 +38,12 @@ public final class StartCache {
     /** As {@link #flags}, for a client command. */
     static List<String> ofClient(Path program, Path javaHome) throws IOException {
         Path cache = program.resolve("client.jsa").toAbsolutePath();
-        return isOf(program, javaHome) && Files.exists(cache)
+        return isMadeByJvm(program, javaHome) && Files.exists(cache)
                 ? List.of("-XX:SharedArchiveFile=" + cache, "-Xlog:cds*=off")
                 : List.of();
     }
 
-    private static boolean isOf(Path program, Path javaHome) throws IOException {
+    private static boolean isMadeByJvm(Path program, Path javaHome) throws IOException {
         Path release = javaHome.resolve("release");
         Path madeBy = program.resolve("gramme.jvm");
         return Files.exists(release) && Files.exists(madeBy) && Files.mismatch(release, madeBy) < 0;

@@ -8,7 +8,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** A command that returns its exit status, and may refuse its arguments. */
+/**
+ * The base class of the commands. Picocli fills in the fields of a subclass from the arguments and invokes
+ * {@code call()}, which returns an {@link ExitStatus}.
+ */
 @Command(mixinStandardHelpOptions = true)
 public abstract class Subcommand implements Callable<Integer> {
 
@@ -16,14 +19,14 @@ public abstract class Subcommand implements Callable<Integer> {
     protected @Nullable CommandSpec spec;
 
     /** Returns the exception that ends the command with a usage error. */
-    protected ParameterException wrong(String message) {
+    protected ParameterException usageError(String message) {
         return new ParameterException(Objects.requireNonNull(spec).commandLine(), message);
     }
 
     /** Ends the command with a usage error unless the condition holds. */
     protected void require(boolean condition, String otherwise) {
         if (!condition) {
-            throw wrong(otherwise);
+            throw usageError(otherwise);
         }
     }
 }

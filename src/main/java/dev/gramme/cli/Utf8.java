@@ -47,6 +47,11 @@ final class Utf8 {
     }
 
     /**
+     * Finds each argument in the raw command line, and decodes its bytes as UTF-8. Arguments are matched by their ASCII
+     * characters, which survive every locale. Data that a native executable has taken for options of its own, such as a
+     * key named {@code -Xmx1g}, is put back.
+     *
+     * @param decoded the arguments that {@code main} has received
      * @param commandLine all words, each followed by a zero byte, with the arguments last; null if the system does not
      *     provide them
      */
@@ -66,13 +71,13 @@ final class Utf8 {
             // arguments.
             do {
                 at--;
-            } while (at >= 0 && !sureLetters(words.get(at)).equals(sureLetters(given.get(i))));
+            } while (at >= 0 && !asciiPart(words.get(at)).equals(asciiPart(given.get(i))));
             exact[i] = at < 0 ? ascii(given.get(i)) : decode(words.get(at).getBytes(StandardCharsets.ISO_8859_1));
         }
         return exact;
     }
 
-    /** Returns the index of the word behind which nothing is an option of the virtual machine, or -1. */
+    /** Returns the index from which all arguments are the user's data and never options of the VM, or -1. */
     private static int startOfData(List<String> arguments) {
         return !arguments.isEmpty() && WITH_KEYS.contains(arguments.getFirst()) ? 0 : arguments.indexOf("--");
     }
@@ -85,7 +90,7 @@ final class Utf8 {
     }
 
     /** Removes the characters that depend on the locale's encoding, and the question marks that replace them. */
-    private static String sureLetters(String word) {
+    private static String asciiPart(String word) {
         return word.replaceAll("[^\\x01-\\x7e]|\\?", "");
     }
 

@@ -29,11 +29,21 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Makes one backup, from the first request to the manifest. The caller holds the lock of the archive. */
+/**
+ * Makes one backup for {@link BackupCommand}, which holds the lock of the archive. It finds the members, lets
+ * {@link ParallelBackup} write the data files, and finally writes the {@link Manifest}, without which the backup does
+ * not exist.
+ *
+ * <p>With {@code --consistent}, the keys of strong buckets are read from snapshots that the members take together
+ * ({@link SnapshotClient}), so that no transaction is half in the backup. If a snapshot fails, it is taken again.
+ */
 final class BackupRun {
     private static final long SECOND_TRY_MILLIS = 2_000;
-    /** The pauses between so many attempts outlast the snapshot of a killed backup. */
+    /** Enough attempts to wait until a snapshot that a killed backup has left on the nodes expires. */
     private static final int MAX_SNAPSHOT_ATTEMPTS = 8;
+
+    private static final long FIRST_SNAPSHOT_PAUSE_MILLIS = 250;
+    private static final long MAX_SNAPSHOT_PAUSE_MILLIS = 16_000;
 
     private final RestClient restClient;
     private final Archive archive;
@@ -51,7 +61,7 @@ final class BackupRun {
     private final BitSet wanted = new BitSet();
     private List<BackupSource> sources;
     private BackupOverview overview;
-    private boolean isAll;
+    private boolean hasAllMembers;
 
     /** @param incomplete the partitions that may lack records */
     record Outcome(Manifest manifest, long newFiles, long newBytes, List<Integer> incomplete) {}
@@ -61,7 +71,7 @@ final class BackupRun {
         this.archive = archive;
         this.nodeAlone = nodeAlone;
         this.concurrency = concurrency;
-        this.sources = sources();
+        this.sources = askMembers();
         this.overview = sources.getFirst().overview();
         if (nodeAlone) {
             overview.owns().forEach(wanted::set);
@@ -74,7 +84,7 @@ final class BackupRun {
         Manifest last = lastManifest();
         discardUploads();
         PreviousBackup previous = new PreviousBackup(archive, last, began);
-        Backup backup = isConsistent ? copySnapshot(previous, last == null, lock) : copy(previous);
+        ParallelBackup backup = isConsistent ? copySnapshot(previous, last == null, lock) : copy(previous);
         line.end(backup.progress());
         if (!archive.location().sync(Manifest.DATA)) {
             System.err.println("gramme: warning: the file system of " + archive + " can't fsync directories."
@@ -95,7 +105,7 @@ final class BackupRun {
                 incomplete.stream().boxed().toList());
     }
 
-    /** Also checks that it is of the same cluster. The names of data files do not tell. */
+    /** Returns the newest manifest, or null. It must be of the same cluster, because its files will be reused. */
     private @Nullable Manifest lastManifest() throws IOException {
         List<String> names = Manifest.names(archive);
         if (names.isEmpty()) {
@@ -125,8 +135,8 @@ final class BackupRun {
         }
     }
 
-    private Backup copy(PreviousBackup previous) throws IOException, InterruptedException {
-        Backup backup = new Backup(archive, overview.partitions(), previous, fetched);
+    private ParallelBackup copy(PreviousBackup previous) throws IOException, InterruptedException {
+        ParallelBackup backup = new ParallelBackup(archive, overview.partitions(), previous, fetched);
         BitSet again = read(backup);
         if (!again.isEmpty()) {
             // Perhaps the ring changed, or a node was restarting: try once more, with the current members.
@@ -134,36 +144,39 @@ final class BackupRun {
             if (again.equals(wanted)) {
                 unanswered.clear();
             }
-            sources = sources();
+            sources = askMembers();
             read(backup);
         }
         return backup;
     }
 
-    private BitSet read(Backup backup) throws IOException, InterruptedException {
-        BitSet again = backup.run(wanted, sources, isAll, concurrency, () -> line.show(backup.progress()));
+    private BitSet read(ParallelBackup backup) throws IOException, InterruptedException {
+        BitSet again = backup.run(wanted, sources, hasAllMembers, concurrency, () -> line.show(backup.progress()));
         created.putAll(backup.newFiles());
         return again;
     }
 
-    /** A snapshot takes memory while it lasts. So if much has to be copied, an ordinary pass comes first. */
-    private Backup copySnapshot(PreviousBackup previous, boolean isFirst, Location.Lock lock)
+    /**
+     * Copies from a snapshot. Nodes need memory for as long as they keep one, so if much may have to be copied, an
+     * ordinary copy comes first. Then only the changes since are read from the snapshot.
+     */
+    private ParallelBackup copySnapshot(PreviousBackup previous, boolean isFirst, Location.Lock lock)
             throws IOException, InterruptedException {
-        boolean needsPass = isFirst;
-        Backoff pauses = new Backoff(250, 16_000);
+        boolean needsOrdinaryCopy = isFirst;
+        Backoff pauses = new Backoff(FIRST_SNAPSHOT_PAUSE_MILLIS, MAX_SNAPSHOT_PAUSE_MILLIS);
         for (int attempt = 1; ; attempt++) {
-            if (needsPass) {
-                sources = sources();
+            if (needsOrdinaryCopy) {
+                sources = askMembers();
                 copy(previous);
             }
             unanswered.clear();
-            sources = sources();
+            sources = askMembers();
             overview = sources.getFirst().overview();
-            Backup backup = new Backup(archive, overview.partitions(), previous, fetched);
+            ParallelBackup backup = new ParallelBackup(archive, overview.partitions(), previous, fetched);
             String failure;
             try (SnapshotClient snapshot = new SnapshotClient(sources)) {
                 failure = snapshot.take();
-                needsPass = failure.isEmpty();
+                needsOrdinaryCopy = failure.isEmpty();
                 if (failure.isEmpty()) {
                     read(backup);
                     failure = snapshot.verify(backup.contributors());
@@ -183,8 +196,8 @@ final class BackupRun {
     }
 
     /** Returns the members of the ring that answer, and notes whether these are all. */
-    private List<BackupSource> sources() {
-        isAll = !nodeAlone;
+    private List<BackupSource> askMembers() {
+        hasAllMembers = !nodeAlone;
         if (nodeAlone) {
             return List.of(new BackupSource(restClient.to(restClient.urls().getFirst()), fetched));
         }
@@ -194,7 +207,7 @@ final class BackupRun {
                 answering.add(new BackupSource(restClient.to(member.url()), fetched));
             } catch (RestClient.RequestFailedException e) {
                 unanswered.add(member.id());
-                isAll = false;
+                hasAllMembers = false;
             }
         }
         if (answering.isEmpty()) {
@@ -205,7 +218,7 @@ final class BackupRun {
         return answering;
     }
 
-    private BackupManifest content(Backup backup, boolean isConsistent, boolean isIncomplete) {
+    private BackupManifest content(ParallelBackup backup, boolean isConsistent, boolean isIncomplete) {
         boolean duringTransactions = !isConsistent
                 && overview.buckets().stream().anyMatch(bucket -> "strong".equals(bucket.consistency()))
                 && sources.stream().anyMatch(source -> source.hasSeenTransactionSince(beganNanos));
@@ -232,7 +245,7 @@ final class BackupRun {
                 files);
     }
 
-    /** Deletes the files of this run that a later pass has replaced, or can't build on. */
+    /** Deletes the files that this run has written and no longer needs, for example after a failed snapshot. */
     private void deleteCreatedExcept(Stream<String> needed, Location.Lock lock)
             throws IOException, InterruptedException {
         Set<String> superseded = new HashSet<>(created.keySet());
@@ -242,7 +255,10 @@ final class BackupRun {
         Workers.forEach(superseded, "files removed", name -> archive.location().delete(Manifest.DATA + name));
     }
 
-    /** A writer that has taken the lock may have removed this backup's files, so then its manifest must not stay. */
+    /**
+     * Writes the manifest. If the lock was lost meanwhile, its new holder may have removed this backup's data files, so
+     * the manifest is deleted again.
+     */
     private void publish(Manifest manifest, Location.Lock lock) throws IOException {
         lock.confirm();
         Manifest.write(archive, manifest.name(), Json.tree(manifest.content()));
@@ -254,7 +270,10 @@ final class BackupRun {
         }
     }
 
-    /** Tells the members of a complete backup, for their metrics. The alert needs only one of them to know. */
+    /**
+     * Tells the members that a backup is complete, for their metrics and the alert about overdue backups. It is enough
+     * if one of them hears of it.
+     */
     void report(Duration overdueAfter) {
         for (BackupSource source : sources) {
             try {
@@ -265,7 +284,7 @@ final class BackupRun {
         }
     }
 
-    private void warn(Manifest manifest, Backup backup, BitSet missing) {
+    private void warn(Manifest manifest, ParallelBackup backup, BitSet missing) {
         if (Boolean.TRUE.equals(manifest.content().duringTransactions())) {
             System.err.println(
                     "gramme: transactions ran during this backup or just before it, so it may hold a part of one."

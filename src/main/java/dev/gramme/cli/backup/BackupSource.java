@@ -23,7 +23,15 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** A node that a backup reads from. Thread-safe. */
+/**
+ * One node as a backup sees it: a client for its {@code /v1/backup} API, shared by all {@link PartitionBackup}s. For a
+ * partition it fetches the root or the leaves of the Merkle tree, the hints, or the records page by page. It retries
+ * failed requests a few times, and then throws {@link UnavailableException}.
+ *
+ * <p>Each answer comes with <em>fences</em> ({@link PageFences}), which tell how recent it is compared with the purges
+ * of tombstones. They are collected here for each partition, so that a restore can later tell whether the backup could
+ * bring back deleted values. Thread-safe.
+ */
 final class BackupSource {
     private static final String ROOT = "Gramme-Root";
     private static final int TRIES = 3;
@@ -53,7 +61,7 @@ final class BackupSource {
     /** Not a monitor, because a virtual thread that waits in one occupies its carrier thread. */
     private final ReentrantLock checkingHints = new ReentrantLock();
 
-    private boolean hints;
+    private boolean hasHints;
     /** When the node was last asked whether it stores hints. */
     private long hintsCheckedNanos;
     /** Whether it answered then. */
@@ -104,7 +112,7 @@ final class BackupSource {
         this.fetchedBytes = fetchedBytes;
         this.overview = askOverview();
         this.pages = new PageClient(node, overview.pages());
-        this.hints = overview.hints() > 0;
+        this.hasHints = overview.hints() > 0;
         overview.owns().forEach(owns::set);
     }
 
@@ -153,11 +161,11 @@ final class BackupSource {
         checkingHints.lock();
         try {
             long now = nanoClock.getAsLong();
-            if (!hints && now - hintsCheckedNanos >= HINTS_RECHECK_NANOS) {
+            if (!hasHints && now - hintsCheckedNanos >= HINTS_RECHECK_NANOS) {
                 hintsCheckedNanos = now;
                 checkHints();
             }
-            return hints || !hintsKnown;
+            return hasHints || !hintsKnown;
         } finally {
             checkingHints.unlock();
         }
@@ -165,7 +173,7 @@ final class BackupSource {
 
     private void checkHints() {
         try {
-            hints = askOverview().hints() > 0;
+            hasHints = askOverview().hints() > 0;
             hintsKnown = true;
         } catch (RestClient.RequestFailedException seenAgain) {
             // The next request for hints shows what is wrong with the node.
@@ -255,7 +263,9 @@ final class BackupSource {
         private final PageRequest first;
         private List<Message.KeyState> records = List.of();
         private int taken;
+        /** The position of the next page: empty for the first one, and null after the last one. */
         private @Nullable String next = "";
+
         private @Nullable Key last;
 
         private Cursor(PageRequest first) {

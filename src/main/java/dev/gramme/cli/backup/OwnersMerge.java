@@ -13,7 +13,11 @@ import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.TreeMap;
 
-/** Reads the records of several owners in key order, and merges the states of each key. */
+/**
+ * Produces the records of a partition's backup file by a k-way merge of its replicas. It reads the owners that
+ * {@link PartitionBackup} has chosen side by side in key order, and merges the states of each key with each other and
+ * with the hints for that key.
+ */
 final class OwnersMerge {
     /** The next record of one owner. */
     private record Head(Message.KeyState record, BackupSource.Cursor cursor) {}
@@ -44,7 +48,10 @@ final class OwnersMerge {
             Key key = heads.isEmpty()
                     ? hints.firstKey()
                     : heads.element().record().key();
-            key = hints.lowerKey(key) == null ? key : hints.firstKey();
+            if (hints.lowerKey(key) != null) {
+                // A key that exists only in a hint comes first.
+                key = hints.firstKey();
+            }
             VersionSet state = hints.remove(key);
             while (!heads.isEmpty() && heads.element().record().key().equals(key)) {
                 Head head = heads.remove();

@@ -18,8 +18,11 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fetches backup pages from one node. Requests for small pages that arrive while another is in flight are batched into
- * one, which saves most HTTP requests and adds little latency. Thread-safe.
+ * Sends the {@link PageRequest}s of a {@link BackupSource} to its node.
+ *
+ * <p>An incremental backup makes many small requests from many threads, so these are batched as in a group commit. Each
+ * thread queues its request and takes the lock. The holder of the lock sends the queued requests as one HTTP request,
+ * and the other threads usually find their answers when they get the lock. Thread-safe.
  */
 final class PageClient {
     /** The most pages that a node returns in one response. */
@@ -28,7 +31,7 @@ final class PageClient {
     private static final int MAX_CHARACTERS = 4_000;
 
     private final RestClient node;
-    private final boolean sendsTogether;
+    private final boolean supportsBatches;
     private final Queue<Waiting> queue = new ConcurrentLinkedQueue<>();
     /** Fair, so that threads whose answers have arrived continue before the next request is sent. */
     private final ReentrantLock sending = new ReentrantLock(true);
@@ -68,15 +71,15 @@ final class PageClient {
         }
     }
 
-    /** @param sendsTogether whether the node answers requests for several pages */
-    PageClient(RestClient node, boolean sendsTogether) {
+    /** @param supportsBatches whether the node answers requests for several pages */
+    PageClient(RestClient node, boolean supportsBatches) {
         this.node = node;
-        this.sendsTogether = sendsTogether;
+        this.supportsBatches = supportsBatches;
     }
 
     /** @throws dev.gramme.cli.RestClient.RequestFailedException if the node does not answer */
     Answer ask(PageRequest request) {
-        if (!sendsTogether || !request.isSmall()) {
+        if (!supportsBatches || !request.isSmall()) {
             return new Answer(get(request.path()));
         }
         Waiting mine = new Waiting(request);

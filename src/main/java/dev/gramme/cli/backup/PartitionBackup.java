@@ -21,19 +21,26 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Backs up one partition into one file, which holds the merged records of all its owners.
+ * Backs up one partition into one file, which holds the merged records of all its owners. {@link ParallelBackup} runs
+ * one instance for each partition.
  *
- * <p>Hints are read first, then the owners. So a hint that is delivered in the meantime is still found, at its owner.
+ * <ol>
+ *   <li>Read the hints that any member stores for the partition. They come first, so that a hint that is delivered in
+ *       the meantime is still found, at its owner.
+ *   <li>Group the owners by the roots of their Merkle trees. Owners with the same root hold the same records, so only
+ *       one of each group is read, or the next one if it fails.
+ *   <li>If all owners agree, there are no hints, and the {@link PreviousBackup} has that root, reuse its files.
+ *   <li>Otherwise fetch the leaves that have changed ({@link PartitionChanges}), or the whole partition, and merge the
+ *       states of each key ({@link OwnersMerge}). The owners themselves will converge to the same result, because
+ *       merging is commutative, associative and idempotent.
+ * </ol>
  *
- * <p>Owners whose Merkle trees have the same root hold the same records, and only one of them is read, or the next one
- * if it fails. Owners that differ are read side by side, and the states of each key are merged. The owners themselves
- * will converge to the same result, because merging is commutative, associative and idempotent. If little has changed
- * since the last backup, only that is read ({@link PartitionChanges}).
+ * <p>A large fetch needs a permit from a semaphore that all partitions share.
  */
 final class PartitionBackup {
     /**
-     * How often to read a partition whose pages are torn. If they always are, an owner may run on an older copy of its
-     * disk without having noticed it yet.
+     * How often to read a partition while one node has purged tombstones that another still has
+     * ({@link PageFences#isTorn}). If that persists, an owner may be running on an older copy of its disk.
      */
     static final int MAX_ATTEMPTS = 3;
 
@@ -50,17 +57,19 @@ final class PartitionBackup {
     private boolean hintsMissing;
     private boolean ownerMissing;
     private boolean moved;
-    private Copy copy = Copy.NONE;
+    private Permit permit = Permit.NONE;
     /** The owners that have not failed, in groups of which only one must be read. */
     private List<List<BackupSource>> groups = List.of();
 
     /**
      * Whether this holds a permit of {@link #copies}. The permit is kept until the end, so that no attempt waits twice.
      */
-    private enum Copy {
+    private enum Permit {
+        /** No permit has been needed so far. */
         NONE,
-        WAITS,
-        PERMITTED
+        /** A permit is needed, but none was free. */
+        AWAITED,
+        HELD
     }
 
     /**
@@ -106,7 +115,7 @@ final class PartitionBackup {
         return created;
     }
 
-    /** Returns the fence of the file: its records are at least this recent. */
+    /** Returns the fence for the manifest, which tells a restore how old the records are compared with purges. */
     private long fence() {
         return fences().fence(allMembers && !hintsMissing && !ownerMissing);
     }
@@ -131,7 +140,7 @@ final class PartitionBackup {
     }
 
     /**
-     * Call {@link #releaseCopy} afterwards.
+     * Call {@link #releasePermit} afterwards.
      *
      * @return null if no owner answers, or if the whole backup has failed
      */
@@ -146,8 +155,8 @@ final class PartitionBackup {
     }
 
     /** Lets another partition be copied. If this one failed, {@code hasFailed} must say so before. */
-    void releaseCopy() {
-        if (copy == Copy.PERMITTED) {
+    void releasePermit() {
+        if (permit == Permit.HELD) {
             copies.release();
         }
     }
@@ -157,9 +166,9 @@ final class PartitionBackup {
      */
     private @Nullable Result read() throws IOException {
         Result result = attempt();
-        if (copy == Copy.WAITS) {
+        if (permit == Permit.AWAITED) {
             copies.acquireUninterruptibly();
-            copy = Copy.PERMITTED;
+            permit = Permit.HELD;
             warnings.clear();
             hintsMissing = false;
             ownerMissing = false;
@@ -174,11 +183,11 @@ final class PartitionBackup {
         members.forEach(member -> member.beginAttempt(partition));
         boolean mayBeHinted = members.stream().anyMatch(BackupSource::mayHaveHints);
         SortedMap<Key, VersionSet> hints = mayBeHinted ? hints() : new TreeMap<>();
-        Map<Long, List<BackupSource>> byRoot = owners(!mayBeHinted);
+        Map<Long, List<BackupSource>> byRoot = owners(/* recent= */ !mayBeHinted);
         if (byRoot.size() > 1 && !mayBeHinted) {
             // Perhaps the owners differ only because a write came between their answers.
             members.forEach(member -> member.beginAttempt(partition));
-            byRoot = owners(false);
+            byRoot = owners(/* recent= */ false);
         }
         groups = groups(byRoot.values());
         if (byRoot.isEmpty()) {
@@ -194,13 +203,16 @@ final class PartitionBackup {
         }
         PartitionChanges changes =
                 PartitionChanges.find(partition, partitions, previous, byRoot.values(), hints.keySet());
-        if ((changes == null || changes.isLarge()) && copy == Copy.NONE) {
-            copy = copies.tryAcquire() ? Copy.PERMITTED : Copy.WAITS;
+        if ((changes == null || changes.isLarge()) && permit == Permit.NONE) {
+            permit = copies.tryAcquire() ? Permit.HELD : Permit.AWAITED;
         }
-        return copy == Copy.WAITS || hasFailed.getAsBoolean() ? null : fetch(groups, hints, changes);
+        return permit == Permit.AWAITED || hasFailed.getAsBoolean() ? null : fetch(groups, hints, changes);
     }
 
-    /** Owners that hold the same now may have differed when their snapshots were taken. */
+    /**
+     * Returns the groups of which one owner each must be read. With snapshots, each owner is a group of its own,
+     * because owners that agree now may have differed when their snapshots were taken.
+     */
     private List<List<BackupSource>> groups(Collection<List<BackupSource>> byRoot) {
         if (members.stream().noneMatch(BackupSource::hasSnapshot)) {
             return new ArrayList<>(byRoot);

@@ -33,11 +33,12 @@ final class PreviousBackup {
     private static final Duration TIME_STEP = Duration.ofSeconds(2);
     /**
      * The first backup of each hour verifies one file in 31, chosen by the hour. Since 31 is prime, backups at any
-     * steady interval eventually verify every file. After more than {@link #RARE}, a backup verifies all files.
+     * steady interval eventually verify every file. If the last backup is older than {@link #VERIFY_ALL_AFTER}, all
+     * files are verified.
      */
     static final int TURNS = 31;
 
-    private static final Duration RARE = Duration.ofDays(8);
+    private static final Duration VERIFY_ALL_AFTER = Duration.ofDays(8);
 
     private final Archive archive;
     /** The files that this process has written or verified. */
@@ -45,9 +46,12 @@ final class PreviousBackup {
 
     private final Map<Integer, BackupManifest.File> files = new TreeMap<>();
     private final Map<Integer, String> summarised = new ConcurrentHashMap<>();
+    /** When the last backup ended. A file that was modified later is verified before it is reused. */
     private final Instant written;
+    /** The hours since the epoch, which decide whose files are verified (see {@link #TURNS}). */
     private final long turn;
-    private final boolean readsAll;
+
+    private final boolean verifiesAll;
     private final boolean isNewTurn;
 
     /**
@@ -61,7 +65,7 @@ final class PreviousBackup {
         }
         this.written = last == null ? Instant.MIN : ended(last);
         this.turn = Duration.between(Instant.EPOCH, now).toHours();
-        this.readsAll = written.isBefore(now.minus(RARE));
+        this.verifiesAll = written.isBefore(now.minus(VERIFY_ALL_AFTER));
         this.isNewTurn = last == null || Manifest.timeOf(last.name()).isBefore(now.truncatedTo(ChronoUnit.HOURS));
     }
 
@@ -123,7 +127,7 @@ final class PreviousBackup {
      */
     boolean isUnchanged(BackupManifest.File file) {
         BackupManifest.Changes changes = file.changes();
-        boolean isItsTurn = readsAll || (isNewTurn && (file.partition() + turn) % TURNS == 0);
+        boolean isItsTurn = verifiesAll || (isNewTurn && (file.partition() + turn) % TURNS == 0);
         return isUnchanged(file.file(), file.bytes(), file.sha256(), isItsTurn)
                 && (changes == null || isUnchanged(changes.file(), changes.bytes(), changes.sha256(), isItsTurn));
     }

@@ -1,6 +1,6 @@
 package dev.gramme.cli.backup;
 
-import dev.gramme.cli.Repeating;
+import dev.gramme.cli.RepeatingTask;
 import dev.gramme.cli.location.Location;
 import dev.gramme.cli.location.Upload;
 import java.io.Closeable;
@@ -13,8 +13,11 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An empty file that tells {@link Pruning} that a backup is being read. A reader writes its mark and then looks for the
- * manifest; pruning deletes the manifest and then looks for marks. So at least one of them sees the other.
+ * An empty file in the archive that protects a backup from {@link Pruning} while a restore or an export reads it. The
+ * reader renews the file every few minutes, and deletes it at the end.
+ *
+ * <p>No lock is needed. A reader writes its mark and then looks for the manifest; pruning deletes the manifest and then
+ * looks for marks. So at least one of them sees the other.
  */
 public final class ReaderMark implements Closeable {
     /** The mark of a killed reader protects its backup for so long, and so lets it resume. */
@@ -26,7 +29,7 @@ public final class ReaderMark implements Closeable {
     private final Location location;
     private final String file;
     /** Null if the location is read-only. */
-    private @Nullable Repeating renewals;
+    private @Nullable RepeatingTask renewals;
 
     private ReaderMark(Location location, String backup) {
         this.location = location;
@@ -37,7 +40,7 @@ public final class ReaderMark implements Closeable {
         ReaderMark mark = new ReaderMark(location, backup);
         try {
             mark.write();
-            mark.renewals = new Repeating(RENEWAL, mark::write);
+            mark.renewals = new RepeatingTask(RENEWAL, mark::write);
         } catch (IOException readOnly) {
             System.err.println("gramme: warning: can't write to " + location.describe("")
                     + ", so a backup with --keep may remove " + backup + " while it is read");

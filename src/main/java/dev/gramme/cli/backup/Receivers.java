@@ -10,13 +10,21 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.LongStream;
 
 /**
- * Chooses the members that take the pages of a restore: those of the newest version that accept the page's age. Members
- * differ in that, because one that has joined or lost its disk does not know which earlier purges were internal.
- * Thread-safe.
+ * Chooses the members to which a restore sends its pages. Two things can rule a member out:
+ *
+ * <ul>
+ *   <li>During a rolling upgrade, only the members with the newest restore features are used.
+ *   <li>A member refuses a page whose fence, a measure of its age, is older than the member's purges of tombstones
+ *       ({@link dev.gramme.protocol.core.PurgeFences}). Purges of the cluster's internal keys are exempt, but a member
+ *       that has joined or lost its disk does not know which earlier purges were internal. So it may refuse a page that
+ *       the others accept.
+ * </ul>
+ *
+ * <p>Thread-safe.
  */
 final class Receivers {
     /** Nodes that know this format of pages also agree on restored strong keys, and read restored records back. */
-    private static final int FORMAT_OF_CHECKS = 4;
+    private static final int FORMAT_WITH_READ_BACK = 4;
 
     private final RestClient nodes;
     /** The members that have answered, by URL. */
@@ -30,17 +38,20 @@ final class Receivers {
         this.nodes = nodes;
         members.putAll(answers);
         this.newest = new LinkedHashMap<>(answers);
-        newest.values()
-                .removeIf(member -> reportKeptKeys() ? !member.keptKeys() : areChecking() && !isChecking(member));
+        if (reportKeptKeys()) {
+            newest.values().removeIf(member -> !member.keptKeys());
+        } else if (canReadBack()) {
+            newest.values().removeIf(member -> !readsBack(member));
+        }
     }
 
-    private static boolean isChecking(BackupOverview member) {
-        return member.format() >= FORMAT_OF_CHECKS;
+    private static boolean readsBack(BackupOverview member) {
+        return member.format() >= FORMAT_WITH_READ_BACK;
     }
 
     /** Whether they can read restored records back. */
-    boolean areChecking() {
-        return members.values().stream().anyMatch(Receivers::isChecking);
+    boolean canReadBack() {
+        return members.values().stream().anyMatch(Receivers::readsBack);
     }
 
     /** Whether they report kept keys, and restore transaction records. */
@@ -50,7 +61,7 @@ final class Receivers {
 
     /** The number of members that know neither transactions nor the command that restores a strong key. */
     long olderMembers() {
-        return members.values().stream().filter(member -> !isChecking(member)).count();
+        return members.values().stream().filter(member -> !readsBack(member)).count();
     }
 
     RestClient all() {
@@ -70,6 +81,7 @@ final class Receivers {
         return urls.isEmpty() ? Optional.empty() : Optional.of(client(urls));
     }
 
+    /** Returns the highest minimum among this cluster's partitions that overlap a partition of the backup. */
     private long minimumFence(BackupOverview member, int partition, int partitions) {
         long here = member.partitions();
         long first = partition * here / partitions;
@@ -80,7 +92,10 @@ final class Receivers {
                 .orElse(0);
     }
 
-    /** A member that lacks the latest promise may run on an older disk, and may not know what was purged since. */
+    /**
+     * Returns the oldest fence that the member accepts. Its own figure counts only if it has promised the same fence as
+     * the most advanced member. Otherwise it may be running on an older disk, and not know what was purged since.
+     */
     private long minimumFence(BackupOverview member, int partition) {
         long promised = members.values().stream()
                 .mapToLong(each -> each.stamps().getOrDefault(partition, 0L))

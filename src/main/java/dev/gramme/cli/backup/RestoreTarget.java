@@ -4,8 +4,8 @@ import dev.gramme.api.Bucket;
 import dev.gramme.api.BucketChange;
 import dev.gramme.api.Json;
 import dev.gramme.api.backup.BackupOverview;
+import dev.gramme.cli.BucketProbe;
 import dev.gramme.cli.KeyArguments;
-import dev.gramme.cli.KnownKey;
 import dev.gramme.cli.MemberAddress;
 import dev.gramme.cli.ProblemText;
 import dev.gramme.cli.ProgressLine;
@@ -35,7 +35,11 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** The cluster that receives a backup. Thread-safe. */
+/**
+ * The cluster into which a backup is restored. It tells the {@link RestorePlan} which buckets exist, and makes the
+ * requests of the restore: it sets bucket properties, sends pages, and waits for hints to be delivered. Writes are
+ * retried, and spread over the members that were up at the start ({@link Receivers}). Thread-safe.
+ */
 final class RestoreTarget implements RestorePlan.Target {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final long FIRST_PAUSE_MILLIS = 100;
@@ -116,7 +120,7 @@ final class RestoreTarget implements RestorePlan.Target {
         return new FirstRestoreMark(nodes, source);
     }
 
-    /** Whether some keys may have no owner that can restore them in a round. */
+    /** Whether all owners of some strong key may run an older version, which merges it instead of agreeing on it. */
     boolean mayMergeStrongKeys() {
         return receivers.olderMembers() >= Math.min(replicas(), eachNode.size());
     }
@@ -144,7 +148,7 @@ final class RestoreTarget implements RestorePlan.Target {
 
     @Override
     public boolean hasValues(String bucket, boolean otherwise) {
-        return KnownKey.mayHaveValues(bucket, nodes, otherwise);
+        return BucketProbe.mayHaveValues(bucket, nodes, otherwise);
     }
 
     /** Returns the properties by the names of their buckets. */
@@ -180,29 +184,8 @@ final class RestoreTarget implements RestorePlan.Target {
      * @param isDeclared whether a bucket without properties of its own gets all of them, except for default quorums
      */
     void set(BucketProperties bucket, boolean isDeclared, Duration giveUp) throws InterruptedException {
-        BucketProperties before =
-                buckets.getOrDefault(bucket.bucket(), BucketProperties.defaults(bucket.bucket(), replicas()));
-        boolean isWhole = isDeclared && !buckets.containsKey(bucket.bucket());
-        Map<String, List<String>> indexes = new TreeMap<>();
-        bucket.indexes().all().forEach(index -> indexes.put(index.name(), index.fields()));
-        TableDefinition table = bucket.table();
-        // Newer fields are always left out if they have their defaults, because older nodes do not know them.
-        BucketChange change = new BucketChange(
-                null,
-                isWhole || bucket.policy() != before.policy() ? bucket.policy().text() : null,
-                bucket.resolvesToLatest() && !before.resolvesToLatest() ? "latest" : null,
-                null,
-                isWhole && bucket.r() != BucketProperties.DEFAULT_QUORUM ? bucket.r() : null,
-                isWhole && bucket.w() != BucketProperties.DEFAULT_QUORUM ? bucket.w() : null,
-                isWhole && bucket.isLocal() ? "local" : null,
-                isWhole || bucket.ttlSeconds() != before.ttlSeconds() ? bucket.ttlSeconds() : null,
-                null,
-                bucket.hasRecords() && !before.hasRecords() ? true : null,
-                indexes.size() > before.indexes().all().size() ? indexes : null,
-                table == null ? null : table.text(),
-                null,
-                null);
-        String error = insist(
+        BucketChange change = changeTo(bucket, isDeclared);
+        String error = sendWithRetries(
                         receivers.all(),
                         "PUT",
                         KeyArguments.bucketPath(bucket.bucket()),
@@ -217,17 +200,54 @@ final class RestoreTarget implements RestorePlan.Target {
     }
 
     /**
+     * A null field is left as it is. Newer fields with default values are always null, because older nodes do not know
+     * them.
+     */
+    private BucketChange changeTo(BucketProperties bucket, boolean isDeclared) {
+        BucketProperties before =
+                buckets.getOrDefault(bucket.bucket(), BucketProperties.defaults(bucket.bucket(), replicas()));
+        boolean isWhole = isDeclared && !buckets.containsKey(bucket.bucket());
+        Map<String, List<String>> indexes = new TreeMap<>();
+        bucket.indexes().all().forEach(index -> indexes.put(index.name(), index.fields()));
+        TableDefinition table = bucket.table();
+        String conflictPolicy =
+                isWhole || bucket.policy() != before.policy() ? bucket.policy().text() : null;
+        String resolve = bucket.resolvesToLatest() && !before.resolvesToLatest() ? "latest" : null;
+        Integer r = isWhole && bucket.r() != BucketProperties.DEFAULT_QUORUM ? bucket.r() : null;
+        Integer w = isWhole && bucket.w() != BucketProperties.DEFAULT_QUORUM ? bucket.w() : null;
+        String quorum = isWhole && bucket.isLocal() ? "local" : null;
+        Integer ttlSeconds = isWhole || bucket.ttlSeconds() != before.ttlSeconds() ? bucket.ttlSeconds() : null;
+        Boolean records = bucket.hasRecords() && !before.hasRecords() ? true : null;
+        boolean addsIndexes = indexes.size() > before.indexes().all().size();
+        return new BucketChange(
+                /* bucket= */ null,
+                conflictPolicy,
+                resolve,
+                /* n= */ null,
+                r,
+                w,
+                quorum,
+                ttlSeconds,
+                /* consistency= */ null,
+                records,
+                addsIndexes ? indexes : null,
+                table == null ? null : table.text(),
+                /* changes= */ null,
+                /* shards= */ null);
+    }
+
+    /**
      * Sends a page until a node has stored it, or has read it back.
      */
     Answer send(RestClient to, byte[] page, RestoreOptions options, Duration giveUp) throws InterruptedException {
         String path = "/v1/restore?stamp=" + (options.fence() == PurgeFences.HIGHEST ? "any" : options.fence())
-                + (options.isForeign() && receivers.areChecking() ? "&foreign=true" : "")
+                + (options.isForeign() && receivers.canReadBack() ? "&foreign=true" : "")
                 + (options.isCheck() ? "&check=true" : "");
-        return insist(to, "POST", path, "application/octet-stream", page, giveUp);
+        return sendWithRetries(to, "POST", path, "application/octet-stream", page, giveUp);
     }
 
     /** Repeats a request while it fails for a reason that may pass. */
-    private Answer insist(RestClient to, String method, String path, String type, byte[] body, Duration giveUp)
+    private Answer sendWithRetries(RestClient to, String method, String path, String type, byte[] body, Duration giveUp)
             throws InterruptedException {
         long endNanos = System.nanoTime() + giveUp.toNanos();
         long pause = FIRST_PAUSE_MILLIS;

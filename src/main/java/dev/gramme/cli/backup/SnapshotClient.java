@@ -2,7 +2,7 @@ package dev.gramme.cli.backup;
 
 import dev.gramme.api.backup.SnapshotState;
 import dev.gramme.cli.ProblemText;
-import dev.gramme.cli.Repeating;
+import dev.gramme.cli.RepeatingTask;
 import dev.gramme.cli.RequestFlags;
 import dev.gramme.cli.RestClient;
 import dev.gramme.protocol.snapshot.LoopSnapshot;
@@ -28,13 +28,15 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries the steps of a {@link SnapshotAttempt} to the members, and keeps their snapshots alive until it is closed.
+ * Takes the snapshots for {@code gramme backup --consistent}. {@link SnapshotAttempt} has the protocol, and this class
+ * is its transport: it sends each step to the members in parallel over HTTP. A snapshot is leased, so the client also
+ * renews the leases until {@link BackupRun} closes it.
  */
 final class SnapshotClient implements SnapshotAttempt.Members, AutoCloseable {
     private final String id = HexFormat.of().toHexDigits(new SecureRandom().nextLong());
     private final SortedMap<String, BackupSource> sources = new TreeMap<>();
     private final SnapshotAttempt attempt;
-    private @Nullable Repeating renewals;
+    private @Nullable RepeatingTask renewals;
 
     SnapshotClient(List<BackupSource> members) {
         members.forEach(member -> sources.put(member.id(), member));
@@ -54,7 +56,7 @@ final class SnapshotClient implements SnapshotAttempt.Members, AutoCloseable {
         String failure = attempt.take(this);
         if (failure.isEmpty()) {
             sources.values().forEach(source -> source.use(attempt));
-            renewals = new Repeating(
+            renewals = new RepeatingTask(
                     Duration.ofMillis(LoopSnapshot.LEASE_MILLIS / 4),
                     () -> ask(attempt.participants(), SnapshotStep.KEEP));
         }

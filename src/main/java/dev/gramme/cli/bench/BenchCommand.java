@@ -28,6 +28,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
+/**
+ * {@code gramme bench}: turns the flags into a {@link BenchPlan}, writes the keys ({@link Preload}), runs the
+ * {@link LoadGenerator} on one Vert.x event loop, and prints the percentiles.
+ */
 @Command(
         name = "bench",
         customSynopsis = "gramme bench [OPTIONS]",
@@ -141,7 +145,7 @@ public final class BenchCommand extends ClientCommand {
             }
             return status;
         } catch (IOException e) {
-            throw wrong("can't write --latency-log " + latencyLog + ": " + e);
+            throw usageError("can't write --latency-log " + latencyLog + ": " + e);
         }
     }
 
@@ -173,10 +177,10 @@ public final class BenchCommand extends ClientCommand {
         List<BenchResult> echo = List.of();
         if (baseline) {
             System.err.println("measuring the echo endpoint for " + (warmup + seconds) + " s");
-            echo = onLoop(vertx, new LoadGenerator(vertx, plan, true, null)::run);
+            echo = onLoop(vertx, new LoadGenerator(vertx, plan, /* echo= */ true, /* log= */ null)::run);
         }
         System.err.println("measuring for " + (warmup + seconds) + " s, including " + warmup + " s of warm-up");
-        List<BenchResult> results = onLoop(vertx, new LoadGenerator(vertx, plan, false, log)::run);
+        List<BenchResult> results = onLoop(vertx, new LoadGenerator(vertx, plan, /* echo= */ false, log)::run);
         report(results, echo);
         return results.stream().mapToLong(BenchResult::errorCount).sum() == 0 ? ExitStatus.OK : ExitStatus.FAILED;
     }

@@ -66,12 +66,13 @@ sealed interface KeyChooser {
         public int next(RandomGenerator random) {
             double u = random.nextDouble();
             double uz = u * zetaOfKeys;
-            int rank = uz < 1
-                    ? 0
-                    : uz < 1 + Math.pow(0.5, THETA)
-                            ? 1
-                            : (int) Math.min(keys - 1, keys * Math.pow(eta * u - eta + 1, alpha));
-            return keyOf(rank);
+            if (uz < 1) {
+                return keyOf(0);
+            }
+            if (uz < 1 + Math.pow(0.5, THETA)) {
+                return keyOf(1);
+            }
+            return keyOf((int) Math.min(keys - 1, keys * Math.pow(eta * u - eta + 1, alpha)));
         }
 
         /** Returns the key of a rank; 0 is the most popular. */

@@ -17,6 +17,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/**
+ * {@code gramme bucket set}: sends the given flags as a {@link BucketChange}, which the node validates. That request
+ * replaces all indexes at once, so to add or drop one the command reads the current ones first.
+ */
 @Command(
         name = "set",
         description = {
@@ -107,10 +111,10 @@ public final class SetBucketCommand extends ClientCommand {
     @Override
     public Integer call() {
         BucketChange change = new BucketChange(
-                null,
+                /* bucket= */ null,
                 conflictPolicy,
                 resolve,
-                null,
+                /* n= */ null,
                 read,
                 write,
                 quorum,
@@ -118,7 +122,7 @@ public final class SetBucketCommand extends ClientCommand {
                 consistency,
                 records ? true : null,
                 indexes(),
-                null,
+                /* table= */ null,
                 changes,
                 shards);
         require(!Json.tree(change).isEmpty(), "Nothing to change. Name at least one property.");
@@ -136,7 +140,7 @@ public final class SetBucketCommand extends ClientCommand {
                 new TreeMap<>(restClient.bucket(bucket).indexes());
         for (String name : droppedIndexes) {
             if (indexes.remove(name) == null) {
-                throw wrong(
+                throw usageError(
                         "The bucket " + bucket + " has no index " + name + ". gramme bucket get shows its indexes.");
             }
         }

@@ -2,10 +2,10 @@ package dev.gramme.cli.bulk;
 
 import dev.gramme.api.Bucket;
 import dev.gramme.api.ExportResult;
+import dev.gramme.cli.BucketProbe;
 import dev.gramme.cli.ClientCommand;
 import dev.gramme.cli.ExitStatus;
 import dev.gramme.cli.KeyArguments;
-import dev.gramme.cli.KnownKey;
 import dev.gramme.cli.ProgressLine;
 import dev.gramme.cli.RestClient;
 import dev.gramme.cli.backup.ReaderMark;
@@ -24,6 +24,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/**
+ * {@code gramme export}: finds out whether the name is that of a bucket or of a DynamoDB table, and writes its values
+ * as JSON lines. They come from the cluster ({@link Export}) or from a backup ({@link BackupExport}).
+ */
 @Command(
         name = "export",
         sortOptions = false,
@@ -179,7 +183,7 @@ public final class ExportCommand extends ClientCommand {
         if (failure != null) {
             throw new IOException(failure + incomplete(out));
         }
-        return lines.values() > 0 || (!wanted.isEmpty() && KnownKey.mayHaveValues(from, restClient, true));
+        return lines.values() > 0 || (!wanted.isEmpty() && BucketProbe.mayHaveValues(from, restClient, true));
     }
 
     private static String incomplete(ExportFile out) {

@@ -9,8 +9,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gramme.api.Bucket;
 import dev.gramme.api.BucketChange;
 import dev.gramme.api.Json;
+import dev.gramme.cli.BucketProbe;
 import dev.gramme.cli.KeyArguments;
-import dev.gramme.cli.KnownKey;
 import dev.gramme.cli.RestClient;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.text.Printable;
@@ -19,8 +19,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * The properties of a bucket that are not the defaults. An export has them as a field of its first put, not on a line
- * of their own, so that every line is a value for the programs that read it.
+ * The non-default properties of a bucket, such as its conflict policy, on their way from an export to an import.
+ * {@link ExportLines} writes them, and {@link ImportCommand} applies them to an empty target bucket.
+ *
+ * <p>They are a field of the export's first put, not a line of their own, so that other programs can treat every line
+ * as a value.
  */
 record ExportedProperties(ObjectNode json) {
     static final String FIELD = "bucketProperties";
@@ -50,7 +53,7 @@ record ExportedProperties(ObjectNode json) {
         return new ExportedProperties(own);
     }
 
-    /** @param head the beginning of any input */
+    /** Returns the properties in the first line of an input; none if it is not an export. */
     static ExportedProperties in(String head) {
         try (JsonParser parser = new JsonFactory().createParser(head)) {
             boolean isObject = parser.nextToken() == JsonToken.START_OBJECT;
@@ -95,7 +98,7 @@ record ExportedProperties(ObjectNode json) {
                 }
             }
             of(target).json.fieldNames().forEachRemaining(change::remove);
-            if (!change.isEmpty() && KnownKey.isEmpty(bucket, nodes)) {
+            if (!change.isEmpty() && BucketProbe.isEmpty(bucket, nodes)) {
                 target = nodes.put(path, Json.read(Json.write(change), BucketChange.class), Bucket.class);
                 System.err.println("bucket " + bucket + " now has the properties of the export: " + text(change));
             }

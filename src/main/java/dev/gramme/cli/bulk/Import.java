@@ -18,12 +18,16 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes records in a few large requests at a time, and retries each until it is acknowledged.
+ * The engine of {@code gramme import}. One thread reads the input, and adds a {@link RecordWrite} for each record to
+ * the {@link RecordQueue}. A few workers take batches from the queue, send them, and hand each answer to its write,
+ * which is then done, has another operation to send, or is retried.
  *
  * <p>The first record that can't be written stops the import: it starts no more requests and waits for those in flight.
  * A record that can't be read stops it too, once the records before it are written.
  */
 final class Import {
+    private static final int REQUEST_TIMEOUT = 408;
+    private static final int URI_TOO_LONG = 414;
     private static final int TOO_MANY_REQUESTS = 429;
     private static final int UNAVAILABLE = 503;
     /** The problems that concern one value, such as text in a bucket of JSON documents. */
@@ -31,7 +35,7 @@ final class Import {
             "urn:gramme:problem:(?:bad-body|bad-header|unsupported-type|change-refused|too-many-siblings)");
 
     private final ValidRecords records;
-    private final Function<ImportRecord, RecordWrite> begin;
+    private final Function<ImportRecord, RecordWrite> newWrite;
     private final OperationBatches batches;
     private final Duration giveUp;
     private final ImportProgress progress;
@@ -39,20 +43,20 @@ final class Import {
     private final AtomicReference<@Nullable String> failure = new AtomicReference<>();
 
     /**
-     * @param begin makes the write of a record
+     * @param newWrite makes the write of a record
      * @param giveUp how long to try each record
      * @param concurrency the most records in flight
      */
     Import(
             ValidRecords records,
             OperationBatches batches,
-            Function<ImportRecord, RecordWrite> begin,
+            Function<ImportRecord, RecordWrite> newWrite,
             Duration giveUp,
             int concurrency,
             ImportProgress progress) {
         this.records = records;
         this.batches = batches;
-        this.begin = begin;
+        this.newWrite = newWrite;
         this.giveUp = giveUp;
         this.progress = progress;
         this.queue = new RecordQueue(giveUp.toNanos(), concurrency);
@@ -94,7 +98,7 @@ final class Import {
             boolean isGoingOn = true;
             for (ImportRecord record = records.next(); record != null && isGoingOn; record = records.next()) {
                 if (record.number() > progress.done()) {
-                    RecordWrite write = begin.apply(record);
+                    RecordWrite write = newWrite.apply(record);
                     if (write.isExpired()) {
                         progress.expired(record.number());
                     } else {
@@ -168,7 +172,7 @@ final class Import {
         int status = RecordWrite.status(answer);
         // All other refusals would affect every record.
         boolean isBadRecord = status == OperationBatches.TOO_LARGE
-                || status == 414
+                || status == URI_TOO_LONG
                 || BAD_VALUE
                         .matcher(answer.path("problem").path("type").asText())
                         .matches();
@@ -181,12 +185,12 @@ final class Import {
     }
 
     /**
-     * Whether a retry would be refused again. It would not if the node was overloaded, or too slow to receive the body,
-     * or if the values that other reads in the batch have found were too large for one answer.
+     * Whether an error is permanent. Most 4xx statuses are, except for a timeout, a rate limit, and a get that did not
+     * fit into the answer because other gets in the batch found large values.
      */
     private static boolean isRefusal(int status, RecordWrite write) {
         return status / 100 == 4
-                && status != 408
+                && status != REQUEST_TIMEOUT
                 && status != TOO_MANY_REQUESTS
                 && !(status == OperationBatches.TOO_LARGE && write.isReading());
     }

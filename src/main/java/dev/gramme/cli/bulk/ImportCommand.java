@@ -1,19 +1,20 @@
 package dev.gramme.cli.bulk;
 
 import dev.gramme.api.ImportResult;
+import dev.gramme.api.MigrationResult;
+import dev.gramme.cli.BucketProbe;
 import dev.gramme.cli.ClientCommand;
 import dev.gramme.cli.ExitStatus;
-import dev.gramme.cli.KnownKey;
 import dev.gramme.cli.ProgressLine;
 import dev.gramme.cli.RequestFlags;
 import dev.gramme.cli.bulk.RecordWrite.OtherValues;
 import dev.gramme.cli.input.AmbiguousQuotesException;
+import dev.gramme.cli.input.DynamoDbItems;
 import dev.gramme.cli.input.ImportRecord;
 import dev.gramme.cli.input.Input;
 import dev.gramme.cli.input.InputLayout;
 import dev.gramme.cli.input.Omissions;
 import dev.gramme.cli.input.RecordReader;
-import dev.gramme.cli.input.TableItems;
 import dev.gramme.cli.input.Text;
 import dev.gramme.cli.input.WrongEncodingException;
 import dev.gramme.cli.location.Address;
@@ -38,6 +39,13 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/**
+ * {@code gramme import}: sets up an {@link Import} from the flags, and reports its result. The folder of a whole
+ * DynamoDB export takes another path, through {@link MigrationFlags}.
+ *
+ * <p>A file is read twice: first to count and check its records, and then to write them. A stream can be read only
+ * once, so its import has no progress bar and can't be resumed.
+ */
 @Command(
         name = "import",
         customSynopsis = "gramme import (--bucket=BUCKET | --table=TABLE) [OPTIONS] FILE",
@@ -138,7 +146,9 @@ public final class ImportCommand extends ClientCommand {
             description = "Start with the first record, even if an interrupted import could be continued.")
     private boolean restart;
 
+    /** The first keys of the file. Before an import resumes, it checks that the cluster knows one of them. */
     private final List<FullName> firstKeys = new ArrayList<>();
+
     private String bucket = "";
     private @Nullable Table table;
     private boolean hasSeenProperties;
@@ -165,15 +175,16 @@ public final class ImportCommand extends ClientCommand {
         ImportTarget.Found found = importTarget.find(restClient);
         bucket = found.bucket();
         table = found.table();
-        return export == null
-                ? importFile()
-                : migration.report(
-                        migration.run(
-                                export, locations, Objects.requireNonNull(table), bucket, restClient, giveUp, restart),
-                        output);
+        if (export == null) {
+            return importFile();
+        }
+        MigrationResult result =
+                migration.run(export, locations, Objects.requireNonNull(table), bucket, restClient, giveUp, restart);
+        return migration.report(result, output);
     }
 
     private int importFile() throws IOException, InterruptedException {
+        // Refuses an invalid --url before the input is read.
         restClient.addresses();
         Input input = Input.of(file, locations);
         SortKeyChecks checks = new SortKeyChecks(restClient, bucket, formatFlags.sortAs);
@@ -190,7 +201,7 @@ public final class ImportCommand extends ClientCommand {
                     progress.importId(),
                     forExports(),
                     keepSiblings ? OtherValues.JOINED : OtherValues.REPLACED);
-            Import run = new Import(
+            Import task = new Import(
                     records,
                     batches,
                     record -> new RecordWrite(
@@ -198,7 +209,7 @@ public final class ImportCommand extends ClientCommand {
                     Duration.ofSeconds(giveUpSeconds),
                     concurrency,
                     progress);
-            String failure = run(run, progress, total);
+            String failure = run(task, progress, total);
             if (failure == null) {
                 return done(progress, records.skippedRecords(), omissions, input);
             }
@@ -212,7 +223,7 @@ public final class ImportCommand extends ClientCommand {
     private RecordReader read(Text text, Input input, SortKeyChecks checks, Omissions omissions, Consumer<String> tell)
             throws IOException {
         if (table != null) {
-            return TableItems.reader(text, table);
+            return DynamoDbItems.reader(text, table);
         }
         InputLayout layout = InputLayout.of(text, input.name(), formatFlags.options());
         if (!layout.description().isEmpty()) {
@@ -322,7 +333,7 @@ public final class ImportCommand extends ClientCommand {
         }
         if (progress.done() > 0
                 && !firstKeys.isEmpty()
-                && firstKeys.stream().noneMatch(key -> KnownKey.isKnown(restClient, bucket, key, true))) {
+                && firstKeys.stream().noneMatch(key -> BucketProbe.knowsKey(restClient, bucket, key, true))) {
             System.err.println("the first records are not in bucket " + bucket + ", so the import starts over");
             progress.startOver();
         }
@@ -334,7 +345,10 @@ public final class ImportCommand extends ClientCommand {
 
     /** Whether the values of an export replace other values of their keys, join them, or leave them. */
     private OtherValues forExports() {
-        return keepSiblings ? OtherValues.JOINED : overwrite ? OtherValues.REPLACED : OtherValues.KEPT;
+        if (keepSiblings) {
+            return OtherValues.JOINED;
+        }
+        return overwrite ? OtherValues.REPLACED : OtherValues.KEPT;
     }
 
     private NewKeys newKeys(ImportProgress progress, @Nullable Long total) {

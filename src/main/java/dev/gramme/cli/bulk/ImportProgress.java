@@ -34,7 +34,7 @@ final class ImportProgress {
     /** The addresses of the nodes that this run asks. */
     private final List<String> nodes;
     /** Finished records beyond {@link #done}, skipped ones included. */
-    private final TreeSet<Long> ahead = new TreeSet<>();
+    private final TreeSet<Long> doneAhead = new TreeSet<>();
 
     private final Set<Long> skippedAhead = new HashSet<>();
     private final RepeatedKeys repeated = new RepeatedKeys();
@@ -42,7 +42,9 @@ final class ImportProgress {
     private @Nullable Path file;
     private String importId = newImportId();
     private long acknowledgedAtStart;
+    /** All records up to this number are finished: acknowledged or skipped. */
     private long done;
+    /** The value of {@link #done} at the last save. */
     private long saved;
     /** The skipped records up to {@link #done}. A resumed import reads the later ones again. */
     private long skipped;
@@ -123,12 +125,17 @@ final class ImportProgress {
         if (restart || !fields[0].startsWith(identity) || fields.length < 4) {
             return;
         }
-        boolean isElsewhere = fields.length > 4 && Collections.disjoint(nodes, List.of(fields[4].split(",")));
-        if (isElsewhere && !fields[1].equals("0")) {
-            throw new IOException("this import was interrupted at " + fields[4] + ". To continue it at another node of"
+        String savedDone = fields[1];
+        String savedImportId = fields[2];
+        String savedSkipped = fields[3];
+        String savedNodes = fields.length > 4 ? fields[4] : null;
+        if (savedNodes != null
+                && Collections.disjoint(nodes, List.of(savedNodes.split(",")))
+                && !savedDone.equals("0")) {
+            throw new IOException("this import was interrupted at " + savedNodes + ". To continue it at another node of"
                     + " the same cluster, name one of these in --url too. For another cluster, add --restart");
         }
-        begin(Long.parseLong(fields[1]), Long.parseLong(fields[3]), fields[2]);
+        begin(Long.parseLong(savedDone), Long.parseLong(savedSkipped), savedImportId);
     }
 
     private void begin(long doneBefore, long skippedThen, String runName) {
@@ -160,7 +167,7 @@ final class ImportProgress {
 
     /** Returns the number of records acknowledged, in this run and before. */
     synchronized long acknowledged() {
-        return done - skipped + ahead.size() - skippedAhead.size();
+        return done - skipped + doneAhead.size() - skippedAhead.size();
     }
 
     /** Counts a record that is not in the bucket afterwards. */
@@ -205,9 +212,9 @@ final class ImportProgress {
 
     synchronized void acknowledged(long number, boolean wasEqual) {
         foundEqual += wasEqual ? 1 : 0;
-        ahead.add(number);
-        while (!ahead.isEmpty() && ahead.first() == done + 1) {
-            ahead.pollFirst();
+        doneAhead.add(number);
+        while (!doneAhead.isEmpty() && doneAhead.first() == done + 1) {
+            doneAhead.pollFirst();
             done++;
             skipped += skippedAhead.remove(done) ? 1 : 0;
         }
@@ -269,7 +276,7 @@ final class ImportProgress {
             return acknowledged + " records  " + rate;
         }
         // The total also counts records that are left out.
-        long finished = done + ahead.size();
+        long finished = done + doneAhead.size();
         double share = total == 0 ? 1 : Math.min(1, (double) finished / total);
         return String.format(
                 Locale.ROOT,

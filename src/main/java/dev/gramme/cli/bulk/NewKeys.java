@@ -1,15 +1,15 @@
 package dev.gramme.cli.bulk;
 
-import dev.gramme.cli.KnownKey;
+import dev.gramme.cli.BucketProbe;
 import dev.gramme.cli.RestClient;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells which keys have no value yet, so that nodes need not read them first: the bucket was empty when the import
- * began, and no record before had the same key. If another client writes such a key meanwhile, that makes siblings and
- * replaces nothing.
+ * Speeds up a large import into an empty bucket. A key is certainly new if the bucket was empty when the import began
+ * and no earlier record had that key. Its {@link RecordWrite} then needs no condition, so the nodes need not read the
+ * key first. If another client writes it meanwhile, the result is siblings, and nothing is lost.
  *
- * <p>The keys are kept in a Bloom filter of 8 MiB. A false positive only costs time.
+ * <p>The keys seen so far are kept in a Bloom filter of 8 MiB. A false positive only costs time.
  */
 final class NewKeys {
     /** For fewer records it is not worth checking whether the bucket is empty. */
@@ -33,10 +33,10 @@ final class NewKeys {
     static NewKeys in(String bucket, RestClient restClient) {
         try {
 
-            // If the last write wins, one that comes later by accident would replace a newer value.
+            // Under last-write-wins, a blind write could replace a newer value instead of becoming its sibling.
             boolean keepsSiblings = restClient.bucket(bucket).conflictPolicy().equals("siblings");
-            return keepsSiblings && KnownKey.isEmpty(bucket, restClient)
-                    ? new NewKeys(new long[1 << BIT_COUNT_LOG - 6])
+            return keepsSiblings && BucketProbe.isEmpty(bucket, restClient)
+                    ? new NewKeys(new long[(1 << BIT_COUNT_LOG) / Long.SIZE])
                     : none();
         } catch (RestClient.RequestFailedException unknown) {
             return none();
@@ -52,7 +52,7 @@ final class NewKeys {
         boolean isNew = false;
         for (int i = 0; i < HASHES; i++) {
             // Four hashes, made from the two halves of one.
-            int bit = ((int) hash + i * (int) (hash >>> 32)) >>> 32 - BIT_COUNT_LOG;
+            int bit = ((int) hash + i * (int) (hash >>> 32)) >>> (Integer.SIZE - BIT_COUNT_LOG);
             long mask = 1L << bit;
             isNew |= (bits[bit >> 6] & mask) == 0;
             bits[bit >> 6] |= mask;

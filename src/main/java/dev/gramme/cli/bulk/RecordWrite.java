@@ -13,12 +13,20 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes one record, operation by operation: the caller sends what {@link #writeOperation} writes, hands the answer to
- * {@link #answered}, and repeats that until the record is done. An operation may be sent again at any time.
+ * The state machine that imports one record. It does no I/O: {@link Import} sends the operation that
+ * {@link #writeOperation} produces, passes the result to {@link #answered}, and repeats that until the record is done.
  *
- * <p>Most keys are new, so a conditional write usually suffices; the node then also replaces a tombstone or an expired
- * value. If there is a value already, the write reads it and decides. The idempotency keys and the context stay the
- * same, so an operation that is repeated changes nothing, and none replaces anything newer than what was read.
+ * <ol>
+ *   <li>Put the value on the condition that the key has none. Most keys are new, so this is usually all. For a key that
+ *       is known to be new ({@link NewKeys}), or if siblings are wanted, the condition is left out.
+ *   <li>If the condition fails, get the key. If it has the record's values already, the record is done.
+ *   <li>Otherwise keep the key as it is, or put the value with the context of that get ({@link OtherValues}).
+ *   <li>An exported key may have had siblings. Put the remaining ones without a context, so that they become siblings
+ *       again.
+ * </ol>
+ *
+ * <p>Any operation may be sent again. Its idempotency key and its context stay the same, so a repetition changes
+ * nothing, and no put replaces anything newer than what was read.
  */
 final class RecordWrite {
     private static final int BAD_REQUEST = 400;
@@ -57,16 +65,20 @@ final class RecordWrite {
     private final Target target;
     private final OtherValues otherValues;
     /** The values that are still to be written, by their index in the record. */
-    private final List<Integer> left = new ArrayList<>(1);
+    private final List<Integer> unwritten = new ArrayList<>(1);
 
     /** Whether to write without a condition and without a context. */
     private boolean isUnconditional;
 
     private boolean isReading;
     private boolean isAnyWritten;
+    /** Whether the first put has met another client's value, so that a second one needs a new idempotency key. */
     private boolean isSecondWrite;
+    /** Whether an operation was retried. An equal value at the key may then be this write's own. */
     private boolean isRepeated;
+    /** The causal context from the get; null until the key has been read. */
     private @Nullable String context;
+
     private boolean foundEqual;
     private boolean keptOthers;
 
@@ -78,7 +90,7 @@ final class RecordWrite {
         this.isUnconditional = isNewKey || otherValues == OtherValues.JOINED;
         for (int i = 0; i < record.values().size(); i++) {
             if (!record.values().get(i).isExpired(now)) {
-                left.add(i);
+                unwritten.add(i);
             }
         }
     }
@@ -89,7 +101,7 @@ final class RecordWrite {
 
     /** Whether nothing is written, because all values have expired since they were exported. */
     boolean isExpired() {
-        return left.isEmpty() && !isAnyWritten;
+        return unwritten.isEmpty() && !isAnyWritten;
     }
 
     /** Whether the next operation is a get. */
@@ -121,7 +133,7 @@ final class RecordWrite {
             json.writeBinaryField("sortBase64", record.sort());
         }
         if (!isReading) {
-            writePut(left.getFirst(), json);
+            writePut(unwritten.getFirst(), json);
         } else if (record.isExported()) {
             json.writeStringField("resolve", "siblings");
         }
@@ -178,10 +190,12 @@ final class RecordWrite {
             return Step.NEXT;
         }
         if (status == BAD_REQUEST
-                && record.values().get(left.getFirst()).isExpired(Instant.now().plus(CLOCK_DIFFERENCE))) {
+                && record.values()
+                        .get(unwritten.getFirst())
+                        .isExpired(Instant.now().plus(CLOCK_DIFFERENCE))) {
             // The value expired in transit, and nodes refuse expired values.
-            left.removeFirst();
-            return left.isEmpty() ? Step.DONE : Step.NEXT;
+            unwritten.removeFirst();
+            return unwritten.isEmpty() ? Step.DONE : Step.NEXT;
         }
         if (status / 100 != 2) {
             return Step.FAILED;
@@ -193,18 +207,18 @@ final class RecordWrite {
             isSecondWrite = true;
             return Step.NEXT;
         }
-        left.removeFirst();
+        unwritten.removeFirst();
         isAnyWritten = true;
         // The first value has replaced what there was. The others are its siblings.
         isUnconditional = true;
-        return left.isEmpty() ? Step.DONE : Step.NEXT;
+        return unwritten.isEmpty() ? Step.DONE : Step.NEXT;
     }
 
     private Step read(JsonNode answer) {
         isReading = false;
         PresentValues present = PresentValues.of(answer);
         if (record.isExported()
-                ? present.areExactly(record.values(), left)
+                ? present.areExactly(record.values(), unwritten)
                 : present.isJust(record.values().getFirst())) {
             foundEqual = !isRepeated;
             return Step.DONE;
@@ -214,9 +228,9 @@ final class RecordWrite {
             return Step.NEXT;
         }
         int written = present.values().size();
-        if (written < left.size() && present.areExactly(record.values(), left.subList(0, written))) {
+        if (written < unwritten.size() && present.areExactly(record.values(), unwritten.subList(0, written))) {
             // An earlier import wrote these and was interrupted.
-            left.subList(0, written).clear();
+            unwritten.subList(0, written).clear();
             isUnconditional = true;
             return Step.NEXT;
         }

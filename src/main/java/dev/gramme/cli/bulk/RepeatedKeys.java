@@ -4,8 +4,10 @@ import dev.gramme.cli.input.ImportRecord;
 import dev.gramme.model.text.Units;
 
 /**
- * Counts the records that have the key and the sort key of an earlier one. It remembers 64-bit hashes in a table with
- * linear probing, which takes an eighth of the heap at most. Thread-safe.
+ * Counts the records of an import that have the same key and sort key as an earlier one, so that its summary can
+ * explain why the bucket has fewer values than the input has rows.
+ *
+ * <p>It remembers 64-bit hashes in a table with linear probing, which takes an eighth of the heap at most. Thread-safe.
  */
 final class RepeatedKeys {
     private final long maxSlots;
@@ -26,6 +28,7 @@ final class RepeatedKeys {
     }
 
     synchronized void add(ImportRecord record) {
+        // The sign bit keeps the hash from being zero.
         long hash = NewKeys.hash(record.name().joined().array()) | Long.MIN_VALUE;
         int slot = slotOf(hash);
         if (slots[slot] == hash) {

@@ -21,7 +21,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The measurements of {@code gramme capacity}, in their order, and what they found. */
+/**
+ * The scenarios of {@code gramme capacity}. {@link #ofOneNode} and {@link #ofThreeNodes} start local nodes, load them
+ * with keys, and run the chosen {@link Part}s. Each step is a call of {@link #measure}, which times it and adds a row
+ * to the report, often with the latency that a {@link LatencyProbe} saw meanwhile.
+ */
 final class Measurements implements AutoCloseable {
     private static final int FIRST_HTTP_PORT = 18_081;
     private static final int FIRST_BRIDGE_PORT = 17_801;
@@ -140,7 +144,8 @@ final class Measurements implements AutoCloseable {
 
     /** Loads a node, and measures the chosen parts. */
     void ofOneNode(Set<Part> parts) throws IOException, InterruptedException {
-        MeasuredNode node = startNodes("single", 1, 1).getFirst();
+        MeasuredNode node =
+                startNodes("single", /* count= */ 1, /* replicas= */ 1).getFirst();
         clientsAlone("clients alone", node);
         double before = node.metric(WRITTEN);
         load(List.of(node), "load");
@@ -204,7 +209,8 @@ final class Measurements implements AutoCloseable {
         };
         measure("first backup", "s", node, backUp);
         measure("second backup", "s", node, backUp);
-        MeasuredNode other = startNodes("restored", 1, 1).getFirst();
+        MeasuredNode other =
+                startNodes("restored", /* count= */ 1, /* replicas= */ 1).getFirst();
         measure("restore into a new node", "s", null, start -> {
             other.run("restore", "--from", backup.toString());
             return secondsSince(start);
@@ -242,7 +248,7 @@ final class Measurements implements AutoCloseable {
 
     /** Loads three nodes, and measures the chosen rebuilds of one of them. */
     void ofThreeNodes(Set<Part> parts) throws IOException, InterruptedException {
-        List<MeasuredNode> nodes = startNodes("cluster", 3, 3);
+        List<MeasuredNode> nodes = startNodes("cluster", /* count= */ 3, /* replicas= */ 3);
         MeasuredNode first = nodes.getFirst();
         MeasuredNode last = nodes.getLast();
         load(nodes, "load of three nodes");

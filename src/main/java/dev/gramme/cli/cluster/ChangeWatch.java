@@ -12,8 +12,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Shows the progress of a change of the ring. On a terminal the lines are redrawn in place; elsewhere each step is
- * printed.
+ * Implements {@code --watch} for {@code commit} and {@code status}: polls the cluster's status, and shows the progress
+ * of a ring change until it is complete or withdrawn. On a terminal the lines are redrawn in place; elsewhere each step
+ * is printed.
  */
 final class ChangeWatch {
     private static final int POLL_MILLIS = 500;
@@ -55,7 +56,7 @@ final class ChangeWatch {
             without = change == null ? without + 1 : 0;
             if (without == ANSWERS_WITHOUT_CHANGE) {
                 output.print(status, "the change was withdrawn: " + StatusText.ring(status) + "\n");
-                return ExitStatus.NOT_FOUND;
+                return ExitStatus.NOT_COMPLETED;
             }
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }

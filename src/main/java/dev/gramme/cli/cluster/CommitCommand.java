@@ -11,6 +11,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/**
+ * {@code gramme cluster commit}: starts the staged changes of the ring. The request names the plan that was shown, so
+ * nobody starts a change without having seen it.
+ */
 @Command(
         name = "commit",
         description = {
@@ -48,7 +52,7 @@ final class CommitCommand extends ClientCommand {
             plan = shown.plan();
             if (!yes && !output.confirms("Commit this plan?")) {
                 output.remarks().println("not committed");
-                return ExitStatus.NOT_FOUND;
+                return ExitStatus.NOT_COMPLETED;
             }
         }
         Plan started = restClient.post("/v1/cluster/commit", new RingRequest.Commit(plan), Plan.class);

@@ -24,6 +24,10 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
+/**
+ * {@code gramme repair}: shows or triggers anti-entropy. Each node reports only its own exchanges of Merkle trees, so
+ * the command asks every member of the ring directly, and goes on without those that do not answer.
+ */
 @Command(
         name = "repair",
         description = {
@@ -173,7 +177,7 @@ public final class RepairCommand extends ClientCommand {
             return ExitStatus.FAILED;
         }
         boolean failed = watch && nodes.stream().anyMatch(node -> !node.failedBefore.containsAll(failed(node.report)));
-        return failed ? ExitStatus.NOT_FOUND : ExitStatus.OK;
+        return failed ? ExitStatus.PROBLEM_FOUND : ExitStatus.OK;
     }
 
     private String reasons() {

@@ -10,6 +10,10 @@ import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
+/**
+ * {@code gramme scrub}: starts, cancels or shows a scrub, in which one node reads its whole disk to find corruption.
+ * The node does the work in the background, and {@code --watch} polls it.
+ */
 @Command(
         name = "scrub",
         description = {
@@ -57,7 +61,7 @@ public final class ScrubCommand extends ClientCommand {
         Scrub after = untilEnded(begun);
         output.print(after, text(after));
         if (after.findings() > before.findings()) {
-            return ExitStatus.NOT_FOUND;
+            return ExitStatus.PROBLEM_FOUND;
         }
         return endedEarly(begun, after) ? ExitStatus.FAILED : ExitStatus.OK;
     }

@@ -43,6 +43,6 @@ public final class StatusCommand extends ClientCommand {
         }
         boolean healthy = status.members().stream()
                 .allMatch(member -> !member.inRing() || member.liveness().equals("up") && member.writable());
-        return healthy ? ExitStatus.OK : ExitStatus.NOT_FOUND;
+        return healthy ? ExitStatus.OK : ExitStatus.PROBLEM_FOUND;
     }
 }

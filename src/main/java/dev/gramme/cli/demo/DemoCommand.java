@@ -105,7 +105,7 @@ public final class DemoCommand extends Subcommand {
                                 .distinct()
                                 .count()
                         < zones.size()) {
-            throw wrong("--zones must be at most " + MAX_NODES / REPLICAS
+            throw usageError("--zones must be at most " + MAX_NODES / REPLICAS
                     + " different names of letters, digits, dots and dashes");
         }
         require(
@@ -129,6 +129,7 @@ public final class DemoCommand extends Subcommand {
             int bridge = DemoNode.freePort(bridgePort + i, taken);
             taken.add(bridge);
             String id = "n" + (i + 1);
+            // Consecutive nodes share a zone, and the extra node is in the first one.
             String zone = zones.isEmpty() ? "" : zones.get(i % nodeCount * zones.size() / nodeCount);
             nodes.add(new DemoNode(id, http, bridge, root.resolve(i < nodeCount ? id : "extra")).in(zone));
         }

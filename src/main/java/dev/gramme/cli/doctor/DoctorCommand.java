@@ -21,6 +21,10 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
+/**
+ * {@code gramme doctor}: prints the diagnosis that a node makes of its cluster, and optionally writes a
+ * {@link BundleFile}.
+ */
 @Command(
         name = "doctor",
         description = {
@@ -50,7 +54,7 @@ public final class DoctorCommand extends ClientCommand {
         try {
             Diagnosis diagnosis = diagnose();
             output.print(diagnosis, DiagnosisText.of(diagnosis));
-            return diagnosis.needsAttention() ? ExitStatus.CONDITION_FAILED : ExitStatus.OK;
+            return diagnosis.needsAttention() ? ExitStatus.PROBLEM_FOUND : ExitStatus.OK;
         } finally {
             // A bug report needs the bundle most when even the diagnosis fails.
             if (bundle != null) {

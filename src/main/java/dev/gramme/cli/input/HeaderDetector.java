@@ -3,6 +3,7 @@ package dev.gramme.cli.input;
 import dev.gramme.cli.input.TableLayoutDetector.Row;
 import dev.gramme.model.text.Printable;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -10,12 +11,27 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects the layout of a table with any columns. Its header is the first row that has the name of the key column.
- *
- * @param header the number of lines above the first record; null to detect it
+ * Finds the delimiter and the header of a CSV table for an import with {@code --key-field}, where the table may have
+ * any columns. The header is the first row that contains the name of the key column. {@link TableLayoutDetector}
+ * handles the tables that have only keys and values.
  */
-record HeaderDetector(
-        String name, KeyFields fields, @Nullable Integer header, Quotes quotes) {
+final class HeaderDetector {
+    private final String name;
+    private final KeyFields fields;
+    private final @Nullable Integer header;
+    private final Quotes quotes;
+
+    /**
+     * @param name the name of the input, for messages
+     * @param header the number of lines above the first record; null to detect it
+     */
+    HeaderDetector(String name, KeyFields fields, @Nullable Integer header, Quotes quotes) {
+        this.name = name;
+        this.fields = fields;
+        this.header = header;
+        this.quotes = quotes;
+    }
+
     /** A row that may be the header, among the rows that this delimiter gives. */
     private record Candidate(char delimiter, List<Row> rows, Row row) {}
 
@@ -27,22 +43,7 @@ record HeaderDetector(
         if (text.isWhole() && text.head().isBlank()) {
             return new InputLayout(inputFormat, ',', Long.MAX_VALUE, null, List.of(), JsonSource.PLAIN, "");
         }
-        Candidate found = (given == null ? TableLayoutDetector.DELIMITERS : given.toString())
-                .chars()
-                .mapToObj(delimiter -> (char) delimiter)
-                .flatMap(delimiter -> {
-                    List<Row> rows = TableLayoutDetector.rows(text, delimiter, quotes, above);
-                    return rows.stream()
-                            .filter(row ->
-                                    (header == null || row.line() <= above + header) && row.indexOf(fields.key()) >= 0)
-                            .map(row -> new Candidate(delimiter, rows, row));
-                })
-                .min(Comparator.comparingLong((Candidate each) -> each.row.line())
-                        .thenComparingInt(each -> -each.row.cells().size()))
-                .orElseThrow(() -> noColumn(
-                        fields.key(),
-                        "--key-field",
-                        text.head().strip().lines().findFirst().orElse("")));
+        Candidate found = findHeader(text, given, above);
         Row row = found.row;
         check(found, above);
         return new InputLayout(
@@ -55,6 +56,27 @@ record HeaderDetector(
                 "a table with " + TableLayoutDetector.nameOf(found.delimiter)
                         + " between its columns and its header on line " + row.line()
                         + "; all cells are stored as strings");
+    }
+
+    /** Tries each delimiter, and takes the topmost row with the key column. In a tie, the most cells win. */
+    private Candidate findHeader(Text text, @Nullable Character given, long above) throws IOException {
+        String delimiters = given == null ? TableLayoutDetector.DELIMITERS : given.toString();
+        List<Candidate> candidates = new ArrayList<>();
+        for (char delimiter : delimiters.toCharArray()) {
+            List<Row> rows = TableLayoutDetector.rows(text, delimiter, quotes, above);
+            for (Row row : rows) {
+                if ((header == null || row.line() <= above + header) && row.indexOf(fields.key()) >= 0) {
+                    candidates.add(new Candidate(delimiter, rows, row));
+                }
+            }
+        }
+        return candidates.stream()
+                .min(Comparator.comparingLong((Candidate each) -> each.row.line())
+                        .thenComparingInt(each -> -each.row.cells().size()))
+                .orElseThrow(() -> noColumn(
+                        fields.key(),
+                        "--key-field",
+                        text.head().strip().lines().findFirst().orElse("")));
     }
 
     private void check(Candidate found, long above) throws IOException {

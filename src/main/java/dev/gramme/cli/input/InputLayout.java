@@ -7,7 +7,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The format and layout of an input, decided before anything is written.
+ * The format and layout of an import's input. {@link #of} detects them from the user's flags, the file's extension and
+ * the beginning of the text, before anything is written. {@link #read} then creates the matching {@link RecordReader}.
+ * A <em>table</em> is here CSV or TSV, not a DynamoDB table.
  *
  * @param delimiter the character between a table's columns
  * @param skipped the number of lines above the first record
@@ -53,17 +55,19 @@ public record InputLayout(
 
     /** @throws IOException if the text can be read in two ways; the message names the flag that decides */
     public static InputLayout of(Text text, String name, Options given) throws IOException {
-        TableItems.refuseIon(text);
+        DynamoDbItems.refuseIon(text);
         InputFormat inputFormat = given.inputFormat() != null ? given.inputFormat() : InputFormat.of(name);
-        boolean json = beginsLikeJson(text.head());
-        Options options =
-                !json && (inputFormat == null || inputFormat.isTable()) ? given.withNamedSortColumn(text) : given;
+        boolean looksLikeJson = beginsLikeJson(text.head());
+        Options options = !looksLikeJson && (inputFormat == null || inputFormat.isTable())
+                ? given.withNamedSortColumn(text)
+                : given;
         if (inputFormat == null) {
             boolean hasColumns = options.sortColumn() != null || options.fields() != null;
-            inputFormat = options.delimiter() != null || (hasColumns && !json) ? InputFormat.CSV : guess(text, name);
+            inputFormat =
+                    options.delimiter() != null || (hasColumns && !looksLikeJson) ? InputFormat.CSV : guess(text, name);
         }
         if (inputFormat.isTable()) {
-            if (json) {
+            if (looksLikeJson) {
                 throw new IOException(name + " contains JSON, not a table. Use --format json");
             }
             return new TableLayoutDetector(text, name, options).decide(inputFormat);
@@ -76,8 +80,14 @@ public record InputLayout(
         if (inputFormat == InputFormat.LINES) {
             return new InputLayout(inputFormat, ',', header, null, List.of(), JsonSource.PLAIN, "");
         }
+        return ofJson(text, name, options, looksLikeJson);
+    }
+
+    /** Tells JSON with one object per line from other JSON, whatever the file's extension says. */
+    private static InputLayout ofJson(Text text, String name, Options options, boolean looksLikeJson)
+            throws IOException {
         String first = firstLine(text.head());
-        if (!json && !first.isEmpty() && "[{".indexOf(first.charAt(0)) < 0) {
+        if (!looksLikeJson && !first.isEmpty() && "[{".indexOf(first.charAt(0)) < 0) {
             throw new IOException(name + " is not JSON, because it begins with '" + shortened(first)
                     + "'. Use --format lines, csv or tsv");
         }

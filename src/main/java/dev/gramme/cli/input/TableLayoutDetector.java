@@ -9,8 +9,15 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Detects the layout of a table from its first rows: the delimiter and the lines above the first record. */
-record TableLayoutDetector(Text text, String name, InputLayout.Options options) {
+/**
+ * Detects the layout of a CSV or TSV table from its first rows, for {@link InputLayout}: the delimiter, the header, and
+ * the column of sort keys.
+ *
+ * <p>It parses the rows with each possible delimiter, and takes the one that gives most rows the expected number of
+ * columns. A wrong guess would silently import wrong data. So if two delimiters fit about equally, or if the first row
+ * may or may not be a header, it fails with a message that names the flag that decides.
+ */
+final class TableLayoutDetector {
     static final String DELIMITERS = ",;\t|";
 
     /** The line in which spreadsheets name the delimiter. */
@@ -30,6 +37,7 @@ record TableLayoutDetector(Text text, String name, InputLayout.Options options) 
 
     /** A row, split by one of the delimiters. */
     record Row(long line, List<@Nullable String> cells) {
+        /** Whether the row has a key and a value, and nothing else. */
         boolean isRecord() {
             return has(2);
         }
@@ -63,6 +71,17 @@ record TableLayoutDetector(Text text, String name, InputLayout.Options options) 
      */
     private record SortColumn(int index, long namedOnLine) {}
 
+    private final Text text;
+    private final String name;
+    private final InputLayout.Options options;
+
+    /** @param name the name of the input, for messages */
+    TableLayoutDetector(Text text, String name, InputLayout.Options options) {
+        this.text = text;
+        this.name = name;
+        this.options = options;
+    }
+
     /** @throws IOException if the table can be read in two ways; the message names the flag that decides */
     InputLayout decide(InputFormat inputFormat) throws IOException {
         if (options.quotes() == Quotes.AUTO && ESCAPED_JSON.matcher(text.head()).find()) {
@@ -79,7 +98,15 @@ record TableLayoutDetector(Text text, String name, InputLayout.Options options) 
             return new HeaderDetector(name, options.fields(), options.header(), options.quotes())
                     .decide(text, inputFormat, given, above);
         }
-        char delimiter = given != null ? given : delimiter(inputFormat, above);
+        return keyValueLayout(inputFormat, given != null ? given : delimiter(inputFormat, above), above);
+    }
+
+    /**
+     * Finds the header and the column of sort keys in a table of keys and values.
+     *
+     * @param above 1 if a {@link #SEPARATOR_LINE} comes before the table, and otherwise 0
+     */
+    private InputLayout keyValueLayout(InputFormat inputFormat, char delimiter, int above) throws IOException {
         List<Row> whole = rows(text, delimiter, options.quotes(), above);
         List<Row> rows = whole;
         SortColumn sort = options.sortColumn() == null ? null : sortColumn(options.sortColumn(), rows, above);
@@ -89,9 +116,7 @@ record TableLayoutDetector(Text text, String name, InputLayout.Options options) 
                     .filter(row -> !row.cells().isEmpty())
                     .toList();
         }
-        long skipped = options.header() != null
-                ? above + options.header()
-                : sort != null && sort.namedOnLine() > 0 ? sort.namedOnLine() : above + header(rows, above);
+        long skipped = linesAboveRecords(rows, sort, above);
         for (Row row : rows) {
             if (row.line() <= skipped && row.endsWithKey() && !row.beginsWithValue()) {
                 throw new IOException("line " + row.line() + " of " + name + " has the name 'key' where the values"
@@ -113,6 +138,13 @@ record TableLayoutDetector(Text text, String name, InputLayout.Options options) 
                 names,
                 JsonSource.PLAIN,
                 describe(rows, delimiter, skipped));
+    }
+
+    private long linesAboveRecords(List<Row> rows, @Nullable SortColumn sort, int above) throws IOException {
+        if (options.header() != null) {
+            return above + options.header();
+        }
+        return sort != null && sort.namedOnLine() > 0 ? sort.namedOnLine() : above + header(rows, above);
     }
 
     /** Finds a column by its number, or by its name in the header. Without --header, that is the first full row. */

@@ -10,13 +10,24 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a table with two columns, keys and values, and perhaps a third with sort keys; or, with {@link KeyFields}, a
- * table with any columns.
+ * Turns the rows of a CSV or TSV table into the records of an import, as its {@link InputLayout} says. The table has
+ * two columns, keys and values, and perhaps a third with sort keys; or, with {@link KeyFields}, any columns.
  */
-record TableRecords(TableRows rows, InputLayout layout, InputLayout.Options options, Omissions omissions)
-        implements RecordReader {
+final class TableRecords implements RecordReader {
     private static final String WHOLE_ROWS =
             ". To store each row as a JSON object, name its key column with --key-field";
+
+    private final TableRows rows;
+    private final InputLayout layout;
+    private final InputLayout.Options options;
+    private final Omissions omissions;
+
+    TableRecords(TableRows rows, InputLayout layout, InputLayout.Options options, Omissions omissions) {
+        this.rows = rows;
+        this.layout = layout;
+        this.options = options;
+        this.omissions = omissions;
+    }
 
     @Override
     public @Nullable ImportRecord next() throws IOException {
@@ -27,16 +38,20 @@ record TableRecords(TableRows rows, InputLayout layout, InputLayout.Options opti
             }
             if (!cells.isEmpty()) {
                 refuseHeader(cells);
-                return options.fields() != null
-                        ? whole(cells, options.fields())
-                        : layout.sortColumn() == null ? record(cells) : sorted(cells, layout.sortColumn());
+                if (options.fields() != null) {
+                    return wholeRow(cells, options.fields());
+                }
+                return layout.sortColumn() == null ? keyAndValue(cells) : withSortKey(cells, layout.sortColumn());
             }
             omissions.blankRow();
         }
         return null;
     }
 
-    /** Programs that write commas or semicolons quote their cells. Many that write tabs or bars do not. */
+    /**
+     * Refuses a quoted cell of several lines that may really be several rows. Programs that write commas or semicolons
+     * quote their cells properly, but many that write tabs or bars treat a quote as ordinary text.
+     */
     private void refuseSwallowedRows(List<@Nullable String> cells) throws AmbiguousQuotesException {
         boolean isCsv = layout.inputFormat() == InputFormat.CSV && ",;".indexOf(layout.delimiter()) >= 0;
         if (options.quotes() != Quotes.AUTO || isCsv) {
@@ -79,7 +94,7 @@ record TableRecords(TableRows rows, InputLayout layout, InputLayout.Options opti
         }
     }
 
-    private ImportRecord whole(List<@Nullable String> cells, KeyFields keyFields) throws IOException {
+    private ImportRecord wholeRow(List<@Nullable String> cells, KeyFields keyFields) throws IOException {
         List<String> names = layout.names();
         if (rows.width() < names.size() && !options.emptyValues()) {
             throw new BadRecordException(
@@ -90,7 +105,7 @@ record TableRecords(TableRows rows, InputLayout layout, InputLayout.Options opti
         return keyFields.ofRow(names, cells, rows.line());
     }
 
-    private ImportRecord sorted(List<@Nullable String> cells, int column) throws BadRecordException {
+    private ImportRecord withSortKey(List<@Nullable String> cells, int column) throws BadRecordException {
         if (cells.size() > 3) {
             throw new BadRecordException(
                     rows.line(),
@@ -101,7 +116,7 @@ record TableRecords(TableRows rows, InputLayout layout, InputLayout.Options opti
         if (sort == null || sort.isEmpty()) {
             throw new BadRecordException(rows.line(), "the sort key is missing");
         }
-        return record(without(cells, column)).withSort(sort.getBytes(StandardCharsets.UTF_8));
+        return keyAndValue(without(cells, column)).withSort(sort.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Returns a row as if the table lacked a column. As in every row, empty cells at the end are left out. */
@@ -116,7 +131,7 @@ record TableRecords(TableRows rows, InputLayout layout, InputLayout.Options opti
         return others;
     }
 
-    private ImportRecord record(List<@Nullable String> cells) throws BadRecordException {
+    private ImportRecord keyAndValue(List<@Nullable String> cells) throws BadRecordException {
         String first = cells.isEmpty() ? null : cells.getFirst();
         String second = cells.size() < 2 ? null : cells.get(1);
         String key = layout.isValueFirst() ? second : first;

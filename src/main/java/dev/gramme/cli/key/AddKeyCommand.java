@@ -15,6 +15,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/** {@code gramme key add}: asks a node to create an access key, and hands its {@link NewSecret} to the user. */
 @Command(
         name = "add",
         description = "Create an access key and print its secret once. All nodes accept the key within seconds.",
@@ -79,9 +80,9 @@ final class AddKeyCommand extends Subcommand {
     @Override
     public Integer call() throws IOException {
         if (certificate == null) {
-            newSecret.check();
+            newSecret.checkOutFile();
         } else {
-            newSecret.refuse();
+            newSecret.refuseOutFile();
         }
         String end = ends == null
                 ? null
@@ -90,9 +91,9 @@ final class AddKeyCommand extends Subcommand {
                 name, rights, buckets, end, requestsPerSecond, bytesPerSecond, certificate, dynamodb);
         NewKeySecret made = restClient.post(KeyGroup.PATH, body, NewKeySecret.class);
         if (certificate == null) {
-            newSecret.hand(made, name, "created the key " + name);
+            newSecret.handOver(made, name, "created the key " + name);
         } else {
-            newSecret.omit("created the key " + name + " for the certificate of " + certificate);
+            newSecret.reportWithoutSecret("created the key " + name + " for the certificate of " + certificate);
         }
         return ExitStatus.OK;
     }

@@ -16,6 +16,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
+/**
+ * {@code gramme key init}: creates an admin key without using the REST API, where the operator may have no valid key.
+ * It leaves a {@link NewKeyFile} in a node's data directory, and the node installs the key from there. So write access
+ * to that directory is the proof of authority.
+ */
 @Command(
         name = "init",
         description = {
@@ -62,19 +67,22 @@ final class InitKeyCommand extends Subcommand {
         if (!Files.isDirectory(data)) {
             throw new IOException(data + " is not a directory. Name the data directory of a node with --data");
         }
-        newSecret.check();
+        newSecret.checkOutFile();
         NewKeyFile file = new NewKeyFile(data);
         byte[] random = new byte[SecretText.RANDOM_BYTES];
         new SecureRandom().nextBytes(random);
         String secret = SecretText.of(random);
         // The secret comes first: a key whose secret was lost would lock everybody out.
-        newSecret.hand(new NewKeySecret(secret, null, null), name, "the key " + name + " has all permissions");
+        newSecret.handOver(new NewKeySecret(secret, null, null), name, "the key " + name + " has all permissions");
         file.write(NewKeyFile.key(grant, secret, System.currentTimeMillis()), areMembersLost);
-        System.err.println(isTakenUp(file) ? takenUp(file) : "It is valid as soon as a node starts with " + data + ".");
+        System.err.println(
+                awaitInstalled(file)
+                        ? describeInstalled(file)
+                        : "It is valid as soon as a node starts with " + data + ".");
         return ExitStatus.OK;
     }
 
-    private String takenUp(NewKeyFile file) throws IOException {
+    private String describeInstalled(NewKeyFile file) throws IOException {
         List<NodeId> unaware = file.takeUnawareMembers();
         if (unaware.isEmpty()) {
             return "The node has installed it, and all members know it.";
@@ -85,7 +93,7 @@ final class InitKeyCommand extends Subcommand {
     }
 
     /** A running node looks for the file every second, and deletes it when it has the key. */
-    private boolean isTakenUp(NewKeyFile file) throws InterruptedException {
+    private boolean awaitInstalled(NewKeyFile file) throws InterruptedException {
         boolean hasStarted = Files.exists(data.resolve("lock"));
         for (long waited = 0; hasStarted && waited < PATIENCE_MILLIS && file.exists(); waited += POLL_MILLIS) {
             Thread.sleep(POLL_MILLIS);

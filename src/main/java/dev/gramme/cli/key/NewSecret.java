@@ -12,7 +12,11 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Hands a new secret to the user: on the terminal, or in a file that nobody else can read. */
+/**
+ * The picocli mixin with which {@code key init}, {@code add} and {@code rotate} hand a new secret to the user: on
+ * standard output, or with {@code --out} in a file that nobody else can read. Nodes store only a hash of the secret, so
+ * this is the only chance to get it.
+ */
 final class NewSecret {
     @Option(
             names = "--out",
@@ -29,7 +33,7 @@ final class NewSecret {
      *
      * @throws IOException if the file exists, or can't be created
      */
-    void check() throws IOException {
+    void checkOutFile() throws IOException {
         if (out != null && Files.exists(out)) {
             throw new IOException(out + " already exists: choose another file for --out");
         }
@@ -40,14 +44,14 @@ final class NewSecret {
     }
 
     /** Fails if the user has named a file for the secret of a key that gets none. */
-    void refuse() throws IOException {
+    void refuseOutFile() throws IOException {
         if (out != null) {
             throw new IOException("a key for a certificate has no secret: leave out --out");
         }
     }
 
     /** Tells the user about a key without a secret. */
-    void omit(String about) {
+    void reportWithoutSecret(String about) {
         System.err.println(about);
         output.print(new NewKeySecret(null, null, null));
     }
@@ -58,7 +62,7 @@ final class NewSecret {
      *
      * @param about says what the secret is for
      */
-    void hand(NewKeySecret made, String name, String about) throws IOException {
+    void handOver(NewKeySecret made, String name, String about) throws IOException {
         String secret = Objects.requireNonNullElse(made.secret(), "");
         String forSigning = made.dynamodbSecret() == null
                 ? ""

@@ -12,6 +12,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/** {@code gramme key rotate}: asks a node for another secret of an access key, and hands it to the user. */
 @Command(
         name = "rotate",
         description = "Create a new secret for a key and print it once. The old secret stays valid for a grace period.",
@@ -35,12 +36,12 @@ final class RotateKeyCommand extends Subcommand {
 
     @Override
     public Integer call() throws IOException {
-        newSecret.check();
+        newSecret.checkOutFile();
         NewKeySecret made = restClient.post(
                 KeyGroup.PATH + "/" + KeyArguments.encode(name) + "/rotate",
                 new AccessKeyRequest.Rotate(keepSeconds),
                 NewKeySecret.class);
-        newSecret.hand(
+        newSecret.handOver(
                 made,
                 name,
                 "the key " + name + " has a new secret"

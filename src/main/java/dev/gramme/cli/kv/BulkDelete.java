@@ -22,7 +22,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** Deletes many keys of a bucket, or many records of a key: begins that, and shows how far the cluster has got. */
+/**
+ * The part of {@link DeleteCommand} that deletes many keys of a bucket, or many records of a key. The cluster does that
+ * in the background. This class starts such a delete and polls its progress, or lists, follows or cancels one that was
+ * started earlier. The operations return the command's exit status.
+ */
 final class BulkDelete {
     private static final int POLL_MILLIS = 500;
     private static final int BAR_WIDTH = 30;
@@ -66,7 +70,7 @@ final class BulkDelete {
     private int run(String path, String what) throws IOException, InterruptedException {
         if (!isConfirmed && !output.confirms("Delete all " + what + "?")) {
             output.remarks().println("nothing was deleted");
-            return ExitStatus.NOT_FOUND;
+            return ExitStatus.NOT_COMPLETED;
         }
         AtomicReference<DeleteStatus> begun = new AtomicReference<>();
         // All attempts have the same key, so that asking the next node does not begin a second delete.
@@ -140,7 +144,7 @@ final class BulkDelete {
         Runtime.getRuntime().removeShutdownHook(interrupted);
         line.end(describe(status));
         output.print(status);
-        return status.state().equals("done") ? ExitStatus.OK : ExitStatus.NOT_FOUND;
+        return status.state().equals("done") ? ExitStatus.OK : ExitStatus.NOT_COMPLETED;
     }
 
     private String describe(DeleteStatus status) {

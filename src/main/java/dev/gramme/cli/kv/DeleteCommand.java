@@ -3,7 +3,6 @@ package dev.gramme.cli.kv;
 import dev.gramme.cli.KeyArguments;
 import java.io.IOException;
 import java.net.http.HttpRequest;
-import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -11,6 +10,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/**
+ * {@code gramme delete}: deletes one key or record with a single request. All other forms of the command concern
+ * background deletes, and go to {@link BulkDelete}.
+ */
 @Command(
         name = "delete",
         description = {
@@ -80,11 +83,11 @@ public final class DeleteCommand extends WriteCommand {
             return deleteOne(key);
         }
         if (context.isGiven() || isForOneKey() || sort != null) {
-            throw wrong(
+            throw usageError(
                     "--sort, --context, --r, --w, --timeout, --strict and --quorum are for a single KEY or record.");
         }
         if (prefix != null && prefix.isEmpty()) {
-            throw wrong(
+            throw usageError(
                     key == null
                             ? "All keys begin with an empty --prefix. To delete the whole bucket, use --all."
                             : "All sort keys begin with an empty --prefix. To delete all records of the key, use --all.");
@@ -105,20 +108,21 @@ public final class DeleteCommand extends WriteCommand {
     /** @param isRange whether the flags choose records of the key */
     private void checkChoice(boolean isRange) {
         if (key == null && (range.hasBounds() || range.sortAs.isGiven() || sort != null)) {
-            throw wrong("--sort, --sort-as, --from and --to are for records. Name their KEY.");
+            throw usageError("--sort, --sort-as, --from and --to are for records. Name their KEY.");
         }
         if (isRange && all && (range.hasBounds() || prefix != null)) {
-            throw wrong("Give either --all, or a range of records with --from, --to and --prefix.");
+            throw usageError("Give either --all, or a range of records with --from, --to and --prefix.");
         }
         if (isRange && "".equals(key)) {
-            throw wrong("The KEY is empty. Name the key whose records to delete.");
+            throw usageError("The KEY is empty. Name the key whose records to delete.");
         }
-        long chosen = Stream.of(
-                        key, isRange ? null : prefix, all && !isRange ? "" : null, list ? "" : null, follow, cancel)
-                .filter(Objects::nonNull)
+        boolean deletesKeysByPrefix = prefix != null && !isRange;
+        boolean deletesAllKeys = all && !isRange;
+        long chosen = Stream.of(key != null, deletesKeysByPrefix, deletesAllKeys, list, follow != null, cancel != null)
+                .filter(isGiven -> isGiven)
                 .count();
         if (chosen != 1) {
-            throw wrong("Give either a KEY, --prefix, --all, --list, --follow or --cancel.");
+            throw usageError("Give either a KEY, --prefix, --all, --list, --follow or --cancel.");
         }
     }
 

@@ -10,12 +10,27 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Builds the JSON that changes a document, from flags such as {@code --set /name=Ann}. */
+/**
+ * Builds the body of the PATCH request of {@link UpdateCommand} from its flags. For example, {@code --set /name=Ann
+ * --increment /visits --if '/seats>=1'} becomes:
+ *
+ * <pre>
+ * {"set":{"/name":"Ann"},"increment":{"/visits":1},"if":{"/seats":{"atLeast":1}}}</pre>
+ *
+ * <p>The JSON is assembled as text, so numbers reach the node exactly as the user wrote them.
+ */
 final class DocumentChange {
-    /** Also takes the signs of other languages whole, such as {@code !==} and {@code =~}, so that they are refused. */
-    private static final Pattern SIGN = Pattern.compile("(?:\\s[-+*^$|&!~]++\\s*+|[!~]*+)[=<>](?:\\s*+[=<>]|[!~])*+");
+    /**
+     * The operator of a condition. It also matches unsupported ones such as {@code !==} and {@code =~} as a whole, so
+     * that they are refused instead of misread.
+     */
+    private static final Pattern OPERATOR =
+            Pattern.compile("(?:\\s[-+*^$|&!~]++\\s*+|[!~]*+)[=<>](?:\\s*+[=<>]|[!~])*+");
 
-    /** As a text, such a value would differ from the field, and a test with {@code !=} would pass. */
+    /**
+     * A value in single or unbalanced quotes, or with a second condition after "and" or "or". Taken as a string, it
+     * would differ from the field, and a test with {@code !=} would pass by mistake.
+     */
     private static final Pattern UNCLEAR_VALUE =
             Pattern.compile("'.*'|\".*|.*(?:&&|\\|\\||\\s(?i:and|or)\\s)\\s*+/.*", Pattern.DOTALL);
 
@@ -27,16 +42,16 @@ final class DocumentChange {
 
     /** @throws IllegalArgumentException if the flag has no value, or its path was there before */
     void set(String flag) {
-        only("set", path("set", flag), json(value(flag)));
+        putOnce("set", path("set", flag), json(value(flag)));
     }
 
     void remove(String path) {
-        only("remove", path, "");
+        putOnce("remove", path, "");
     }
 
     void increment(String flag) {
         boolean isOne = flag.indexOf('=') < 0;
-        only("increment", isOne ? flag : path("increment", flag), isOne ? "1" : json(value(flag)));
+        putOnce("increment", isOne ? flag : path("increment", flag), isOne ? "1" : json(value(flag)));
     }
 
     /** Adds, appends or discards an element. Several elements of one field become an array. */
@@ -48,7 +63,7 @@ final class DocumentChange {
 
     /** Adds a condition. Several tests of one field become one object. */
     void condition(String flag) {
-        Matcher sign = SIGN.matcher(flag);
+        Matcher sign = OPERATOR.matcher(flag);
         if (!sign.find()) {
             throw new IllegalArgumentException(
                     "--if needs a path, an operator and a value, such as '/seats>=1', not '" + flag + "'");
@@ -71,7 +86,7 @@ final class DocumentChange {
                 .merge(flag.substring(0, sign.start()).strip(), test, (before, next) -> before + ',' + next);
     }
 
-    private void only(String operation, String path, String value) {
+    private void putOnce(String operation, String path, String value) {
         if (operations.computeIfAbsent(operation, name -> new LinkedHashMap<>()).put(path, value) != null) {
             throw new IllegalArgumentException("--" + operation + ' ' + path + " is given twice");
         }

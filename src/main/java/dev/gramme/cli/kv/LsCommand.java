@@ -24,6 +24,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/**
+ * {@code gramme ls}: lists buckets, the keys of a bucket, the records of a key, or the results of an index query. The
+ * flags determine the URL of the first page, and each page links to the next.
+ */
 @Command(
         name = "ls",
         description = {
@@ -93,18 +97,18 @@ public final class LsCommand extends Subcommand {
     @Override
     public Integer call() {
         if ((index != null || equal != null) && (index == null || equal == null || bucket == null || key != null)) {
-            throw wrong(
+            throw usageError(
                     "An index needs a BUCKET, --index and --equals, and no KEY, as in: gramme ls orders --index city --equals Rome");
         }
         if (key == null && index == null && (range.hasBounds() || range.sortAs.isGiven() || reverse)) {
-            throw wrong(
+            throw usageError(
                     "--from, --to, --sort-as and --reverse are for records and indexes. Name a BUCKET and a KEY, or an --index.");
         }
         require(limit == null || limit >= 1, "--limit must be at least 1.");
         if (bucket != null) {
             list(firstPage(bucket), limit == null ? Long.MAX_VALUE : limit);
         } else if (prefix != null || strict || quorum != null || limit != null) {
-            throw wrong("--prefix, --limit, --strict and --quorum need a BUCKET.");
+            throw usageError("--prefix, --limit, --strict and --quorum need a BUCKET.");
         } else {
             listBuckets();
         }

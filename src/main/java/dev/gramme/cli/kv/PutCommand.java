@@ -13,6 +13,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/** {@code gramme put}: writes one value. {@link WriteCommand} sends the request and reports the outcome. */
 @Command(
         name = "put",
         description = {"Write a value.", "The value is an argument, a file, or standard input ('-')."},
@@ -86,7 +87,7 @@ public final class PutCommand extends WriteCommand {
             }
         }
         if (value == null || file != null) {
-            throw wrong("Give either VALUE, where '-' means standard input, or --file");
+            throw usageError("Give either VALUE, where '-' means standard input, or --file");
         }
         return value.equals("-") ? bounded(System.in, "standard input") : value.getBytes(StandardCharsets.UTF_8);
     }

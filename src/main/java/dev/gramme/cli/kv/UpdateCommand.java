@@ -8,6 +8,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
+/** {@code gramme update}: changes parts of a JSON document with a PATCH, whose body {@link DocumentChange} builds. */
 @Command(
         name = "update",
         description = {
@@ -89,7 +90,7 @@ public final class UpdateCommand extends WriteCommand {
             conditions.forEach(change::condition);
             return change.toJson();
         } catch (IllegalArgumentException e) {
-            throw wrong(String.valueOf(e.getMessage()));
+            throw usageError(String.valueOf(e.getMessage()));
         }
     }
 }

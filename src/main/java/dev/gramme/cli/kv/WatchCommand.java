@@ -32,7 +32,11 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code gramme watch}: prints the stream of changes of a bucket. */
+/**
+ * {@code gramme watch}: prints the change stream of a bucket. A stream has one or more shards, each with its own order
+ * and its own position. A virtual thread long-polls each shard, while the main thread delivers the events and then
+ * saves the positions ({@link PositionFile}). So after a crash an event may be repeated, but is not skipped.
+ */
 @Command(
         name = "watch",
         description = {
@@ -48,6 +52,7 @@ import picocli.CommandLine.Parameters;
 public final class WatchCommand extends Subcommand {
     private static final int WAIT_SECONDS = 5;
     private static final Duration PATIENCE = Duration.ofSeconds(WAIT_SECONDS + 10);
+    private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
     /** @param end what the node has said if the shard has ended; null otherwise */
     private record Page(
@@ -90,38 +95,43 @@ public final class WatchCommand extends Subcommand {
         save(positions);
         ExecutorService readers = Executors.newVirtualThreadPerTaskExecutor();
         try {
-            CompletionService<Page> pages = new ExecutorCompletionService<>(readers);
-            for (int shard = 0; shard < positions.size(); shard++) {
-                pages.submit(reader(shard, positions.get(shard)));
-            }
-            int openShards = positions.size();
-            while (count > 0) {
-                Future<Page> next = pages.poll(1, TimeUnit.SECONDS);
-                if (command == null && OutputPipe.hasLostReader()) {
-                    break;
-                }
-                if (next == null) {
-                    continue;
-                }
-                Page page = next.get();
-                if (page.end != null) {
-                    if (--openShards == 0) {
-                        throw new RestClient.RequestFailedException(page.end, false);
-                    }
-                    continue;
-                }
-                List<WatchedEvent> events = page.events.stream().limit(count).toList();
-                count -= events.size();
-                if (!deliver(events, page.shard, positions)) {
-                    break;
-                }
-                pages.submit(reader(page.shard, positions.get(page.shard)));
-            }
+            follow(new ExecutorCompletionService<>(readers), positions);
             return ExitStatus.OK;
         } catch (ExecutionException e) {
             throw e.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(e);
         } finally {
             readers.shutdownNow();
+        }
+    }
+
+    /** Keeps one request in flight for each shard, until {@code --count} is reached or the output is closed. */
+    private void follow(CompletionService<Page> pages, List<String> positions)
+            throws IOException, InterruptedException, ExecutionException {
+        for (int shard = 0; shard < positions.size(); shard++) {
+            pages.submit(reader(shard, positions.get(shard)));
+        }
+        int openShards = positions.size();
+        while (count > 0) {
+            Future<Page> next = pages.poll(1, TimeUnit.SECONDS);
+            if (command == null && OutputPipe.hasLostReader()) {
+                break;
+            }
+            if (next == null) {
+                continue;
+            }
+            Page page = next.get();
+            if (page.end != null) {
+                if (--openShards == 0) {
+                    throw new RestClient.RequestFailedException(page.end, false);
+                }
+                continue;
+            }
+            List<WatchedEvent> events = page.events.stream().limit(count).toList();
+            count -= events.size();
+            if (!deliver(events, page.shard, positions)) {
+                break;
+            }
+            pages.submit(reader(page.shard, positions.get(page.shard)));
         }
     }
 
@@ -176,7 +186,7 @@ public final class WatchCommand extends Subcommand {
     /** Repeats a request as the Java client does, but without a deadline. */
     private Callable<Page> reader(int shard, String position) {
         return () -> {
-            Attempts attempts = new Attempts(false, 0, 0);
+            Attempts attempts = new Attempts(/* isWrite= */ false, /* timeoutNanos= */ 0, /* nowNanos= */ 0);
             for (boolean isFirst = true; ; isFirst = false) {
                 int status = Attempts.LOST;
                 String trouble;
@@ -196,7 +206,7 @@ public final class WatchCommand extends Subcommand {
                 } catch (RestClient.RequestFailedException e) {
                     trouble = String.valueOf(e.getMessage());
                 }
-                if (!attempts.ended("", status, "", Duration.ofSeconds(1).toNanos())) {
+                if (!attempts.ended(/* node= */ "", status, /* outcome= */ "", RETRY_AFTER.toNanos())) {
                     throw new RestClient.RequestFailedException(trouble, false);
                 }
                 if (isFirst && !Thread.currentThread().isInterrupted()) {

@@ -17,7 +17,13 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** A command that writes: its flags, and how it sends its request. */
+/**
+ * The base class of {@code put}, {@code update}, {@code delete} and {@code transact}. It sends the request with an
+ * idempotency key, so that trying the next node never writes twice, and maps the outcome to an exit status.
+ *
+ * <p>A write counts as failed only if no node can have applied it. If a response was lost, or a node reports that the
+ * write may still take effect, it is <em>indeterminate</em>, and the user is told the idempotency key for a safe retry.
+ */
 abstract class WriteCommand extends ClientCommand {
     private static final int PRECONDITION_FAILED = 412;
 
@@ -73,7 +79,8 @@ abstract class WriteCommand extends ClientCommand {
     int send(String path, UnaryOperator<HttpRequest.Builder> request, Consumer<HttpResponse<byte[]>> report) {
         RestClient.Answer answer;
         try {
-            answer = restClient.send(path + flags.query(), 0, flags.patience(), r -> request.apply(headers(r)));
+            answer = restClient.send(
+                    path + flags.query(), /* startIndex= */ 0, flags.patience(), r -> request.apply(headers(r)));
         } catch (RestClient.RequestFailedException e) {
             System.err.println("gramme: " + e.getMessage());
             return failed(e.maybeDone());

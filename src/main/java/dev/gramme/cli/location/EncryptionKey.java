@@ -35,6 +35,7 @@ public final class EncryptionKey {
     public static EncryptionKey read(Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
             byte[] bytes = in.readNBytes(MAX_FILE_BYTES + 1);
+            // A byte-order mark of UTF-16 begins with 0xfe or 0xff.
             boolean isUtf16 = bytes.length > 0 && (bytes[0] & 0xfe) == 0xfe;
             String text = new String(bytes, isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8)
                     .replaceAll("[\\s\\uFEFF]", "");

@@ -2,7 +2,7 @@ package dev.gramme.cli.location;
 
 import com.github.davidmoten.aws.lw.client.HttpMethod;
 import com.github.davidmoten.aws.lw.client.Response;
-import dev.gramme.cli.Repeating;
+import dev.gramme.cli.RepeatingTask;
 import dev.gramme.model.version.Bytes;
 import java.io.IOException;
 import java.time.Duration;
@@ -11,8 +11,12 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lease in an S3 object. Every write of it is conditional, so only one writer can create, renew or take it. A writer
- * that was paused for longer than the lease learns of its loss from {@link #confirm}. Only the store's clock counts.
+ * Keeps two backups from writing to the same {@link S3Prefix} at once. S3 has no locks, so this is a lease: an object
+ * that its holder rewrites every few seconds, and that another writer may take over when it has not changed for
+ * {@link #LEASE}, by the store's clock.
+ *
+ * <p>Every write of the object is conditional, so only one writer can create, renew or take it. A holder that was
+ * paused for longer than the lease learns of its loss from {@link #confirm}.
  */
 final class S3Lock implements Location.Lock {
     static final Duration LEASE = Duration.ofSeconds(20);
@@ -24,7 +28,7 @@ final class S3Lock implements Location.Lock {
     private final String holder = UUID.randomUUID().toString();
     private long writes;
     private String tag = "";
-    private @Nullable Repeating renewals;
+    private @Nullable RepeatingTask renewals;
 
     private S3Lock(S3Bucket bucket, String key) {
         this.bucket = bucket;
@@ -37,15 +41,20 @@ final class S3Lock implements Location.Lock {
         if (!lock.write("If-None-Match", "*") && !lock.takeOver(lease)) {
             return null;
         }
+        // The object exists now, so a store that honours conditions must refuse this write.
         if (lock.put("If-None-Match", "*").isOk()) {
             throw new IOException(
                     "the store of " + bucket.describe(key) + " ignores conditional writes, so two backups could"
                             + " damage each other. Upgrade it, or back up to a directory");
         }
-        lock.renewals = new Repeating(lease.dividedBy(RENEWALS_PER_LEASE), lock::confirm);
+        lock.renewals = new RepeatingTask(lease.dividedBy(RENEWALS_PER_LEASE), lock::confirm);
         return lock;
     }
 
+    /**
+     * Watches the existing lock until its holder renews it, releases it, or lets it expire. Returns whether this writer
+     * holds it then.
+     */
     private boolean takeOver(Duration lease) throws IOException {
         Response first = read();
         for (Response now = first; now.isOk(); now = read()) {

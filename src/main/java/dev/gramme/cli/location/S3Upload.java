@@ -10,16 +10,23 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Writes an object with one request if it is small, and otherwise in parts. Only one part is in memory. */
+/**
+ * Writes an object for {@link S3Prefix}: with one PUT if it is small, and otherwise as a multipart upload. Only one
+ * part is in memory, and the object appears at the commit.
+ */
 final class S3Upload implements Upload {
     /** S3's limit. */
     static final int MAX_PARTS = 10_000;
+
+    private static final int MIN_PART_BYTES = 5 << 20;
+    private static final int PARTS_PER_DOUBLING = 1_250;
 
     private final S3Bucket bucket;
     private final String key;
     private final ByteArrayOutputStream part = new ByteArrayOutputStream();
     private final List<String> partTags = new ArrayList<>();
     private long sizeBytes;
+    /** The id of the multipart upload in progress; null before its first part, and after it has ended. */
     private @Nullable String id;
 
     S3Upload(S3Bucket bucket, String key) {
@@ -29,7 +36,7 @@ final class S3Upload implements Upload {
 
     /** S3 requires 5 MiB. The total is not known in advance, so the parts grow, and 10,000 of them hold over 1 TiB. */
     static int partBytes(int partsBefore) {
-        return (5 << 20) << (partsBefore / 1_250);
+        return MIN_PART_BYTES << (partsBefore / PARTS_PER_DOUBLING);
     }
 
     @Override

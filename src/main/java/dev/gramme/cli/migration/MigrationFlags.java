@@ -16,7 +16,10 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The flags of {@code gramme import} that are for DynamoDB's exports, and what they do. */
+/**
+ * The picocli mixin for {@code --create-from} and {@code --verify}, and the entry to this package. {@code gramme
+ * import} calls it to create a table, and to run a {@link Migration} if its input is a whole export of DynamoDB.
+ */
 public final class MigrationFlags {
     @Option(
             names = "--create-from",
@@ -79,6 +82,6 @@ public final class MigrationFlags {
                                 + " missing, " + result.different() + " different, " + result.extra() + " extra\n"
                         : "imported " + records + "; table " + result.table() + " has the state of " + result.asOf()
                                 + "\n");
-        return result.missing() + result.different() + result.extra() == 0 ? ExitStatus.OK : ExitStatus.NOT_FOUND;
+        return result.missing() + result.different() + result.extra() == 0 ? ExitStatus.OK : ExitStatus.PROBLEM_FOUND;
     }
 }

@@ -19,7 +19,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 
-/** The defaults, restrictions and temporary data directory of {@code gramme server --dev}. */
+/**
+ * Sets up {@code gramme server --dev} for {@link ServerCommand}: a single throwaway node for development and tests. It
+ * supplies the defaults of such a node, refuses settings that would expose it to other machines, and deletes its
+ * temporary data directory when it stops.
+ */
 final class DevelopmentNode {
     private static final long CLEANUP_SECONDS = 30;
 
@@ -27,7 +31,7 @@ final class DevelopmentNode {
     private final Map<Setting<?>, String> defaults = Map.of(
             Settings.NODE_ID,
             "dev",
-            // As a given value, it takes precedence over QUARKUS_HTTP_HOST.
+            // The usual default, but set explicitly so that QUARKUS_HTTP_HOST does not override it.
             Settings.HTTP,
             Settings.HTTP.preset(),
             Settings.BRIDGE,
@@ -71,7 +75,7 @@ final class DevelopmentNode {
         // No load balancer has to notice that this node is stopping.
         System.setProperty("quarkus.shutdown.delay", "0");
         CompletableFuture<Boolean> cleaned = new CompletableFuture<>();
-        // After a signal, the process ends as soon as its hooks have.
+        // After a signal the JVM exits when its shutdown hooks return, so this hook waits for the cleanup below.
         Runtime.getRuntime()
                 .addShutdownHook(new Thread(
                         () -> cleaned.completeOnTimeout(false, CLEANUP_SECONDS, TimeUnit.SECONDS)

@@ -20,6 +20,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/** {@code gramme tls show}: lists certificate files. Its exit status lets a script watch for their expiry. */
 @Command(
         name = "show",
         description = "Show what certificates are for, who signed them, and when they expire.",
@@ -66,7 +67,7 @@ final class ShowTlsCommand extends Subcommand {
             }
         }
         output.print(new Certificates(all), table.toString());
-        return valid ? ExitStatus.OK : ExitStatus.NOT_FOUND;
+        return valid ? ExitStatus.OK : ExitStatus.PROBLEM_FOUND;
     }
 
     private List<Path> files() throws IOException {

@@ -361,7 +361,7 @@ class BackupAgeTest {
     void a_restore_that_runs_out_of_memory_does_not_look_complete() throws Exception {
         Manifest manifest = backUp();
         RestoreTarget target = RestoreTarget.of(new RestClient().to(first.url()));
-        Restore restore = new Restore(
+        ParallelRestore restore = new ParallelRestore(
                 new StoredBackup(Archives.in(directory), manifest),
                 target,
                 new RestorePlan(new BackupContents(List.of()), target, List.of(), false),

@@ -89,14 +89,14 @@ class LongBackupTest {
     private Node first;
     private Node second;
     private long nanos;
-    private Backup backup;
+    private ParallelBackup backup;
 
     @BeforeEach
     void two_owners() throws IOException {
         first = new Node();
         second = new Node();
         Files.createDirectories(directory.resolve("data"));
-        backup = new Backup(
+        backup = new ParallelBackup(
                 Archives.in(directory),
                 1,
                 new PreviousBackup(Archives.in(directory), null, Instant.EPOCH),

@@ -59,7 +59,7 @@ class PartitionBackupTest {
                 () -> hasFailed);
         PartitionBackup.Result result = backup.run();
         fence = result == null ? 0 : result.file().stamp();
-        backup.releaseCopy();
+        backup.releasePermit();
         return result;
     }
 

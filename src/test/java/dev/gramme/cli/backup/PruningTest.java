@@ -3,7 +3,7 @@ package dev.gramme.cli.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.gramme.cli.Repeating;
+import dev.gramme.cli.RepeatingTask;
 import dev.gramme.cli.Terminal;
 import dev.gramme.cli.location.Archive;
 import dev.gramme.cli.location.Directory;
@@ -41,7 +41,7 @@ class PruningTest {
     }
 
     /** Removes all that may be removed, and runs a task before each deletion. */
-    private static void prune(Path path, Repeating.Task beforeDelete) throws Exception {
+    private static void prune(Path path, RepeatingTask.Task beforeDelete) throws Exception {
         Location real = new Directory(path);
         Location watched = (Location) Proxy.newProxyInstance(
                 Location.class.getClassLoader(), new Class<?>[] {Location.class}, (proxy, method, arguments) -> {

@@ -7,7 +7,7 @@ import dev.gramme.cli.FakeNode;
 import dev.gramme.cli.FakeNode.Reply;
 import dev.gramme.cli.Terminal;
 import dev.gramme.cli.Terminal.Run;
-import dev.gramme.cli.input.TableItems;
+import dev.gramme.cli.input.DynamoDbItems;
 import dev.gramme.cli.input.Text;
 import java.io.IOException;
 import java.io.StringReader;
@@ -156,7 +156,7 @@ class ImportWholeRowsTest {
     @Test
     void an_export_of_a_table_in_another_format_is_refused_with_the_right_one() {
         for (String export : List.of("$ion_1_0 {Item:{id:\"eve\"}}\n", "id,name\neve,Eve\n")) {
-            assertThatThrownBy(() -> TableItems.reader(new Text(new StringReader(export), export, true), null))
+            assertThatThrownBy(() -> DynamoDbItems.reader(new Text(new StringReader(export), export, true), null))
                     .hasMessageContaining("DYNAMODB_JSON");
         }
     }

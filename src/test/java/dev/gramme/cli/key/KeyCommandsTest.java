@@ -149,7 +149,8 @@ class KeyCommandsTest {
             }
         }));
         try {
-            assertThatThrownBy(() -> new NewSecret().hand(new NewKeySecret("secret", null, null), "shop", "the key"))
+            assertThatThrownBy(
+                            () -> new NewSecret().handOver(new NewKeySecret("secret", null, null), "shop", "the key"))
                     .isInstanceOf(IOException.class);
         } finally {
             System.setOut(out);

@@ -12,9 +12,13 @@ import dev.gramme.model.text.Printable;
 import dev.gramme.model.version.Bytes;
 import java.io.IOException;
 
-/** Reads an export of DynamoDB in its own JSON: one object with an {@code Item} for each item. */
-public final class TableItems {
-    private TableItems() {}
+/**
+ * Reads a file of DynamoDB items for {@code gramme import --table}. Each item is an object in DynamoDB JSON, such as
+ * {@code {"Item":{"id":{"S":"ann"}}}}. It is checked against the table, and becomes a record with the key and the
+ * encoding that DynamoDB's API would have stored.
+ */
+public final class DynamoDbItems {
+    private DynamoDbItems() {}
 
     public static RecordReader reader(Text text, Table table) throws IOException {
         refuseIon(text);

@@ -24,10 +24,13 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the files of a backup, several at a time, either to be stored or to be read back. Each page is retried until a
- * node succeeds.
+ * Sends the pages of a backup to the cluster, several files at a time. {@link RestoreRun} does that twice: first the
+ * nodes store the records, and then they read them back and report the {@link KeptKeys}.
+ *
+ * <p>Each page passes through the {@link RestorePlan}, which may skip records or move them to another bucket. A page
+ * that still fails after its retries stops all threads.
  */
-final class Restore {
+final class ParallelRestore {
 
     private final StoredBackup backup;
     private final Manifest manifest;
@@ -44,7 +47,7 @@ final class Restore {
     private long recordsBefore;
 
     /** @param progress null to send all files, and to save no progress */
-    Restore(
+    ParallelRestore(
             StoredBackup backup,
             RestoreTarget target,
             RestorePlan plan,

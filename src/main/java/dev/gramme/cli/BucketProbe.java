@@ -5,18 +5,20 @@ import dev.gramme.model.ring.FullName;
 import java.net.http.HttpResponse;
 
 /**
- * Tells whether a cluster has ever heard of a key or record. An interrupted import or restore that finds its first key
- * unknown is in another cluster than before, and must not continue there. Two clusters may have the same name and
- * address, as when the first was deleted.
+ * Asks a cluster whether a bucket has any values, and whether it has ever seen a certain key.
+ *
+ * <p>An import or a restore probes for keys that it has already written before it resumes after an interruption. If the
+ * cluster does not know them, it is not the cluster of the earlier run, and the command starts over. A name and an
+ * address would not prove that, because a cluster may have been deleted and created again.
  */
-public final class KnownKey {
+public final class BucketProbe {
     private static final int OK = 200;
     private static final int SIBLINGS = 300;
     private static final int NOT_FOUND = 404;
     /** A bucket whose deleted keys fill more pages than this does not count as empty. */
     private static final int MAX_PAGES = 32;
 
-    private KnownKey() {}
+    private BucketProbe() {}
 
     /** Whether the bucket certainly has no values. */
     public static boolean isEmpty(String bucket, RestClient restClient) {
@@ -41,11 +43,11 @@ public final class KnownKey {
     }
 
     /**
-     * A deleted key is known until its tombstone is purged.
+     * Whether the key has a value or a tombstone. So a deleted key is known until its tombstone is purged.
      *
      * @param otherwise the result if that can't be found out, for example because the access key may not read
      */
-    public static boolean isKnown(RestClient nodes, String bucket, FullName name, boolean otherwise) {
+    public static boolean knowsKey(RestClient nodes, String bucket, FullName name, boolean otherwise) {
         String path =
                 KeyArguments.path("kv", bucket, name.key().array(), name.sort().array());
         try {

@@ -21,8 +21,15 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Backs up all partitions, several at a time. */
-final class Backup {
+/**
+ * Runs a {@link PartitionBackup} for each partition, several at a time, and collects their files and warnings for the
+ * manifest. {@link BackupRun} calls {@link #run} a second time if some partitions could not be read completely; the
+ * better of the two reads counts.
+ *
+ * <p>Comparing a partition with the last backup is cheap, so many threads do that. Copying one is not, and a semaphore
+ * limits the copies to {@code --concurrency}.
+ */
+final class ParallelBackup {
     /** How many partitions are compared with the last backup at once, if the nodes accept batched requests. */
     private static final int COMPARED_AT_ONCE = 64;
 
@@ -43,7 +50,7 @@ final class Backup {
      * @param previous the last backup in this archive
      * @param fetched counts the bytes of the pages that the sources fetch
      */
-    Backup(Archive archive, int partitions, PreviousBackup previous, LongAdder fetched) {
+    ParallelBackup(Archive archive, int partitions, PreviousBackup previous, LongAdder fetched) {
         this.archive = archive;
         this.partitions = partitions;
         this.previous = previous;
@@ -122,7 +129,7 @@ final class Backup {
             } catch (RuntimeException | Error e) {
                 failure.compareAndSet(null, new IOException(e.toString(), e));
             } finally {
-                partition.releaseCopy();
+                partition.releasePermit();
             }
         }
     }

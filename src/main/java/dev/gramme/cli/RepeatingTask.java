@@ -6,9 +6,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** Runs a task at an interval on a thread of its own, until it is closed. */
-public final class Repeating implements AutoCloseable {
-    /** A task whose failure is made up for by its next run, or noticed elsewhere. */
+/**
+ * Runs a task periodically on a daemon thread until it is closed. Backups and restores use it to renew their leases:
+ * the lock in S3, the nodes' snapshots, and the mark that a backup is being read.
+ */
+public final class RepeatingTask implements AutoCloseable {
+    /** An {@link IOException} from the task is printed as a warning, and the task runs again as scheduled. */
     public interface Task {
         void run() throws IOException;
     }
@@ -17,7 +20,7 @@ public final class Repeating implements AutoCloseable {
             Thread.ofPlatform().daemon().factory());
 
     @SuppressWarnings("FutureReturnValueIgnored")
-    public Repeating(Duration interval, Task task) {
+    public RepeatingTask(Duration interval, Task task) {
         timer.scheduleWithFixedDelay(() -> run(task), interval.toMillis(), interval.toMillis(), TimeUnit.MILLISECONDS);
     }
 
