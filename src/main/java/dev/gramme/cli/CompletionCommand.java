@@ -7,6 +7,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Parameters;
 
+/**
+ * {@code gramme completion}: prints a shell completion script. Picocli generates the one for Bash and zsh; the one for
+ * fish is built here from the same model of the commands.
+ */
 @Command(
         name = "completion",
         description = {
@@ -38,7 +42,11 @@ final class CompletionCommand extends Subcommand {
         return ExitStatus.OK;
     }
 
-    /** Returns the lines for a command, and for those below it. */
+    /**
+     * Returns the {@code complete} lines for the options of a command and, recursively, for its subcommands.
+     *
+     * @param condition the fish expression that is true while the user types the arguments of this command
+     */
     private static String fish(CommandLine command, String condition) {
         StringBuilder lines = new StringBuilder();
         for (OptionSpec option : command.getCommandSpec().options()) {

@@ -31,6 +31,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.HelpCommand;
 import picocli.CommandLine.Model.CommandSpec;
 
+/** The root of picocli's tree of commands. {@link Main} parses the arguments with it; a new command is listed here. */
 @Command(
         name = "gramme",
         mixinStandardHelpOptions = true,
@@ -66,6 +67,7 @@ import picocli.CommandLine.Model.CommandSpec;
             HelpCommand.class
         })
 final class GrammeCommand {
+    /** These commands describe all the others, so they need the whole tree. */
     private static final Set<Class<?>> DESCRIBE_OTHERS = Set.of(HelpCommand.class, CompletionCommand.class);
 
     /**

@@ -4,7 +4,10 @@ import dev.gramme.api.cluster.Member;
 import dev.gramme.api.cluster.Members;
 import java.util.List;
 
-/** A member of the ring and the address that it advertises to clients. */
+/**
+ * A member of the ring with the URL of its REST API. Commands that talk to every member, such as {@code backup} and
+ * {@code repair}, discover the members through the node at {@code --url}.
+ */
 public record MemberAddress(String id, String url, boolean isUp) {
     /**
      * Asks the node at {@code restClient} for the members of the ring.

@@ -7,7 +7,13 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.BiFunction;
 
-/** The command that starts this program again, native or on the JVM. */
+/**
+ * Builds the command lines with which this program starts itself in a child process, whether it runs as a jar or as a
+ * native executable. {@code gramme demo} and {@code gramme capacity} start their nodes in this way.
+ *
+ * <p>The <em>launcher</em> is the shell script {@code gramme}, through which users start the program. It passes its own
+ * path in the system property {@code launcher.path}, so that messages can show commands as the user would type them.
+ */
 public final class OwnExecutable {
     private OwnExecutable() {}
 

@@ -9,7 +9,11 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the secret that a command shows to nodes. No message contains what may be a secret. */
+/**
+ * Reads the secret of the user's access key from {@code --key} or {@code GRAMME_KEY}, for the {@code Authorization}
+ * header of {@link RestClient}. A user may pass the secret itself where a file name belongs, so error messages never
+ * repeat a text that could be a secret.
+ */
 final class OwnSecret {
     private static final String REMEDY =
             "Write the secret into a file that only you can read, or into the variable GRAMME_KEY";
@@ -73,8 +77,8 @@ final class OwnSecret {
     }
 
     /**
-     * Whether a text is a secret of Gramme, or looks like one that an operator has made. A name with an extension is
-     * none, nor is a path below a directory that exists.
+     * Whether a text is a secret that Gramme has generated, or could be one that an operator has chosen. A text with a
+     * dot, or a path in an existing directory, is taken for a file name instead.
      */
     static boolean mayBeSecret(String text) {
         if (SecretText.isSecret(text)) {

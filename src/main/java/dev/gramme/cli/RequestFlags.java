@@ -4,7 +4,10 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The flags for the quorum and the deadline of a request; they become its query parameters. */
+/**
+ * The picocli mixin for the quorum and the deadline of a read or write. The flags become query parameters of the
+ * request, and the deadline also determines how long the command waits for each node.
+ */
 public final class RequestFlags {
     private static final int SERVER_TIMEOUT_MILLIS = 5_000;
     private static final int MAX_TIMEOUT_MILLIS = 60_000;
@@ -41,6 +44,7 @@ public final class RequestFlags {
                     + " site). Default: set by the bucket.")
     private @Nullable String quorum;
 
+    /** How long to wait for a node's response: the request's deadline, and some slack for the answer to arrive. */
     public Duration patience() {
         return timeout == null || timeout < 0
                 ? DEFAULT_PATIENCE

@@ -12,7 +12,11 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Writes numbers and times as sort keys, so that the order of their bytes is their natural order. */
+/**
+ * The values of {@code --sort-as}, which convert numbers and times into sort keys. Nodes compare the sort keys of a
+ * key's records as bytes, so {@code 10} would come before {@code 9}. After the conversion, byte order is the natural
+ * order. Imports convert the sort keys of their input, and other commands those in their flags ({@link SortAsFlag}).
+ */
 public enum SortAs {
     /** As it is. */
     TEXT,
@@ -72,7 +76,7 @@ public enum SortAs {
         };
     }
 
-    /** Whether the sort key lacks digits of a text that can be converted. */
+    /** Whether the conversion loses precision, because the text is a time with fractions of a millisecond. */
     public boolean cuts(String text) {
         return (this == TIME || this == EPOCH)
                 && !instant(text).equals(instant(text).truncatedTo(ChronoUnit.MILLIS));

@@ -5,6 +5,7 @@ import java.util.Objects;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
+/** {@code gramme version}: prints the version of this program, without asking a node. */
 @Command(name = "version", description = "Print the version.")
 final class VersionCommand extends Subcommand {
 

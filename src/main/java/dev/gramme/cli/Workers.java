@@ -9,7 +9,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Runs the same task on several threads, while the calling thread shows the progress. */
+/**
+ * The thread pools of the long-running commands, such as {@code backup} and {@code import}. Several threads run the
+ * same task, typically a loop over a shared queue, while the calling thread waits and updates the progress line.
+ */
 public final class Workers {
     private static final long SHOW_EVERY_MILLIS = 250;
 

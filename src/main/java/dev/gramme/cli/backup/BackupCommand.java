@@ -25,6 +25,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
+/**
+ * {@code gramme backup}: locks the archive, makes a backup with {@link BackupRun}, and removes old ones with
+ * {@link Pruning}. With {@code --every} it repeats that until it is stopped.
+ */
 @Command(
         name = "backup",
         sortOptions = false,

@@ -20,14 +20,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A file with the records of one partition: eight magic bytes, then pages ({@link BackupPage}), each preceded by its
- * length in four bytes. The last page is marked as the last.
+ * The format of a backup's data files, and the code that reads and checks them. {@link BackupFileWriter} writes them.
+ * Each file has a random name, and never changes.
  *
- * <p>Each file has a name of its own, and never changes. Before format 3, the name contained the root of the Merkle
- * tree over its records.
+ * <p>A <em>whole file</em> has all records of one partition: eight magic bytes, then pages of records
+ * ({@link BackupPage}), each preceded by its length in four bytes. The last page is marked as the last.
  *
- * <p>A file of changes holds the records of those leaves of that tree that a later backup found changed. They replace
- * the same leaves in the file of the whole partition. It begins with other magic bytes and a bit for each leaf.
+ * <p>A <em>file of changes</em> has only the records in those leaves of the partition's Merkle tree that have changed
+ * since a whole file was written. They replace the same leaves of that file. It begins with other magic bytes, and a
+ * bit for each leaf that tells whether it is replaced.
+ *
+ * <p>In backups before format 3, the digits in a file's name are the root of its Merkle tree.
  */
 final class BackupFile {
     /** The largest valid page: a full page and one more state. With N = 1, a value may have up to 1 GiB. */

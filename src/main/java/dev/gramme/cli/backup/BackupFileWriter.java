@@ -12,7 +12,10 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 
-/** Writes a {@link BackupFile}, which appears when it is complete and durable. */
+/**
+ * Writes the records of one partition to a new {@link BackupFile}, page by page, and computes their Merkle tree on the
+ * way. The file appears in the archive only when {@link #finish} has completed it.
+ */
 final class BackupFileWriter implements Closeable {
     private static final int PAGE_BYTES = 256 << 10;
 

@@ -14,15 +14,16 @@ import java.time.format.DateTimeParseException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The time at which a cluster first received a backup of another cluster.
+ * A key in the target cluster that records when it first received a backup of another cluster.
  *
- * <p>A delete from before that time can't concern the backup's records. A later one can, and once its tombstone is
- * purged, restoring that backup or a newer one again would bring the deleted value back.
+ * <p>Suppose that a backup of cluster A is restored into B, a client deletes one of the restored values, and B purges
+ * the tombstone. Restoring from A again would bring the value back. Deletes in B from before the first restore are
+ * harmless, because A's values were not there yet. So {@link RestoreRun} treats all backups of A as if they had been
+ * made at the time of the first restore, and B refuses them once it has purged later tombstones.
  *
- * <p>The backup's directory can't hold this time, because it may be a copy. So the cluster stores a key of its own; the
- * time of that write is what counts.
- *
- * <p>A restore under a new name leaves a mark of its own, which also shows that the copy belongs to it.
+ * <p>The time is the {@code Last-Modified} of the key. It can't be kept with the backup, whose directory may be a copy.
+ * A restore with {@code --as} has a mark of its own, which also shows that the bucket with the new name was created by
+ * that restore.
  */
 final class FirstRestoreMark {
     static final String BUCKET = "gramme-restores";

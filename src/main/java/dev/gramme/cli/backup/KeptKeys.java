@@ -23,8 +23,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists the keys that have kept another value than the backup's in a file, one JSON object per line. Only their numbers
- * and the first few stay in memory. Thread-safe.
+ * The report of the keys that a restore has left with the cluster's value instead of the backup's, for example because
+ * they were written since the backup. The nodes name these keys when {@link ParallelRestore} has them read the records
+ * back.
+ *
+ * <p>There may be very many, so they go to a file, one JSON object per line. Only the counts and the first few stay in
+ * memory, for the summary. Thread-safe.
  */
 final class KeptKeys implements Closeable {
     private static final int SHOWN = 10;

@@ -7,8 +7,9 @@ import java.nio.ByteBuffer;
 import java.util.BitSet;
 
 /**
- * The Merkle tree of a backup file, computed as the partition's owners compute theirs, and the number of records in
- * each leaf.
+ * The Merkle tree of a {@link BackupFile}, and the number of records in each of its leaves. It is computed exactly as
+ * the partition's owners compute their trees for anti-entropy. So a backup can compare a file with an owner, and fetch
+ * only the leaves that differ ({@link PartitionChanges}).
  */
 final class LeafTotals {
     private static final int HASH_BYTES = MerkleTree.LEAVES * Long.BYTES;

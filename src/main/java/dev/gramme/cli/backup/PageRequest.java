@@ -5,10 +5,11 @@ import java.util.BitSet;
 import java.util.List;
 
 /**
- * A backup asks a node for a page of a partition.
+ * A request to {@code /v1/backup} for one page of a partition. {@link PageClient} sends it alone or in a batch.
  *
- * @param part as the HTTP API names it
- * @param leaves of the partition's Merkle tree whose records are wanted; empty for all
+ * @param part the kind of page: {@code root} or {@code leaves} of the Merkle tree, {@code digests} or {@code states} of
+ *     the records, the states in a {@code snapshot}, or {@code hints}
+ * @param leaves the ranges of Merkle leaves whose records are wanted; empty for all
  * @param after the position of the page in its partition; empty for the first one
  */
 record PageRequest(int partition, String part, String leaves, String after) {

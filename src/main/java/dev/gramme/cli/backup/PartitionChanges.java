@@ -10,12 +10,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leaves of a partition that have changed since its whole file was written, if they are few. A backup then reads
- * only these, and writes them to a file of their own.
+ * The plan for an incremental backup of one partition: the leaves of its Merkle tree that have changed since its last
+ * whole file was written. {@link PartitionBackup} fetches only the records in these leaves, and writes them to a file
+ * of changes ({@link BackupFile}). Changes are always relative to the whole file, so a restore reads at most two files
+ * for a partition.
  *
  * @param before the partition's last whole file
- * @param leavesBefore those of that file
- * @param leaves that differ from them
+ * @param leavesBefore the Merkle tree of that file
+ * @param leaves the leaves in which an owner differs from that file, or for which there are hints
  */
 record PartitionChanges(BackupManifest.File before, LeafTotals leavesBefore, BitSet leaves) {
     /** If more have changed, the next backup writes a whole file again. */
@@ -64,7 +66,7 @@ record PartitionChanges(BackupManifest.File before, LeafTotals leavesBefore, Bit
                 : null;
     }
 
-    /** Whether the changes count as a copy, of which few run at once, because an upload holds its data in memory. */
+    /** Whether the changes need a permit like a whole partition does, because an upload buffers its data in memory. */
     boolean isLarge() {
         return before.bytes() / MerkleTree.LEAVES * leaves.cardinality() > LARGE_BYTES;
     }

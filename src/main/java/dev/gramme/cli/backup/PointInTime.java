@@ -13,7 +13,7 @@ import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads and writes times as people do. */
+/** Parses the time in {@code gramme restore --at}, and prints the times of backups in a form that it accepts. */
 final class PointInTime {
     private static final Pattern FORM = Pattern.compile("([0-9]{4}-[0-9]{2}-[0-9]{2})(?:[ T]([0-9:.]+))? ?(.*)");
 

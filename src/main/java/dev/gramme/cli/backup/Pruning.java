@@ -13,11 +13,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
- * Removes the backups that {@link Retention} gives up, and then the files that no other backup needs. The manifests go
- * first, so every backup that is still listed is whole wherever this is killed. A manifest that can't be read stops it.
+ * Implements {@code gramme backup --keep}: after a complete backup, removes the old ones that {@link Retention}
+ * selects, and then the data files that no remaining manifest lists.
+ *
+ * <p>Manifests are deleted first, so a crash never leaves a backup without its files. A manifest that can't be read
+ * stops the pruning, because it may need any file. Backups with a {@link ReaderMark} are spared.
  */
 final class Pruning {
-    /** Reading thousands of manifests is worthwhile only when one in so many has expired. */
+    /** Pruning reads every manifest, and there may be thousands. So it waits until one in this many has expired. */
     private static final int MANIFESTS_PER_EXPIRED = 100;
 
     private final Archive archive;
@@ -75,7 +78,10 @@ final class Pruning {
                 manifest.records() == 0);
     }
 
-    /** Also deletes the marks that had expired when the newest manifest was written, by the clock of the storage. */
+    /**
+     * Returns the backups that have a {@link ReaderMark}, and deletes expired marks. The modification time of the
+     * newest manifest serves as the present, so that only the clock of the storage counts.
+     */
     private Set<String> beingRead(String newest) throws IOException {
         Instant now = location.find(Manifest.file(newest)) instanceof Location.Entry written
                 ? written.modified()

@@ -11,7 +11,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Tells the operator what becomes of R and W when a backup is restored into a cluster with another N. */
+/**
+ * Warns the operator if a restore into a cluster with another N may give a bucket unsuitable values of R and W. For
+ * example, an explicit R = W = 2 overlaps with N = 3, but not with N = 5. {@link RestoreRun} prints the warnings before
+ * it writes anything.
+ */
 final class QuorumWarnings {
     private QuorumWarnings() {}
 

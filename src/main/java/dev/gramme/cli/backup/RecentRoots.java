@@ -12,8 +12,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The roots of a node's Merkle trees, which it returns for all its partitions at once. They are cached for a few
- * seconds. Thread-safe.
+ * A short-lived cache of the Merkle roots of all partitions of one node. A backup begins each partition by comparing
+ * roots, and with this cache its {@link BackupSource} needs one request every few seconds instead of one for each
+ * partition. Thread-safe.
  */
 final class RecentRoots {
     private static final long MAX_AGE_NANOS = TimeUnit.SECONDS.toNanos(5);

@@ -17,7 +17,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The flags that choose a backup, and the part of it to restore. */
+/**
+ * The picocli mixin of {@link RestoreCommand} that chooses a backup, by name or by time, and the buckets or tables to
+ * restore from it.
+ */
 final class RestoreChoice {
     @Option(names = "--backup", paramLabel = "NAME", description = "Name of the backup (default: the newest).")
     private @Nullable String name;

@@ -11,8 +11,8 @@ import java.util.HexFormat;
 import java.util.Set;
 
 /**
- * The files of a backup that are already restored into a cluster, one per line, so that an interrupted restore can
- * continue. Thread-safe.
+ * A local file that lists the backup files that a restore has sent, one per line, so that {@link RestoreRun} can skip
+ * them after an interruption. Its name is a hash of the backup, the destination and the ring version. Thread-safe.
  */
 final class RestoreProgress {
     private static final int IDENTITY_BYTES = 8;

@@ -23,7 +23,11 @@ import java.util.function.Consumer;
 import java.util.function.DoubleConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Reads one backup in an archive, without a cluster. */
+/**
+ * One backup in an archive, opened for reading by {@code gramme restore} or {@code gramme export --from}. It checks
+ * each file against the manifest, and presents a partition's whole file and its file of changes ({@link BackupFile}) as
+ * one sequence of pages. It needs no cluster.
+ */
 public final class StoredBackup {
     /** A name is the time at which its backup began, unless the clocks of two writers differed. */
     private static final Duration MAX_CLOCK_SKEW = Duration.ofHours(1);

@@ -10,8 +10,11 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the requests of a plan and measures them. Everything runs on one event loop, so nothing is shared; call {@link
- * #run} on that loop.
+ * Sends the requests of a {@link BenchPlan} and measures their latency. In a <em>closed loop</em>, a fixed number of
+ * clients each send a request as soon as their last one is answered. In an <em>open loop</em>, requests are due at a
+ * fixed rate and latency counts from the due time, which avoids coordinated omission.
+ *
+ * <p>Everything runs on one event loop, so nothing is shared; call {@link #run} on that loop.
  */
 final class LoadGenerator {
     private static final int OPEN_LOOP_TICK_MILLIS = 1;
@@ -38,7 +41,9 @@ final class LoadGenerator {
      */
     private long started;
 
+    /** In an open loop, how many more requests may be in flight. In a closed loop, the clients that have ended. */
     private int idle;
+
     private long timer = -1;
     private long logTimer = -1;
 

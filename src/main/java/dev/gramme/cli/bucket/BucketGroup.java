@@ -6,6 +6,7 @@ import dev.gramme.model.text.Printable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.HelpCommand;
 
+/** {@code gramme bucket}: the parent of {@code get} and {@code set}, with the output format that they share. */
 @Command(
         name = "bucket",
         mixinStandardHelpOptions = true,

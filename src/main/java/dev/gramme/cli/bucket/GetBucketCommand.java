@@ -6,6 +6,7 @@ import dev.gramme.cli.ExitStatus;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
+/** {@code gramme bucket get}: prints the answer to {@code GET /v1/buckets/BUCKET}. */
 @Command(
         name = "get",
         description = "Show the properties of a bucket. A bucket that was never configured has the defaults.",

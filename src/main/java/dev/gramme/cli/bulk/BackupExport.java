@@ -17,7 +17,10 @@ import java.util.Base64;
 import java.util.List;
 import java.util.function.DoubleConsumer;
 
-/** Writes a line for each value of a bucket in a backup. */
+/**
+ * Reads a bucket from a backup for {@code gramme export --from}. It converts the stored versions into the entries that
+ * a node's listing would return, so that {@link ExportLines} writes the same format as for a live {@link Export}.
+ */
 final class BackupExport {
     /** Keys that are written at once. */
     private static final int BATCH_KEYS = 100;

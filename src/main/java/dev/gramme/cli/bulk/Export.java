@@ -15,7 +15,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.DoubleConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a bucket through several concurrent listings, and writes a line for each value. */
+/**
+ * Reads a bucket from a running cluster for {@link ExportCommand}. A node splits the listing of the bucket into parts,
+ * several threads page through these, and each page goes to {@link ExportLines}.
+ */
 final class Export {
     private static final int READERS = 4;
     /** More than readers, for the progress bar and so that all readers end at about the same time. */

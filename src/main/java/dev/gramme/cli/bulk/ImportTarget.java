@@ -14,7 +14,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The flags that say where an import writes: to a bucket, or to that of a table of DynamoDB's API. */
+/**
+ * The picocli mixin for {@code --bucket} and {@code --table}, which say where an import writes. A DynamoDB table is
+ * stored in a bucket with a generated name, which this class looks up.
+ */
 final class ImportTarget {
     @Spec(Spec.Target.MIXEE)
     private @Nullable CommandSpec spec;

@@ -14,7 +14,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The flags that say how to read the input, if it is ambiguous. */
+/**
+ * The picocli mixin of {@link ImportCommand} for the format of the input. Most of these flags are needed only if
+ * {@link InputLayout} can't detect the format safely.
+ */
 final class InputFormatFlags {
     private static final Map<String, Character> NAMED_DELIMITERS =
             Map.of("\\t", '\t', "tab", '\t', "comma", ',', "semicolon", ';', "space", ' ');

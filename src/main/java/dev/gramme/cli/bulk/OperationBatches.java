@@ -19,7 +19,10 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
-/** Sends the next operations of several records in one request. Thread-safe. */
+/**
+ * Sends a batch of an {@link Import} to {@code POST /v1/batch}, with the next operation of each {@link RecordWrite},
+ * and returns an answer for each. Thread-safe.
+ */
 final class OperationBatches {
     static final int TOO_LARGE = 413;
     private static final int NOT_FOUND = 404;

@@ -13,9 +13,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The current values of a key, from the answer to a get.
+ * The values that a key has in the cluster, parsed from the answer to a get. {@link RecordWrite} compares them with the
+ * record that it imports, to find out whether it has to write at all.
  *
- * @param isComplete whether these are all siblings; if not, it is the latest of several
+ * @param isComplete false if the key has siblings, and the node has returned only the latest
  */
 record PresentValues(List<RecordValue> values, boolean isComplete) {
     static PresentValues of(JsonNode answer) {
@@ -63,11 +64,7 @@ record PresentValues(List<RecordValue> values, boolean isComplete) {
                 && Objects.equals(present.expires(), other.expires());
     }
 
-    /**
-     * Whether these are the same values as some of a record, in any order.
-     *
-     * @param indexes of those in {@code others}
-     */
+    /** Whether the key has exactly the values at these indexes of {@code others}, in any order. */
     boolean areExactly(List<RecordValue> others, List<Integer> indexes) {
         List<RecordValue> unmatched = new ArrayList<>(values);
         for (int index : indexes) {

@@ -11,11 +11,14 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which records are written next. Records with the same key and sort key are written one after another, so
- * that the last one wins. Thread-safe.
+ * The bounded queue between the reader and the workers of an {@link Import}. A record is <em>in flight</em> from
+ * {@link #add} until {@link #done}. In between, workers {@link #take} it as part of a batch, and put it back for its
+ * next operation or for a retry with backoff.
  *
- * <p>While nodes are overloaded, fewer records are in flight: half as many after each refusal, and then a few more with
- * each success.
+ * <p>Records with the same key and sort key are written one after another, so that the last one wins.
+ *
+ * <p>The limit on the records in flight works like a congestion window: it is halved after each batch that finds the
+ * nodes overloaded, and grows a little after any other. Thread-safe.
  */
 final class RecordQueue {
     static final int BATCHES_AT_ONCE = 4;
@@ -67,7 +70,9 @@ final class RecordQueue {
 
     private int inFlight;
     private long bytesInFlight;
+    /** The current limit of {@link #inFlight}; see {@link #adapt}. */
     private int allowed;
+
     private boolean isWaitingForRoom;
     private boolean isAtEnd;
     private volatile boolean isStopped;

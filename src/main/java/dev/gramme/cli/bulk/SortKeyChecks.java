@@ -14,8 +14,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts sort keys as {@code --sort-as} says, and stops an import of sort keys into a bucket without records. It
- * warns of sort keys whose order would surprise the user, once, although a file is read twice.
+ * The step of an import that handles sort keys. It converts them as {@code --sort-as} says, and stops the import if the
+ * bucket does not allow sorted records. It also warns of sort keys whose order would surprise the user. Each warning is
+ * printed once, although {@link ImportCommand} reads a file twice.
  */
 final class SortKeyChecks {
     private static final String CUT = "times are truncated to milliseconds, so rows of one key within the same"

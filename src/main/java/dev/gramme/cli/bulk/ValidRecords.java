@@ -6,7 +6,10 @@ import dev.gramme.cli.input.RecordReader;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** Numbers the valid records of an input. An invalid one stops the import, or is reported and skipped. */
+/**
+ * Reads the records of an import, and numbers the valid ones from 1, which is how {@link ImportProgress} identifies
+ * them. An invalid record stops the import, or with {@code --skip-bad-rows} is reported and skipped.
+ */
 final class ValidRecords {
     private final RecordReader reader;
     private final boolean skipsBadRows;

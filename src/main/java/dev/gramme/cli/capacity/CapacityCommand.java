@@ -16,6 +16,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
+/** {@code gramme capacity}: runs the {@link Measurements} on throwaway nodes, and prints them as a table. */
 @Command(
         name = "capacity",
         sortOptions = false,

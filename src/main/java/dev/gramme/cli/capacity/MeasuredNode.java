@@ -22,7 +22,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.DoublePredicate;
 import java.util.stream.Stream;
 
-/** A node that was started to be measured. */
+/**
+ * A node that {@link Measurements} has started in a child process. It adds to {@link DemoNode} what a measurement
+ * needs: restarting and wiping the node, running commands against it, and reading its memory, disk space and metrics.
+ * Closing it deletes its data.
+ */
 final class MeasuredNode implements AutoCloseable {
     private static final long READY_SECONDS = 300;
     private static final long STOP_SECONDS = 120;

@@ -22,7 +22,10 @@ import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
-/** Puts and deletes the keys of a measurement, by number, in batches. */
+/**
+ * Generates the data for {@link Measurements}: puts or deletes the keys {@code key-0}, {@code key-1} and so on, in
+ * batches over several connections. {@code gramme bench} uses the same names, so it can read them.
+ */
 final class NumberedKeys {
     static final String BUCKET = "capacity";
     private static final int OPERATIONS = 500;

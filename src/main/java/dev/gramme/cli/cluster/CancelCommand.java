@@ -6,6 +6,7 @@ import dev.gramme.cli.ClientCommand;
 import dev.gramme.cli.ExitStatus;
 import picocli.CommandLine.Command;
 
+/** {@code gramme cluster cancel}: abandons a change of the ring (see {@link ClusterGroup}). */
 @Command(
         name = "cancel",
         description = {

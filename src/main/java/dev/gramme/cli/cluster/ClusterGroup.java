@@ -3,6 +3,10 @@ package dev.gramme.cli.cluster;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.HelpCommand;
 
+/**
+ * {@code gramme cluster}: the parent of the commands that change the ring. As in Riak, changes are first staged
+ * ({@link StagingCommand}), then reviewed ({@link PlanCommand}), and then started together ({@link CommitCommand}).
+ */
 @Command(
         name = "cluster",
         mixinStandardHelpOptions = true,

@@ -10,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
+/** {@code gramme cluster join}: gives a new node its seeds, and waits until it has learned the cluster's ring. */
 @Command(
         name = "join",
         description = {

@@ -5,6 +5,7 @@ import dev.gramme.cli.ClientCommand;
 import dev.gramme.cli.ExitStatus;
 import picocli.CommandLine.Command;
 
+/** {@code gramme cluster plan}: shows the ring that a commit would lead to (see {@link ClusterGroup}). */
 @Command(
         name = "plan",
         description = "Show the effect of the staged changes and of the nodes that are waiting to join.")

@@ -5,7 +5,10 @@ import dev.gramme.api.cluster.Plan;
 import dev.gramme.cli.Table;
 import dev.gramme.model.text.Units;
 
-/** Formats a plan for the terminal. */
+/**
+ * Formats the plan of a ring change for the terminal: the staged changes, each node's share of the partitions before
+ * and after, and how much data has to move.
+ */
 final class PlanTable {
     private PlanTable() {}
 

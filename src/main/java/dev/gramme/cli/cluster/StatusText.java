@@ -12,7 +12,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** The state of the cluster for people, as one node sees it. */
+/**
+ * Formats the output of {@code gramme status}: the ring, pending changes and problems, and tables of the sites and the
+ * members, all as the node that was asked sees them.
+ */
 final class StatusText {
     private StatusText() {}
 

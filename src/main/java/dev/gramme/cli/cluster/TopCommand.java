@@ -8,6 +8,7 @@ import java.time.Duration;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
+/** {@code gramme top}: fetches the cluster's traffic statistics from one node, and prints them as {@link TopText}. */
 @Command(
         name = "top",
         description = {

@@ -11,7 +11,10 @@ import java.util.Locale;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Lays out the cluster's traffic for a terminal. Tables without rows are left out. */
+/**
+ * Formats the output of {@code gramme top}: a summary of the cluster's traffic, and a table each for the busiest
+ * buckets, the notable keys and the slow requests. Tables without rows are left out.
+ */
 final class TopText {
     private static final int FEW_ROWS = 5;
     private static final int SHORT_NAME = 60;

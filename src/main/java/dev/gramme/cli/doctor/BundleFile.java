@@ -22,7 +22,10 @@ import java.util.TreeMap;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
-/** Collects the ZIP file for a bug report. The cluster may be in trouble, so a part that fails is only noted. */
+/**
+ * Writes the ZIP file of {@code gramme doctor --bundle}, with the cluster's status and each node's settings, metrics
+ * and log. The cluster may be in trouble, so a part that can't be fetched is only listed in {@code missing.txt}.
+ */
 final class BundleFile {
     private final RestClient restClient;
     private final SortedMap<String, byte[]> files = new TreeMap<>();

@@ -2,7 +2,10 @@ package dev.gramme.cli.input;
 
 import java.io.IOException;
 
-/** A quoted cell may as well be several rows, the first of which happens to have a cell that begins with a quote. */
+/**
+ * Stops an import whose table can be read in two ways. A cell that begins with a quote and spans several lines may be
+ * one quoted cell, or several rows whose text happens to contain quotes. The user decides with {@code --quotes}.
+ */
 public final class AmbiguousQuotesException extends IOException {
     AmbiguousQuotesException(long line) {
         super("line " + line

@@ -7,8 +7,14 @@ import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The fields that only an operation of a batch has, as {@code gramme export} writes them. Other objects may have fields
- * with the same names and any contents, so an invalid one is an error only if there is an {@code op}.
+ * Collects the fields of a line that {@code gramme export} has written, while {@link JsonKeyValue} parses it. Such a
+ * line is a put in the format of {@code POST /v1/batch}:
+ *
+ * <pre>
+ * {"op":"put","bucket":"carts","key":"ann","text":"milk"}</pre>
+ *
+ * <p>Other JSON may use the same field names for anything. So an invalid field is only noted, and becomes an error in
+ * {@link #toRecord} if the object turns out to be an operation.
  */
 final class BatchPut {
     private String operation = "";

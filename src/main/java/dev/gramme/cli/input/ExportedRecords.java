@@ -5,7 +5,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Joins the siblings of an exported key, which have a line each, into one record. All other records pass through. */
+/**
+ * A {@link RecordReader} that joins the siblings of an exported key. {@code gramme export} writes a line for each
+ * sibling, and an import must treat them as one record, or each would replace the one before. All other records pass
+ * through.
+ */
 final class ExportedRecords implements RecordReader {
     private final RecordReader reader;
     /** Read already, but not returned yet. */

@@ -11,7 +11,8 @@ import java.util.HexFormat;
 import java.util.List;
 
 /**
- * A key and what to write there.
+ * One entry of an import's input: a key and what to write there. Every {@link RecordReader} produces these, whatever
+ * the format.
  *
  * @param number the position of the record among the valid ones of its input, from 1; 0 until it is assigned
  * @param line the line on which the record begins, from 1

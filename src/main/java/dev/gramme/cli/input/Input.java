@@ -14,7 +14,10 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The source of the records: standard input, a pipe, a local file or an object in S3. */
+/**
+ * The file that a command reads, as the user has named it: standard input, a pipe, a local file or an object in S3.
+ * {@link Text} opens and decodes it.
+ */
 public final class Input {
     private static final Set<String> STANDARD_INPUT = Set.of("-", "/dev/stdin", "/dev/fd/0", "/proc/self/fd/0");
 

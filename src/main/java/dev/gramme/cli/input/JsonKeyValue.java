@@ -14,8 +14,11 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A JSON object with a key and a value, or an operation of a batch, as exports have them. Numbers stay exactly as they
- * are written, even as keys, because a conversion to binary fractions would lose digits.
+ * Parses one JSON object of an import into an {@link ImportRecord}. The object is either plain, such as
+ * {@code {"key":"ann","value":"milk"}}, or a line of {@code gramme export} ({@link BatchPut}). Only its last field may
+ * tell which, so an instance collects the fields for both.
+ *
+ * <p>Numbers stay exactly as they are written, even as keys, because a conversion to floating point would lose digits.
  */
 final class JsonKeyValue {
     static final JsonFactory JSON = JsonFactory.builder()

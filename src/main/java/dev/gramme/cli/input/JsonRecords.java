@@ -7,7 +7,10 @@ import java.io.IOException;
 import java.io.Reader;
 import org.jspecify.annotations.Nullable;
 
-/** Reads JSON objects from an array or one after another. An object may span several lines. */
+/**
+ * Reads the records of a JSON input whose objects are in an array, or may span several lines. After a syntax error it
+ * can't find the next object, so inputs with one object per line are read by {@link Lines} instead.
+ */
 final class JsonRecords implements RecordReader {
     private final JsonParser parser;
     private final JsonSource source;

@@ -9,7 +9,11 @@ import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Programs whose exports look like Gramme's own objects, but hold keys or values as Base64. */
+/**
+ * The program that has written a JSON input. The exports of Consul and etcd have the fields {@code key} and
+ * {@code value} like a plain input, but in Base64. {@link InputLayout} recognizes them, so that {@link JsonKeyValue}
+ * decodes them.
+ */
 enum JsonSource {
     /** Keys and values are as they are written. */
     PLAIN(""),

@@ -18,8 +18,11 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores a whole row or object as one JSON value, under the key in one of its fields. No type is guessed: the cells of
- * a table become strings, and JSON keeps its digits.
+ * Implements {@code gramme import --key-field}: turns a whole CSV row or JSON object into one JSON value, and takes its
+ * key from one of its fields. With {@code --key-field id}, the row {@code 7,Ann} under the header {@code id,name} is
+ * stored under the key {@code 7} as {@code {"id":"7","name":"Ann"}}.
+ *
+ * <p>No type is guessed: the cells of a table become strings, and JSON keeps its digits.
  *
  * @param key the name of a column or a field; for JSON it may also be a JSON Pointer
  * @param sort the same for the sort key; null if there is none

@@ -11,7 +11,11 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Says what the user may have meant by a key field that an object does not have. */
+/**
+ * Writes the advice for an object that lacks the field named by {@code --key-field} or {@code --sort-field}. It lists
+ * the fields that the object has, and suggests the most similar one, as in "Did you mean --key-field /user/id?".
+ * {@link KeyFields} appends it to its error.
+ */
 final class MissingField {
     private static final int MAX_NAMES = 12;
 
@@ -57,7 +61,10 @@ final class MissingField {
                 : field.pathAsPointer().toString();
     }
 
-    /** The whole path in another notation is likelier than the same name elsewhere, and that than a longer name. */
+    /**
+     * Scores a field: 3 for the wanted path in another notation, 2 for the wanted name in another place, 1 for a name
+     * that ends with it, and otherwise 0.
+     */
     private static int likeness(JsonStreamContext field, String wanted) {
         String name = letters(field.getCurrentName());
         String lastStep = letters(wanted.replaceFirst(".*[./]", ""));

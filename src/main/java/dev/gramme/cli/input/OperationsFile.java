@@ -9,7 +9,10 @@ import java.util.StringJoiner;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the operations of a transaction, in the encodings and JSON layouts that an import accepts. */
+/**
+ * Reads the file of {@code gramme transact}, and turns it into the body of the request. It is in this package because
+ * it accepts the same encodings and JSON layouts as an import.
+ */
 public final class OperationsFile {
     /** A node refuses a longer body. */
     private static final int MAX_CHARACTERS = 16 << 20;

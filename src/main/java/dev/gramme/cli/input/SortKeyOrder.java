@@ -6,7 +6,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Notices sort keys that look like numbers or times, but whose bytes do not sort that way. */
+/**
+ * Watches the sort keys of an import for numbers or times whose byte order is not their natural order, such as
+ * {@code 9} and {@code 10}, or {@code 31/12/2025}. The import prints the warning, which suggests {@code --sort-as}.
+ */
 public final class SortKeyOrder {
     private static final String KEEP = "; to keep them as they are, with --sort-as text";
     private static final String NUMBERS = "the sort keys are numbers with signs or of different widths. They are"

@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the rows of a table with any delimiter. */
+/**
+ * Splits CSV or TSV text into rows of cells with Jackson's CSV parser, and rewords its errors for the user.
+ * {@link TableLayoutDetector} tries it on the first rows, and {@link TableRecords} then reads the whole table with it.
+ */
 final class TableRows implements Closeable {
     /** Ignores spaces around a cell. Spaces within quotes are data, and so is a quoted empty cell. */
     private static final CsvFactory ROWS = CsvFactory.builder()

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 public record Text(Reader reader, String head, boolean isWhole) implements Closeable {
     private static final int HEAD_CHARACTERS = 1 << 16;
     private static final int HEAD_BYTES = 1 << 12;
+    /** The first bytes of a gzip file, one character for each. */
     private static final String GZIP = "\u001f\u008b";
 
     /** Files that are not text, by their first bytes. */

@@ -13,8 +13,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The fields that plain objects and batch operations share: {@code contentType}, {@code ttl}, {@code expires}, {@code
- * metadata}, and the sort key.
+ * Collects the optional fields of a JSON record while {@link JsonKeyValue} parses it: {@code contentType}, {@code ttl},
+ * {@code expires}, {@code metadata}, and the sort key. Plain objects and the lines of an export both have them. An
+ * invalid field is reported only by {@link #record}, so that the parser reaches the end of the object and the import
+ * can continue after it.
  */
 final class ValueFields {
     /** Times in seconds have fewer digits than this, and times in milliseconds have more. */

@@ -3,6 +3,7 @@ package dev.gramme.cli.key;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.HelpCommand;
 
+/** {@code gramme key}: the parent of the commands for access keys, which are the credentials of clients. */
 @Command(
         name = "key",
         mixinStandardHelpOptions = true,

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
 
+/** {@code gramme key list}: prints the cluster's access keys as a table. */
 @Command(
         name = "list",
         description = "Show all keys, without their secrets.",

@@ -7,6 +7,7 @@ import dev.gramme.cli.KeyArguments;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
+/** {@code gramme key remove}: revokes an access key, and names the members that have not heard of that yet. */
 @Command(
         name = "remove",
         description = "Revoke a key. All nodes reject it within seconds, or as soon as they are reachable again.",

@@ -4,7 +4,10 @@ import java.net.http.HttpRequest;
 import java.util.List;
 import picocli.CommandLine.Option;
 
-/** The flag that tells which versions a put replaces, or a delete removes. */
+/**
+ * The picocli mixin for {@code --context}: the causal context from an earlier get, which tells the node which versions
+ * a put replaces or a delete removes.
+ */
 final class ContextFlag {
     @Option(
             names = {"-c", "--context"},

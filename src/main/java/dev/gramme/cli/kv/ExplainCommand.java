@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
+/** {@code gramme explain}: prints a key's preference list, and the versions that each replica holds. */
 @Command(name = "explain", description = "Show which nodes are responsible for a key, and what each of them holds.")
 public final class ExplainCommand extends ClientCommand {
     @Mixin

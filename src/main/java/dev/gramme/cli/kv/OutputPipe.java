@@ -9,7 +9,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import jdk.nio.Channels;
 
-/** Notices that the reader of standard output has left, without writing to it. That works for pipes on Linux. */
+/**
+ * Detects that the process at the other end of standard output has exited, as in {@code gramme watch b | head -1}.
+ * Normally only the next write would tell, but {@link WatchCommand} may have nothing to write for hours. This works
+ * only for pipes on Linux.
+ */
 final class OutputPipe {
     private static final Path OUTPUT = Path.of("/proc/self/fd/1");
 

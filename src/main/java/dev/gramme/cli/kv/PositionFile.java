@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The file of {@code gramme watch --resume}: a position for each shard, separated by commas. */
+/**
+ * The file in which {@code gramme watch --resume} saves how far it has read a change stream: one position for each
+ * shard of the stream, separated by commas.
+ */
 final class PositionFile {
     private static final int MAX_BYTES = 8 << 10;
 

@@ -13,8 +13,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Shows the only value of a key in the JSON that a node sends for several. The node answers a single value with its
- * bytes, and describes it in headers.
+ * Gives {@code gramme get --json} one output format. A node answers with JSON only if a key has siblings; a single
+ * value comes as raw bytes with headers. This class converts such a response into {@link Siblings} with one element.
  */
 final class SingleValue {
     private static final String METADATA = "gramme-meta-";

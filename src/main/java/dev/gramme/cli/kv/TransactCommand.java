@@ -14,6 +14,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/** {@code gramme transact}: posts the operations in a file to {@code /v1/transactions}, and prints their results. */
 @Command(
         name = "transact",
         description = {

@@ -20,7 +20,7 @@ import java.util.List;
  * @param line compact JSON
  */
 record WatchedEvent(Bytes line, String position) {
-    /** A value lies three levels deep in an answer, so the limits under which the node has parsed it would not do. */
+    /** Has no limits, because a value that was just within the node's limits is nested three levels deeper here. */
     private static final JsonFactory JSON = new ClientJsonFactory(new JsonFactoryBuilder()
             .streamReadConstraints(StreamReadConstraints.builder()
                     .maxNestingDepth(Integer.MAX_VALUE)

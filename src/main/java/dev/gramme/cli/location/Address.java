@@ -4,7 +4,10 @@ import dev.gramme.runtime.settings.LocalPath;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 
-/** A path or an {@code s3://} URL, as the user has given it. */
+/**
+ * A local path or an {@code s3://} URL, as the user has given it. {@link LocationFlags#open} turns the address of a
+ * folder into a {@link Location}.
+ */
 public record Address(String text) {
     private static final Pattern S3 = Pattern.compile("s3://([A-Za-z0-9][A-Za-z0-9._-]{2,254})(?:/(.*))?");
 

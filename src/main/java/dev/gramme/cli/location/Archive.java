@@ -10,8 +10,9 @@ import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A location whose files are compressed with gzip and, if there is a key, encrypted. An encrypted file begins with
- * eight magic bytes and the id of its key. Uncompressed files, as older versions wrote them, are read too. Thread-safe.
+ * The place where backups are kept: a {@link Location} whose files are compressed with gzip and, if there is a key,
+ * encrypted. An encrypted file begins with eight magic bytes and the id of its key. Uncompressed files, as older
+ * versions wrote them, are read too. Thread-safe.
  */
 public final class Archive {
     static final Bytes ENCRYPTED = Bytes.utf8("GRAMMEE1");

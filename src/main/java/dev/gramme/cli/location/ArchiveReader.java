@@ -13,7 +13,10 @@ import java.util.HexFormat;
 import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a file of an {@link Archive}. Its errors tell a failing storage, a wrong key and a damaged file apart. */
+/**
+ * Reads a file of an {@link Archive}: decrypts it, decompresses it, and computes the checksum of the stored bytes. Its
+ * errors distinguish between a failing storage, a wrong key and a damaged file.
+ */
 public final class ArchiveReader implements Closeable {
     private static final int HEADER_BYTES = Archive.ENCRYPTED.size() + EncryptionKey.ID_BYTES;
 
@@ -89,7 +92,10 @@ public final class ArchiveReader implements Closeable {
         in.close();
     }
 
-    /** Is read only in blocks. */
+    /**
+     * Counts and hashes the stored bytes, and remembers a failure of the storage, so that it is not reported as a
+     * damaged file. Callers read only blocks, so single bytes are not counted.
+     */
     private static final class StoredBytes extends DigestInputStream {
         private long count;
         private @Nullable IOException failure;

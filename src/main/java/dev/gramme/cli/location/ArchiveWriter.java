@@ -10,7 +10,10 @@ import java.util.zip.Deflater;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
-/** Writes a file of an {@link Archive}. Closing it without a commit discards the file. */
+/**
+ * Writes a file of an {@link Archive}: compresses it, encrypts it if there is a key, and computes the size and the
+ * checksum of the stored bytes for the manifest. Closing it without a commit discards the file.
+ */
 public final class ArchiveWriter implements Closeable {
     private final Upload upload;
     private final StoredBytes stored;

@@ -11,7 +11,11 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Finds credentials in the order of AWS's own tools, and renews temporary ones before they expire. Thread-safe. */
+/**
+ * Provides the credentials with which {@link S3Bucket} signs its requests. Like AWS's own tools, it tries keys in the
+ * environment, a web identity token, the profile, and finally the role of the container or EC2 instance.
+ * {@link TemporaryCredentials} are renewed before they expire. Thread-safe.
+ */
 final class AwsCredentials {
     private static final Duration RENEWAL = Duration.ofMinutes(4);
     private static final int MAX_CHAINED_ROLES = 4;

@@ -8,7 +8,10 @@ import java.util.Map;
 import java.util.Optional;
 import software.amazon.awssdk.profiles.ProfileFile;
 
-/** AWS's usual settings: environment variables first, and then the profile in the files of its command line. */
+/**
+ * Reads the region, the endpoints and the other settings for S3 as AWS's command line does: from environment variables
+ * first, and then from the profile in {@code ~/.aws/credentials} and {@code ~/.aws/config}.
+ */
 final class AwsSettings {
     private final Map<String, String> environment;
     private final ProfileFile profiles;

@@ -8,7 +8,10 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A directory, or a prefix in an S3 bucket. Names are relative to it, with slashes. Thread-safe. */
+/**
+ * A folder for backups, imports or exports: a local {@link Directory} or an {@link S3Prefix}. The commands use only
+ * this interface, so they work with both. File names are relative to the folder, with slashes. Thread-safe.
+ */
 public interface Location {
     /** @param modified by the clock of the storage */
     record Entry(String name, long bytes, Instant modified) {}

@@ -28,7 +28,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Sends signed requests to one bucket, and repeats those that S3 may answer differently next time. Thread-safe. */
+/**
+ * The HTTP layer beneath {@link S3Prefix}, {@link S3Upload}, {@link S3Download} and {@link S3Lock}. It sends signed
+ * requests to one S3 bucket, retries transient failures with exponential backoff, and turns other errors into messages
+ * that say what to check. Thread-safe.
+ */
 final class S3Bucket {
     static final int NOT_FOUND = 404;
     static final int PRECONDITION_FAILED = 412;

@@ -8,7 +8,10 @@ import java.io.InputStream;
 import java.nio.file.NoSuchFileException;
 import java.util.Set;
 
-/** Streams an object. If the connection breaks, it continues at the same byte of the same version. */
+/**
+ * The stream through which {@link S3Prefix} reads an object. If the connection breaks, it resumes at the same byte with
+ * a range request, on the condition that the object's ETag is still the same.
+ */
 final class S3Download extends InputStream {
     private static final int MAX_ATTEMPTS_WITHOUT_PROGRESS = 4;
     private static final int PARTIAL_CONTENT = 206;

@@ -16,7 +16,10 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** A location in S3. It relies on S3's strong consistency of reads and listings. */
+/**
+ * A {@link Location} in S3 or a compatible store: the objects whose keys begin with a prefix. It relies on S3's strong
+ * consistency of reads and listings.
+ */
 public final class S3Prefix implements Location {
     private final S3Bucket bucket;
     private final String prefix;

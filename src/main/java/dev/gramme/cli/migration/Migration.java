@@ -16,7 +16,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
 
-/** Applies one export to a table, or compares the two. It holds one chunk of records in memory. */
+/**
+ * Migrates a table from DynamoDB: applies one full or incremental {@link TableExport} to a table in this cluster, or
+ * with {@code --verify} compares the two.
+ *
+ * <p>{@link #apply} first checks that the export may follow the last one ({@link ImportPosition}), and reads the files
+ * once to find damage. Then it writes the items, and updates the {@link SavedPosition} after each chunk so that it can
+ * resume. Only one chunk is in memory.
+ */
 final class Migration {
     private static final int BATCH_ITEMS = 25;
     private static final int MAX_SHOWN = 10;

@@ -13,8 +13,9 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A table's {@link ImportPosition} in a strong key of the cluster, so that an import can continue on any machine. Each
- * write is conditional, so of two concurrent imports one stops.
+ * Stores how far a {@link Migration} has got, as an {@link ImportPosition} under a strongly consistent key of the
+ * cluster itself, so that the import can continue on any machine. Each write is a compare-and-set on the key's ETag, so
+ * of two concurrent imports one stops.
  */
 final class SavedPosition {
     private static final String BUCKET = "gramme-imports";

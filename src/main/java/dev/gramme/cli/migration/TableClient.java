@@ -24,7 +24,11 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
 import java.util.function.UnaryOperator;
 
-/** Calls DynamoDB's API with the credentials of the REST API, and retries as an SDK does. Thread-safe. */
+/**
+ * Reads and writes one table for a {@link Migration}, through the cluster's DynamoDB-compatible API. It uses the
+ * endpoint {@code /console/dynamodb}, which takes the credentials of the REST API instead of an AWS signature. Like an
+ * AWS SDK, it retries throttled requests and unprocessed items. Thread-safe.
+ */
 final class TableClient {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
@@ -132,6 +136,7 @@ final class TableClient {
         return count;
     }
 
+    /** The backoff between the retries of one request, which fails once {@code --give-up} has passed. */
     private final class Patience {
         private final long endNanos = System.nanoTime() + giveUp.toNanos();
         private final Backoff pauses = new Backoff(50, 2_000);

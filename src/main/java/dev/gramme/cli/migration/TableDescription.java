@@ -10,7 +10,10 @@ import dev.gramme.model.version.Bytes;
 import java.io.IOException;
 import java.io.StringWriter;
 
-/** Turns the output of DescribeTable into a request for CreateTable. */
+/**
+ * Implements {@code --create-from}: turns the output of {@code aws dynamodb describe-table} into a CreateTable request
+ * with the same keys, indexes and capacity.
+ */
 final class TableDescription {
     private TableDescription() {}
 

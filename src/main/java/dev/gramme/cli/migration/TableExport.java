@@ -32,7 +32,11 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
 import org.jspecify.annotations.Nullable;
 
-/** An export as DynamoDB writes it to S3, or a copy of it: two manifests, and the data files that they list. */
+/**
+ * Reads an export that DynamoDB has written to S3, or a copy of it, for a {@link Migration}. An export has two
+ * manifests, and the gzipped data files that they list. A full export holds items; an incremental one holds the new
+ * image of each changed item, or only its key if it was deleted.
+ */
 final class TableExport {
     static final String SUMMARY = "manifest-summary.json";
     private static final String FILES = "manifest-files.json";

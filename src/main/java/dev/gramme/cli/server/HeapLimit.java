@@ -3,8 +3,9 @@ package dev.gramme.cli.server;
 import dev.gramme.model.text.Units;
 
 /**
- * The heap with which the process takes no more memory than {@code --memory} says. The launcher sets it, because it
- * can't be changed once the program runs, also as a native executable.
+ * Relates {@code --memory}, the limit for the whole process, to the size of the heap. A running program can't change
+ * its heap, so the launcher script sets {@code -Xmx} by the formula of {@link #heapBytes}. {@link ServerCommand} only
+ * warns if the node was started in another way, with too large a heap.
  */
 public final class HeapLimit {
     /** The minimum memory for classes, compiled code, threads and buffers, in addition to the heap. */

@@ -60,7 +60,10 @@ import picocli.CommandLine.Spec;
         })
 public final class ServerCommand implements Callable<Integer> {
     private static final String NAME_CACHE_SECONDS = "2";
-    /** Those of client commands and of the launcher, and those that Kubernetes sets for its services. */
+    /**
+     * Variables that begin with GRAMME_ but are not settings of a node: those of client commands and of the launcher,
+     * and those that Kubernetes sets for its services.
+     */
     private static final Pattern OTHER_VARIABLES = Pattern.compile("GRAMME_(URL|CA|KEY|CONFIG|JAVA_OPTS|NODE_JAVA_OPTS"
             + "|(.*_)?(SERVICE_HOST|SERVICE_PORT.*|PORT_[0-9]+_.*))");
 
@@ -91,6 +94,7 @@ public final class ServerCommand implements Callable<Integer> {
             description = "Stop when standard input is closed, so that the node ends with the program that started it.")
     private boolean stopsOnEof;
 
+    /** Adds an option for each of the {@link Settings} when picocli builds the command. */
     @Spec
     void setSpec(CommandSpec own) {
         spec = own;

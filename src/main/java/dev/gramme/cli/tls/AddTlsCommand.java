@@ -8,6 +8,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
+/** {@code gramme tls add}: issues node certificates with the CA of an existing {@link CertificateDirectory}. */
 @Command(name = "add", description = "Issue certificates for more hosts, or for existing hosts with different names.")
 final class AddTlsCommand extends Subcommand {
     @Parameters(paramLabel = "DIR", description = "Directory created by 'gramme tls init'.")

@@ -18,8 +18,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The operator's directory: the CA, the cluster key, and a directory for each host and each client. Only the owner may
- * read it. Files are replaced atomically, because a running node may be reading them.
+ * The directory in which the {@code gramme tls} commands keep the certificates of a cluster:
+ *
+ * <pre>
+ * ca.crt, ca.key, cluster.key    the CA, and the secret that all nodes share
+ * HOST/                          tls.crt, tls.key, ca.crt and cluster.key, for a node's --tls
+ * clients/NAME/                  tls.crt, tls.key and ca.crt, for a client's --cert</pre>
+ *
+ * <p>Only the owner may read it. Files are replaced atomically, because a running node may be reading them.
  */
 final class CertificateDirectory {
     private static final Duration AUTHORITY_LIFE = Duration.ofDays(3_650);

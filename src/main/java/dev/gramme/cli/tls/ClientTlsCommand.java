@@ -9,6 +9,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
+/** {@code gramme tls client}: issues client certificates with the CA of a {@link CertificateDirectory}. */
 @Command(
         name = "client",
         description = {

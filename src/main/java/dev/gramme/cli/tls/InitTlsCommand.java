@@ -10,6 +10,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+/** {@code gramme tls init}: creates a {@link CertificateDirectory} with a new CA and the first node certificates. */
 @Command(
         name = "init",
         description = {

@@ -10,6 +10,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
+/** {@code gramme tls renew}: issues all certificates of a {@link CertificateDirectory} again, with the same CA. */
 @Command(
         name = "renew",
         description = {
