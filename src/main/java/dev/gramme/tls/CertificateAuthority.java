@@ -40,7 +40,11 @@ import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.bouncycastle.util.IPAddress;
 
-/** A cluster's private CA, which issues the certificates of its nodes and clients. */
+/**
+ * A cluster's private CA, with which the {@code gramme tls} commands issue the certificates of nodes and clients. All
+ * new keys are EC keys on the curve P-256. A node's certificate carries the {@link NodeName} of its cluster, and a
+ * client's does not.
+ */
 public final class CertificateAuthority {
     /** The private key of the CA. No node needs it. */
     public static final String KEY = "ca.key";

@@ -8,7 +8,8 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
 /**
- * The contents of a directory with a certificate.
+ * The unparsed contents of a directory with a certificate, such as that of {@code --tls} or {@code --cert}.
+ * {@link Credentials} parses them, and {@link WatchedCertificates} compares them to notice a renewal.
  *
  * @param certificate of {@code tls.crt}: the certificate, followed by those of intermediate CAs if there are any
  * @param key of {@code tls.key}

@@ -16,7 +16,10 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
-/** TLS for clients of the REST API. */
+/**
+ * The client's side of HTTPS, for the commands that call the REST API. It builds their {@link SSLContext} from
+ * {@code --ca} and {@code --cert}, and translates the JDK's handshake errors into advice.
+ */
 public final class ClientTls {
     private ClientTls() {}
 

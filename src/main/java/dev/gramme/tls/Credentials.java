@@ -15,7 +15,8 @@ import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 
 /**
- * A certificate with its private key, and the CAs in the same directory.
+ * The parsed and checked form of {@link CertificateFiles}: a certificate with its private key, and the CAs in the same
+ * directory. A node or a client identifies itself with them.
  *
  * @param chain the certificate, followed by those of intermediate CAs
  * @param authorities the certificates in {@code ca.crt}; may be empty

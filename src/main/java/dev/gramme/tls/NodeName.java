@@ -11,7 +11,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** The names in a certificate, including the URI that marks it as a node certificate of a cluster. */
+/**
+ * Writes and reads the subject alternative name that marks a certificate as a node's: the URI
+ * {@code gramme://CLUSTER/node}. {@link CertificateAuthority} puts it into node certificates, {@link NodeTrust}
+ * requires it of peers, and {@link ClientTrust} refuses it from clients. The other alternative names of a certificate
+ * are read here too.
+ */
 final class NodeName {
     /** The types of alternative names (RFC 5280, section 4.2.1.6). */
     private static final int DNS_NAME = 2;

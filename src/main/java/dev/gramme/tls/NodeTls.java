@@ -9,8 +9,9 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManager;
 
 /**
- * TLS between the nodes of one cluster, with one version of the certificates. Both sides present a certificate (mutual
- * TLS). Immutable and thread-safe.
+ * Mutual TLS between the nodes of one cluster. It creates the {@link SSLEngine} for each connection, which presents
+ * this node's {@link Credentials} and checks the peer with {@link NodeTrust}. An instance is immutable and thread-safe;
+ * when the certificate files change, {@link WatchedCertificates} makes a new one.
  */
 public final class NodeTls {
     private static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};

@@ -20,8 +20,9 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Trusts certificates that a CA in {@code ca.crt} has signed and that bear the name of a node of this cluster. The
- * messages of its exceptions are for the log.
+ * The trust manager of {@link NodeTls}. It accepts a peer if a CA in {@code ca.crt} has signed its certificate, which
+ * the JDK checks, and if the certificate bears the {@link NodeName} of this cluster. The messages of its exceptions are
+ * written for the operator, who finds them in the log.
  */
 final class NodeTrust extends X509ExtendedTrustManager {
     /** The kind of key exchange. It matters only for old cipher suites. */

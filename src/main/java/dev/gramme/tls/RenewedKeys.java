@@ -9,8 +9,11 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives each new connection of a server the current certificate, so a renewal needs no restart and fails no connection.
- * Thread-safe.
+ * The key manager of a node's HTTPS server, whose certificate can be replaced while the server runs.
+ *
+ * <p>A handshake first chooses an alias, and later asks for the certificate and the key of that alias. A renewal in
+ * between must not pair the old certificate with the new key. So each alias is prefixed with the number of its renewal,
+ * and the previous credentials stay available. Thread-safe.
  */
 public final class RenewedKeys extends X509ExtendedKeyManager {
     /**
@@ -22,7 +25,7 @@ public final class RenewedKeys extends X509ExtendedKeyManager {
             X509ExtendedKeyManager keys,
             @Nullable Renewal before) {
         @Nullable
-        String mark(@Nullable String alias) {
+        String prefixed(@Nullable String alias) {
             return alias == null ? null : number + ":" + alias;
         }
     }
@@ -47,13 +50,13 @@ public final class RenewedKeys extends X509ExtendedKeyManager {
     public @Nullable String chooseEngineServerAlias(
             String keyType, Principal @Nullable [] issuers, @Nullable SSLEngine engine) {
         Renewal now = current;
-        return now.mark(now.keys().chooseEngineServerAlias(keyType, issuers, engine));
+        return now.prefixed(now.keys().chooseEngineServerAlias(keyType, issuers, engine));
     }
 
     @Override
     public @Nullable String chooseServerAlias(String keyType, Principal @Nullable [] issuers, @Nullable Socket socket) {
         Renewal now = current;
-        return now.mark(now.keys().chooseServerAlias(keyType, issuers, socket));
+        return now.prefixed(now.keys().chooseServerAlias(keyType, issuers, socket));
     }
 
     @Override

@@ -6,8 +6,9 @@ import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The certificates in a directory or a file, read at the start and again whenever they have changed. Bad files change
- * nothing: the last good certificates stay in use. Thread-safe.
+ * Reloads certificates while a node runs, so that a renewal needs no restart. The node calls {@link #reread} on a
+ * timer, and {@link #current} whenever it needs them. Bad files change nothing: the last good certificates stay in use.
+ * Thread-safe.
  *
  * @param <F> the content of the files
  * @param <T> what it is parsed into
@@ -22,7 +23,9 @@ public final class WatchedCertificates<F, T> {
     private final Function<Path, F> reader;
     private final Function<F, T> parser;
     private F inUse;
-    private @Nullable F seen;
+    /** The content at the last read; null if that read failed. */
+    private @Nullable F lastRead;
+
     private volatile T current;
     private volatile String problem = "";
 
@@ -35,7 +38,7 @@ public final class WatchedCertificates<F, T> {
         this.reader = reader;
         this.parser = parser;
         this.inUse = reader.apply(place);
-        this.seen = inUse;
+        this.lastRead = inUse;
         this.current = parser.apply(inUse);
     }
 
@@ -60,12 +63,12 @@ public final class WatchedCertificates<F, T> {
         try {
             found = reader.apply(place);
         } catch (BadCertificateException e) {
-            boolean failedBefore = seen == null;
-            seen = null;
-            return failedBefore && keep(e);
+            boolean failedBefore = lastRead == null;
+            lastRead = null;
+            return failedBefore && keepEarlier(e);
         }
-        boolean settled = found.equals(seen);
-        seen = found;
+        boolean settled = found.equals(lastRead);
+        lastRead = found;
         if (found.equals(inUse)) {
             problem = "";
             return false;
@@ -77,7 +80,7 @@ public final class WatchedCertificates<F, T> {
         try {
             current = parser.apply(found);
         } catch (BadCertificateException e) {
-            return keep(e);
+            return keepEarlier(e);
         }
         inUse = found;
         problem = "";
@@ -85,7 +88,7 @@ public final class WatchedCertificates<F, T> {
         return true;
     }
 
-    private boolean keep(BadCertificateException reason) {
+    private boolean keepEarlier(BadCertificateException reason) {
         String why = String.valueOf(reason.getMessage());
         if (!why.equals(problem)) {
             LOG.warnf("the node keeps its earlier certificates, because %s", why);
