@@ -29,7 +29,7 @@ final class BundleCodec {
             Bytes bytes = in.bytes("a message");
             int type = bytes.size() < 2 ? 0 : bytes.array()[1];
             Message message =
-                    type == MessageCodec.REQUESTS || type == MessageCodec.REPLIES ? null : MessageCodec.decode(bytes);
+                    type == MessageType.REQUESTS || type == MessageType.REPLIES ? null : MessageCodec.decode(bytes);
             if (!kind.isInstance(message) || (i > 0 && !belongsTo(messages.getFirst(), message))) {
                 throw in.malformed("a message of type " + type + " does not belong into this bundle");
             }

@@ -81,7 +81,7 @@ public final class CommandCodec {
         StateCodec.writeContent(out, contentOf(command.action()));
         RequestOptions options = command.options();
         out.count(options.r()).count(options.w()).u8(options.quorum().ordinal()).count(options.timeoutMillis());
-        if (format > 1) {
+        if (format >= Formats.EXPIRY) {
             out.count(options.ttlSeconds());
         }
         FieldCodec.writeNodeOrNone(out, options.preferred());
@@ -102,33 +102,35 @@ public final class CommandCodec {
                 StateCodec.write(out.flag(true).varint(read.fence()), read.state());
                 out.flag(false);
             }
-            case Terms terms -> {
-                int kind = switch (command.action()) {
-                    case Action.Put put -> terms.isShown() ? WRITE_AND_SHOW : WRITE;
-                    case Action.Patch patch -> terms.isShown() ? WRITE_AND_SHOW : WRITE;
-                    case Action.ItemChange item -> CHANGE_ITEM;
-                    case Action.Read read -> READ;
-                    case Action.Restore restore -> RESTORE;
-                    case Action.Lock lock -> LOCK;
-                    case Action.Release release -> RELEASE;
-                    case Action.Trim trim -> trim.maxBytes() == 0 ? TRIM : SIZED_TRIM;
-                };
-                StrongCodec.writeTags(out.flag(false).flag(true).count(kind), terms.match());
-                StrongCodec.writeTags(out, terms.noneMatch());
-                if (command.action() instanceof Action.Restore restore) {
-                    StateCodec.write(out.int64(restore.fence()).flag(restore.isForeign()), restore.state());
-                } else if (command.action() instanceof Action.Lock lock) {
-                    writeDot(out.flag(terms.isShown()).bytes(lock.transaction()), lock.attempt())
-                            .flag(lock.waits());
-                } else if (command.action() instanceof Action.Release release) {
-                    writeDot(out, release.lock()).flag(release.content() != null);
-                } else if (command.action() instanceof Action.Trim trim) {
-                    out.flag(trim.last() != null);
-                    Optional.ofNullable(trim.last()).ifPresent(last -> writeDot(out, last));
-                    if (kind == SIZED_TRIM) {
-                        out.count(trim.maxBytes());
-                    }
-                }
+            case Terms terms -> writeStrongCommand(out.flag(false).flag(true), terms, command.action());
+        }
+    }
+
+    private static void writeStrongCommand(ByteWriter out, Terms terms, Action action) {
+        int kind = switch (action) {
+            case Action.Put put -> terms.isShown() ? WRITE_AND_SHOW : WRITE;
+            case Action.Patch patch -> terms.isShown() ? WRITE_AND_SHOW : WRITE;
+            case Action.ItemChange item -> CHANGE_ITEM;
+            case Action.Read read -> READ;
+            case Action.Restore restore -> RESTORE;
+            case Action.Lock lock -> LOCK;
+            case Action.Release release -> RELEASE;
+            case Action.Trim trim -> trim.maxBytes() == 0 ? TRIM : SIZED_TRIM;
+        };
+        StrongCodec.writeTags(out.count(kind), terms.match());
+        StrongCodec.writeTags(out, terms.noneMatch());
+        if (action instanceof Action.Restore restore) {
+            StateCodec.write(out.int64(restore.fence()).flag(restore.isForeign()), restore.state());
+        } else if (action instanceof Action.Lock lock) {
+            writeDot(out.flag(terms.isShown()).bytes(lock.transaction()), lock.attempt())
+                    .flag(lock.waits());
+        } else if (action instanceof Action.Release release) {
+            writeDot(out, release.lock()).flag(release.content() != null);
+        } else if (action instanceof Action.Trim trim) {
+            out.flag(trim.last() != null);
+            Optional.ofNullable(trim.last()).ifPresent(last -> writeDot(out, last));
+            if (kind == SIZED_TRIM) {
+                out.count(trim.maxBytes());
             }
         }
     }
@@ -152,7 +154,7 @@ public final class CommandCodec {
                 in.count("w", Integer.MAX_VALUE),
                 readQuorum(in, format),
                 in.count("timeout", Integer.MAX_VALUE),
-                format > 1 ? readTtl(in) : TimeToLive.BUCKET_DEFAULT,
+                format >= Formats.EXPIRY ? readTtl(in) : TimeToLive.BUCKET_DEFAULT,
                 FieldCodec.readNodeOrNone(in));
         boolean dots = format >= Formats.DOTS;
         CausalContext allSeen = dots ? readRanges(in, format, seen) : seen;
@@ -230,7 +232,7 @@ public final class CommandCodec {
                         .count(w.acks())
                         .count(w.hints())
                         .count(w.siblings());
-                if (format > 1) {
+                if (format >= Formats.EXPIRY) {
                     out.int64(w.expiresMillis());
                 }
                 if (format >= Formats.DOTS) {
@@ -285,7 +287,7 @@ public final class CommandCodec {
         int acks = in.count("acks", Integer.MAX_VALUE);
         int hints = in.count("hints", Integer.MAX_VALUE);
         int siblings = in.count("siblings", Integer.MAX_VALUE);
-        long expiresMillis = format > 1 ? in.int64("the time of expiry") : 0;
+        long expiresMillis = format >= Formats.EXPIRY ? in.int64("the time of expiry") : 0;
         return new PutOutcome.Written(
                 dot,
                 time,

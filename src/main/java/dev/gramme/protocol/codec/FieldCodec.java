@@ -120,4 +120,13 @@ public final class FieldCodec {
         }
         return readNode(in);
     }
+
+    static long readId(ByteReader in) {
+        return in.varint("request id");
+    }
+
+    /** Reads a purge fence. Messages in older formats have none, which counts as 0. */
+    static long readFence(ByteReader in, int format) {
+        return format >= Formats.FENCES ? in.varint("a fence") : 0;
+    }
 }

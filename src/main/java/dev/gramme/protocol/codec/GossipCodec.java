@@ -103,7 +103,7 @@ public final class GossipCodec {
         out.text(m.cluster()).count(m.partitions()).count(m.replicas()).u8(m.answersToFollow());
         write(out, m.gossip());
         out.optional(m.ring(), ring -> RingSnapshotCodec.write(out, ring));
-        out.optional(m.buckets(), buckets -> BucketTableAndRefusalCodec.writeBuckets(out, format, buckets));
+        out.optional(m.buckets(), buckets -> BucketTableCodec.writeBuckets(out, format, buckets));
         if (format >= Formats.LINEAGES) {
             out.int64(m.lineage());
         }
@@ -119,11 +119,18 @@ public final class GossipCodec {
         int answers = in.u8("number of answers");
         Gossip gossip = read(in);
         RingSnapshot ring = in.flag("a ring table") ? RingSnapshotCodec.read(in) : null;
-        Message.BucketTable buckets =
-                in.flag("a bucket table") ? BucketTableAndRefusalCodec.readBuckets(in, format) : null;
+        Message.BucketTable buckets = in.flag("a bucket table") ? BucketTableCodec.readBuckets(in, format) : null;
         long lineage = format >= Formats.LINEAGES ? in.int64("lineage") : 0;
         AccessKeyTable accessKeys =
                 format >= Formats.ACCESS_KEYS && in.flag("access keys") ? AccessKeyCodec.read(in, format) : null;
         return new Message.Exchange(cluster, partitions, replicas, lineage, answers, gossip, ring, buckets, accessKeys);
+    }
+
+    static void writeRefusal(ByteWriter out, Message.Refusal m) {
+        FieldCodec.writeNode(out, m.from()).int64(m.runId()).flag(m.fatal()).text(m.reason());
+    }
+
+    static Message.Refusal readRefusal(ByteReader in) {
+        return new Message.Refusal(FieldCodec.readNode(in), in.int64("a run id"), in.flag("fatal"), in.text("reason"));
     }
 }

@@ -245,10 +245,36 @@ final class MessageFormats {
         for (BucketProperties bucket : table.buckets()) {
             format = max(
                     format,
-                    max(MessageCodec.formatFor(bucket), when(!bucket.times().isEmpty(), Formats.CATALOGUES)),
+                    max(requiredBy(bucket), when(!bucket.times().isEmpty(), Formats.CATALOGUES)),
                     when(bucket.resolvesToLatest(), Formats.RESOLVING),
                     when(bucket.ttlSeconds() != 0, Formats.EXPIRY));
         }
         return format;
+    }
+
+    /** Returns the format that every member must understand while a bucket has these properties; 0 for any. */
+    static int requiredBy(BucketProperties bucket) {
+        if (bucket.indexes().isAnyComposite()) {
+            return Formats.COMPOSITE_INDEXES;
+        }
+        if (bucket.hasResetQuorum()) {
+            return Formats.DEFAULT_QUORUMS;
+        }
+        if (!bucket.endedStreams().isEmpty()) {
+            return Formats.ENDED_STREAMS;
+        }
+        if (bucket.stream() != null) {
+            return Formats.CHANGES;
+        }
+        int ofPolicy = switch (bucket.policy()) {
+            case MERGE -> Formats.DOCUMENTS;
+            case STRONG -> Formats.STRONG_BUCKETS;
+            case SIBLINGS, LAST_WRITE_WINS -> 0;
+        };
+        int ofRecords = bucket.hasRecords() ? Formats.RECORDS : 0;
+        int ofIndexes = bucket.indexes().isAnyOverArray() ? Formats.ARRAY_INDEXES : Formats.INDEXES;
+        return Math.max(
+                bucket.isLocal() ? Formats.SITES : ofPolicy,
+                bucket.indexes().wereAny() || bucket.table() != null ? ofIndexes : ofRecords);
     }
 }

@@ -54,13 +54,7 @@ final class RepairCodec {
         long ring = in.int64("hash of the ring");
         int level = in.count("level", MAX_LEVEL);
         return new RepairRequest.TreeNodes(
-                id,
-                partition,
-                ring,
-                level,
-                readNumbers(in),
-                in.int64("known hash"),
-                MessageCodec.readFence(in, format));
+                id, partition, ring, level, readNumbers(in), in.int64("known hash"), FieldCodec.readFence(in, format));
     }
 
     static void writeTreeHashes(ByteWriter out, TreeReply.TreeHashes m) {
@@ -71,7 +65,7 @@ final class RepairCodec {
         ReplicaStatus status = FieldCodec.readStatus(in);
         boolean same = in.flag("same");
         List<Long> hashes = in.list("hashes", HASH_BYTES, () -> in.int64("hash"));
-        return new TreeReply.TreeHashes(id, status, same, hashes, MessageCodec.readFence(in, format));
+        return new TreeReply.TreeHashes(id, status, same, hashes, FieldCodec.readFence(in, format));
     }
 
     static void writeLeafKeys(ByteWriter out, RepairRequest.LeafKeys m) {

@@ -49,7 +49,7 @@ final class ShardCodec {
     static ShardMessage read(ByteReader in) {
         Shard shard = new Shard(in.text("bucket"), in.int64("a stream"), in.count("a shard", ChangeStream.MAX_SHARDS));
         return switch (in.count("the kind of a message about a shard", PACE)) {
-            case CHANGED -> new ShardMessage.Changed(MessageCodec.readId(in), shard, FieldCodec.readKeys(in));
+            case CHANGED -> new ShardMessage.Changed(FieldCodec.readId(in), shard, FieldCodec.readKeys(in));
             case WATCH -> new ShardMessage.Watch(shard, in.varint("a page"));
             case FLUSH -> new ShardMessage.Flush(in.int64("an id"), shard, in.varint("a ring"));
             case FLUSHED ->

@@ -49,7 +49,7 @@ final class TransferCodec {
                 FieldCodec.readKeyOrNone(in),
                 in.flag("offers"),
                 in.count("bytes", Integer.MAX_VALUE),
-                MessageCodec.readFence(in, format),
+                FieldCodec.readFence(in, format),
                 format >= Formats.BULK_COPIES ? in.list("leaves", Long.BYTES, () -> in.int64("a leaf")) : List.of());
     }
 
@@ -117,8 +117,8 @@ final class TransferCodec {
                 status,
                 entries,
                 in.flag("complete"),
-                MessageCodec.readFence(in, format),
-                MessageCodec.readFence(in, format));
+                FieldCodec.readFence(in, format),
+                FieldCodec.readFence(in, format));
     }
 
     static ByteWriter writeProposal(ByteWriter out, Proposal.Id proposal) {
