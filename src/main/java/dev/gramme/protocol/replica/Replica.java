@@ -47,7 +47,7 @@ public final class Replica implements LocalReplica {
     private final StateMerger stateMerger;
     private final HintWriter hints;
     private final HintFences hintFences = new HintFences();
-    private final CurrentRunActors currentRunDots = new CurrentRunActors();
+    private final CurrentRunDots currentRunDots = new CurrentRunDots();
     private final VersionMinter minter;
     private final VersionWriter versionWriter;
     private final ListResponder listResponder;

@@ -20,9 +20,9 @@ final class VersionMinter {
 
     private final DotSource dots;
     private final HybridLogicalClock clock;
-    private final CurrentRunActors currentRunDots;
+    private final CurrentRunDots currentRunDots;
 
-    VersionMinter(DotSource dots, HybridLogicalClock clock, CurrentRunActors currentRunDots) {
+    VersionMinter(DotSource dots, HybridLogicalClock clock, CurrentRunDots currentRunDots) {
         this.dots = dots;
         this.clock = clock;
         this.currentRunDots = currentRunDots;

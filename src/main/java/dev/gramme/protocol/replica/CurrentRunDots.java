@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * from before this run contains them. That includes the copy of a cleanly closed directory, whose actors go on. So
  * whatever else this node has lost, it has not lost these versions.
  */
-final class CurrentRunActors {
+final class CurrentRunDots {
     private final SortedMap<Long, Long> firstCounters = new TreeMap<>();
     private @Nullable Dot last;
 
