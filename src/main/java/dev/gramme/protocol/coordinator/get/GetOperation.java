@@ -14,15 +14,11 @@ import dev.gramme.protocol.coordinator.Admission;
 import dev.gramme.protocol.coordinator.CoordinatorContext;
 import dev.gramme.protocol.coordinator.GetRequest;
 import dev.gramme.protocol.coordinator.Operation;
-import dev.gramme.protocol.coordinator.ReplicaSelector;
 import dev.gramme.protocol.coordinator.Wait;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
-import dev.gramme.protocol.core.ReadResult;
 import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.message.ReplicaStatus;
-import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -49,16 +45,15 @@ public final class GetOperation extends Operation {
     private final GetRequest request;
     private final ReservedRead memory;
     private final CoordinatorContext context;
-    private final List<NodeId> candidates;
+    private final ReplicaReader replicas;
     private final ReadAttempts attempts;
-    private final GetSchedule timers;
+    private final GetSchedule schedule;
 
-    private int next;
+    /** The client's deadline; after the answer, the end of the wait for replicas to repair. */
     private long deadlineNanos;
-    private @Nullable ReadResult own;
-    private long ownDigest;
-    private boolean over;
-    private boolean answered;
+
+    private boolean isFinished;
+    private boolean isAnswered;
 
     private GetOperation(
             long id,
@@ -71,11 +66,12 @@ public final class GetOperation extends Operation {
         this.request = request;
         this.memory = memory;
         this.context = context;
-        this.candidates = candidates;
+
         this.deadlineNanos = request.deadlineNanos();
         long purgedFence = event.cluster().purgeFences().purgedFence(partition);
         this.attempts = new ReadAttempts(partition, request.needed(), purgedFence, context.latency());
-        this.timers = new GetSchedule(
+        this.replicas = new ReplicaReader(id, request, candidates, attempts, context);
+        this.schedule = new GetSchedule(
                 event.nanos(),
                 request.deadlineNanos(),
                 context.limits().replicaTimeoutMillis(),
@@ -101,27 +97,21 @@ public final class GetOperation extends Operation {
             requester.answer(refusal, event);
             return;
         }
-        List<NodeId> replicas = replicas(request, event, context);
-        if (replicas.size() < request.needed()) {
+        List<NodeId> candidates = ReplicaReader.candidatesFor(request, event, context);
+        if (candidates.size() < request.needed()) {
             requester.answer(
-                    Admission.tooFewReplicas(request.needed(), request.quorum(), replicas.size(), event), event);
+                    Admission.tooFewReplicas(request.needed(), request.quorum(), candidates.size(), event), event);
             return;
         }
         event.out().count(MetricEvent.GET_COORDINATED);
         context.hedges().earn();
         GetOperation get = new GetOperation(
-                event.out().nextId(RequestOrigin.COORDINATOR), request, requester, replicas, event, context);
+                event.out().nextId(RequestOrigin.COORDINATOR), request, requester, candidates, event, context);
         context.operations().add(get);
         get.askUntilEnough(event);
-        for (int i = get.next; i < replicas.size(); i++) {
-            context.latency().skipped(replicas.get(i));
-        }
+        get.replicas.reportSkipped();
         get.answerIfDecided(event);
         context.operations().stepped(get);
-    }
-
-    private static List<NodeId> replicas(GetRequest request, EventContext event, CoordinatorContext context) {
-        return ReplicaSelector.forReads(request.partition(), request.strict(), request.quorum(), event, context);
     }
 
     @Override
@@ -131,105 +121,48 @@ public final class GetOperation extends Operation {
 
     /** Asks as many replicas as it takes to have R answers, and sets the time for one more. */
     private void askUntilEnough(EventContext event) {
-        while (isAnyLeft() && attempts.isAnotherNeeded(event.cluster().view())) {
-            askNext(event);
+        while (replicas.isAnyLeft() && attempts.isAnotherNeeded(event.cluster().view())) {
+            replicas.askNext(event);
         }
         armHedge(event);
     }
 
-    private boolean isAnyLeft() {
-        return next < candidates.size();
-    }
-
-    private void askNext(EventContext event) {
-        NodeId node = candidates.get(next++);
-        ReadAttempt attempt = attempts.add(node, event.nanos());
-        if (node.equals(context.self())) {
-            own = context.local().read(partition, request.key(), event.cluster());
-            takeOwn(attempt, event);
-            return;
-        }
-        if (!event.cluster().owns(node, partition)) {
-            event.out().count(MetricEvent.FALLBACK_ASKED);
-        }
-        context.latency().sent(node);
-        send(node, event);
-    }
-
-    private void takeOwn(ReadAttempt attempt, EventContext event) {
-        if (own == null) {
-            attempts.refused(attempt);
-            return;
-        }
-        if (own.incomplete()) {
-            event.out().count(MetricEvent.READ_OF_LACKING);
-        }
-        attempts.read(attempt, own, event);
-    }
-
-    /** Sends the digest of this node's own state: a replica with an equal one only confirms that. */
-    private void send(NodeId node, EventContext event) {
-        if (own != null && ownDigest == 0) {
-            ownDigest = context.local().digestOf(partition, own.state());
-        }
-        long ring = event.cluster().strictRing(request.strictRing(), node);
-        event.out().send(node, new Message.ReplicaGet(id, request.key(), ownDigest, ring), deadlineNanos);
-    }
-
     private void armHedge(EventContext event) {
-        if (isAnyLeft()) {
+        if (replicas.isAnyLeft()) {
             long capNanos = context.limits().hedgeCapMillis() * EventContext.NANOS_PER_MILLI;
-            NodeId node = candidates.get(next);
-            boolean isFallback = event.cluster().forReads(partition).spare().contains(node)
-                    || !event.cluster().view().isReadable(node);
-            timers.armHedge(
+            boolean isFallback = replicas.isNextFallback(event);
+            schedule.armHedge(
                     event.nanos(),
                     attempts.patienceNanos(capNanos, event.cluster().sites()),
                     isFallback);
         } else {
-            timers.disarmHedge();
+            schedule.disarmHedge();
         }
     }
 
     @Override
     public void replied(NodeId from, Message.KeyReply message, EventContext event) {
         if (message instanceof Message.ReplicaGetReply reply) {
-            ReadAttempt attempt = attempts.answered(from);
+            ReadAttempt attempt = attempts.stopWaitingFor(from);
             if (attempt != null) {
-                take(reply, attempt, event);
+                // The reply may tell of a purge that makes earlier answers too old to count.
+                if (attempts.purged(reply.purgedFence(), event) && !isAnswered) {
+                    askUntilEnough(event);
+                }
+                replicas.take(reply, attempt, event);
                 replaceUnlessComplete(attempt, event);
             }
         }
     }
 
-    private void take(Message.ReplicaGetReply reply, ReadAttempt attempt, EventContext event) {
-        if (attempts.purged(reply.purgedFence(), event) && !answered) {
-            askUntilEnough(event);
-        }
-        boolean incomplete = reply.status() == ReplicaStatus.LACKING;
-        if (reply.status() != ReplicaStatus.OK && !incomplete) {
-            attempts.refused(attempt);
-            return;
-        }
-        context.latency().measured(attempt.node, event.nanos() - attempt.askedNanos);
-        if (reply.unchanged()) {
-            event.out().count(MetricEvent.GET_DIGEST_MATCHED);
-        }
-        if (incomplete) {
-            context.incompleteReplicas().add(attempt.node, partition, event.nanos());
-        }
-        VersionSet state = reply.unchanged() && own != null ? own.state() : reply.state();
-        attempts.read(attempt, new ReadResult(state, reply.hinted(), incomplete, reply.fence()), event);
-    }
-
     @Override
     public void progressed(NodeId node, EventContext event) {
-        timers.postpone(event.nanos());
+        schedule.postpone(event.nanos());
     }
 
     @Override
     public void undeliverable(NodeId to, EventContext event) {
-        ReadAttempt attempt = attempts.answered(to);
+        ReadAttempt attempt = attempts.stopWaitingFor(to);
         if (attempt != null) {
             attempts.refused(attempt);
             replaceUnlessComplete(attempt, event);
@@ -237,7 +170,7 @@ public final class GetOperation extends Operation {
     }
 
     private void replaceUnlessComplete(ReadAttempt attempt, EventContext event) {
-        if (attempt.state != ReadAttempt.State.COMPLETE && !answered) {
+        if (attempt.state != ReadAttempt.State.COMPLETE && !isAnswered) {
             askUntilEnough(event);
         }
         answerIfDecided(event);
@@ -247,50 +180,36 @@ public final class GetOperation extends Operation {
     public void viewChanged(EventContext event) {
         ClusterView view = event.cluster().view();
         for (ReadAttempt attempt : attempts.all()) {
-            if (!view.mayAnswer(attempt.node) && attempts.answered(attempt.node) != null) {
+            if (!view.mayAnswer(attempt.node) && attempts.stopWaitingFor(attempt.node) != null) {
                 attempts.refused(attempt);
             }
         }
-        if (!answered) {
-            updateCandidates(view, event);
+        if (!isAnswered) {
+            replicas.updateCandidates(event);
             askUntilEnough(event);
         }
         answerIfDecided(event);
     }
 
-    /** Owners may have come back or have fallbacks now. A strict get keeps to the ring with which it began. */
-    private void updateCandidates(ClusterView view, EventContext event) {
-        if (!request.strict() || request.strictRing() == view.ring().version()) {
-            for (NodeId node : replicas(request, event, context)) {
-                if (!candidates.contains(node)) {
-                    candidates.add(node);
-                }
-            }
-        }
-        List<NodeId> unasked = candidates.subList(next, candidates.size());
-        unasked.removeIf(node -> !view.mayAnswer(node));
-        unasked.sort(Comparator.comparing(node -> !view.isReadable(node)));
-    }
-
     @Override
     public void wake(EventContext event) {
         if (event.nanos() >= deadlineNanos) {
-            if (!answered) {
+            if (!isAnswered) {
                 answerFailed(Failure.TIMEOUT, " replicas answered before the deadline", event);
             }
             finish(event);
             return;
         }
-        if (timers.isRepeatDue(event.nanos())) {
+        if (schedule.isRepeatDue(event.nanos())) {
             repeat(event);
         }
-        if (timers.isHedgeDue(event.nanos())) {
-            if (!isAnyLeft()) {
+        if (schedule.isHedgeDue(event.nanos())) {
+            if (!replicas.isAnyLeft()) {
                 attempts.measureSilent(event.nanos());
-            } else if (timers.isLate(event.nanos()) || context.hedges().take()) {
+            } else if (schedule.isLate(event.nanos()) || context.hedges().take()) {
                 event.out().count(MetricEvent.GET_HEDGED);
                 attempts.measureSilent(event.nanos());
-                askNext(event);
+                replicas.askNext(event);
             }
             armHedge(event);
             answerIfDecided(event);
@@ -300,17 +219,17 @@ public final class GetOperation extends Operation {
     /** Asks the silent replicas again: a message may be lost, and there may be no other replica. */
     private void repeat(EventContext event) {
         for (ReadAttempt attempt : attempts.all()) {
-            if (attempt.isWaiting() && timers.isRepeatDue(attempt.askedNanos, event.nanos())) {
+            if (attempt.isWaiting() && schedule.isRepeatDue(attempt.askedNanos, event.nanos())) {
                 event.out().count(MetricEvent.GET_ASKED_AGAIN);
-                send(attempt.node, event);
+                replicas.send(attempt.node, event);
             }
         }
-        timers.repeated(event.nanos());
+        schedule.repeated(event.nanos());
     }
 
     private void answerIfDecided(EventContext event) {
         GetTracker tracker = attempts.tracker();
-        if (!answered) {
+        if (!isAnswered) {
             if (!memory.reserve(tracker.merged())) {
                 abandon(event);
             } else if (tracker.isEnough() || isEnoughWithIncomplete(event)) {
@@ -320,7 +239,7 @@ public final class GetOperation extends Operation {
                         Failure.UNAVAILABLE, " replicas answered" + Admission.whyNoMore(tracker.incomplete()), event);
             }
         }
-        if (answered && !over && tracker.waiting() == 0) {
+        if (isAnswered && !isFinished && tracker.waiting() == 0) {
             finish(event);
         }
     }
@@ -329,14 +248,14 @@ public final class GetOperation extends Operation {
     private boolean isEnoughWithIncomplete(EventContext event) {
         GetTracker tracker = attempts.tracker();
         return !request.strict()
-                && !isAnyLeft()
+                && !replicas.isAnyLeft()
                 && tracker.isEnoughWithIncomplete()
-                && (tracker.waiting() == 0 || timers.isFallbackTime(event.nanos()));
+                && (tracker.waiting() == 0 || schedule.isFallbackTime(event.nanos()));
     }
 
     private void answerRead(EventContext event) {
-        answered = true;
-        timers.stop();
+        isAnswered = true;
+        schedule.stop();
         deadlineNanos = Math.min(deadlineNanos, event.nanosIn(LINGER_MILLIS));
         VersionSet merged = attempts.result();
         long wallMillis = event.now().wallMillis();
@@ -351,8 +270,8 @@ public final class GetOperation extends Operation {
     }
 
     private void answerFailed(Failure failure, String why, EventContext event) {
-        answered = true;
-        timers.stop();
+        isAnswered = true;
+        schedule.stop();
         event.out().count(failure == Failure.TIMEOUT ? MetricEvent.REQUEST_TIMED_OUT : MetricEvent.GET_QUORUM_FAILED);
         String detail = attempts.tracker().replies() + " of " + request.needed() + why;
         request.requester().answer(new GetOutcome.Failed(failure, detail), event);
@@ -360,14 +279,14 @@ public final class GetOperation extends Operation {
 
     /** Ends at once and repairs nothing, so that the states are no longer held. */
     private void abandon(EventContext event) {
-        answered = true;
-        over = true;
-        timers.stop();
+        isAnswered = true;
+        isFinished = true;
+        schedule.stop();
         request.requester().answer(GetOutcome.NO_MEMORY, event);
     }
 
     private void finish(EventContext event) {
-        over = true;
+        isFinished = true;
         GetTracker tracker = attempts.tracker();
         if (tracker.replies() + tracker.incomplete() > 1) {
             VersionSet settled = tracker.merged().applyPolicy(event.cluster().policy(request.key()));
@@ -385,17 +304,17 @@ public final class GetOperation extends Operation {
 
     @Override
     public long wakeNanos() {
-        return Math.min(timers.dueNanos(), deadlineNanos);
+        return Math.min(schedule.dueNanos(), deadlineNanos);
     }
 
     @Override
     public boolean isAnswered() {
-        return answered;
+        return isAnswered;
     }
 
     @Override
     public boolean isFinished() {
-        return over;
+        return isFinished;
     }
 
     @Override

@@ -85,7 +85,7 @@ final class ReadAttempts {
 
     /** The attempt that {@code node} has just answered; null if no answer of that node is waited for. */
     @Nullable
-    ReadAttempt answered(NodeId node) {
+    ReadAttempt stopWaitingFor(NodeId node) {
         for (ReadAttempt attempt : all) {
             if (attempt.node.equals(node) && attempt.isWaiting()) {
                 latency.ended(node);

@@ -1,31 +1,18 @@
 package dev.gramme.protocol.coordinator.list;
 
-import dev.gramme.model.document.DocumentState;
 import dev.gramme.model.request.Failure;
-import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.KeyPage;
 import dev.gramme.model.request.ListCommand;
 import dev.gramme.model.request.ListOutcome;
-import dev.gramme.model.request.Quorum;
-import dev.gramme.model.request.RequestOptions;
-import dev.gramme.model.request.Reservation;
-import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.ConflictPolicy;
-import dev.gramme.model.version.VersionSet;
-import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.coordinator.Admission;
 import dev.gramme.protocol.coordinator.CoordinatorContext;
-import dev.gramme.protocol.coordinator.GetRequest;
 import dev.gramme.protocol.coordinator.Operation;
-import dev.gramme.protocol.coordinator.QuorumRules;
-import dev.gramme.protocol.coordinator.ReplicaSelector;
-import dev.gramme.protocol.coordinator.get.GetOperation;
-import dev.gramme.protocol.coordinator.get.ReservedRead;
-import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.PurgeFences;
 import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.message.ListReply;
 import dev.gramme.protocol.message.ListRequest;
@@ -72,31 +59,23 @@ public final class ListOperation extends Operation {
     private final List<ListReply> complete = new ArrayList<>();
     private final List<ListReply> incomplete = new ArrayList<>();
     private boolean isAnyBuildingIndex;
-    private boolean isAskingItself;
+    private boolean isCallingOwnReplica;
     private long patienceNanos;
     private long askAgainNanos;
-    /** The states in the pages are not older than this fence. */
-    private long oldestFence = Long.MAX_VALUE;
 
     private @Nullable ListedKeyReads reads;
-    private boolean answered;
+    private boolean isAnswered;
 
-    private ListOperation(
-            long client,
-            ListCommand.Page command,
-            int needed,
-            List<NodeId> candidates,
-            EventContext event,
-            CoordinatorContext context) {
+    private ListOperation(long client, ListPlan.Admitted plan, EventContext event, CoordinatorContext context) {
         // A page is no state that could undo a purge. The gets have fences of their own.
-        super(event.out().nextId(RequestOrigin.COORDINATOR), command.partition(), Long.MAX_VALUE);
+        super(event.out().nextId(RequestOrigin.COORDINATOR), plan.command().partition(), PurgeFences.HIGHEST);
         this.client = client;
-        this.command = command;
+        this.command = plan.command();
         this.context = context;
-        this.needed = needed;
+        this.needed = plan.needed();
         this.strict = command.options().strict();
         this.strictRing = strict ? event.cluster().view().ring().version() : 0;
-        this.candidates = candidates;
+        this.candidates = plan.candidates();
         this.deadlineNanos = event.nanosIn(command.options().timeoutMillis());
         this.patienceNanos = (context.limits().replicaTimeoutMillis()
                         + event.cluster().sites().roundTripMillis())
@@ -104,69 +83,42 @@ public final class ListOperation extends Operation {
         this.askAgainNanos = event.nanos() + patienceNanos;
     }
 
-    public static void start(long client, ListCommand.Page page, EventContext event, CoordinatorContext context) {
-        ClusterState cluster = event.cluster();
-        ListCommand.Page command = page instanceof ListCommand.Keys keys ? withMajorityIfStrong(keys, cluster) : page;
-        Quorum quorum = command.options().quorum();
-        int asked = needed(command, cluster);
-        GetOutcome.Failed refusal = Admission.refusal(asked, quorum, event, context);
-        // If there are fewer owners than that, no other node can have missed or kept a write.
-        int needed = Math.min(
-                asked, cluster.view().ring().owners(command.partition()).size());
-        List<NodeId> owners = refusal != null
-                ? List.of()
-                : ReplicaSelector.forReads(command.partition(), true, quorum, event, context);
-
-        List<NodeId> candidates = owners.stream()
-                .filter(owner -> cluster.view().understands(owner, Formats.LISTINGS))
-                .toList();
-        int least = quorum.isStrict() ? needed : Math.clamp(owners.size(), 1, needed);
-        if (refusal == null && candidates.size() < least) {
-            refusal = candidates.size() < owners.size()
-                    ? new GetOutcome.Failed(
-                            Failure.UNAVAILABLE, cluster.view().objectionTo("a listing", Formats.LISTINGS))
-                    : Admission.tooFewReplicas(needed, quorum, candidates.size(), event);
+    /** Begins a listing, or refuses it. Either way, {@code client} gets exactly one answer. */
+    public static void start(long client, ListCommand.Page command, EventContext event, CoordinatorContext context) {
+        switch (ListPlan.of(command, event, context)) {
+            case ListPlan.Refused(GetOutcome.Failed reason) ->
+                event.out().listDone(client, new ListOutcome.Failed(reason.failure(), reason.detail()));
+            case ListPlan.Admitted plan -> {
+                ListOperation listing = new ListOperation(client, plan, event, context);
+                context.operations().add(listing);
+                listing.askUntilEnough(event);
+                listing.mergeIfEnough(event);
+                context.operations().stepped(listing);
+            }
         }
-        if (refusal != null) {
-            event.out().listDone(client, new ListOutcome.Failed(refusal.failure(), refusal.detail()));
-            return;
-        }
-        ListOperation listing = new ListOperation(client, command, needed, candidates, event, context);
-        context.operations().add(listing);
-        listing.askUntilEnough(event);
-        listing.mergeIfEnough(event);
-        context.operations().stepped(listing);
     }
 
-    /** Like a get, a listing of a strong bucket needs more than half of the owners, whatever quorum it asks for. */
-    private static ListCommand.Keys withMajorityIfStrong(ListCommand.Keys keys, ClusterState cluster) {
-        if (cluster.bucket(keys.range().bucket()).policy() != ConflictPolicy.STRONG) {
-            return keys;
-        }
-        RequestOptions asked = keys.options();
-        RequestOptions strict = RequestOptions.FROM_MAJORITY
-                .withTimeoutMillis(asked.timeoutMillis())
-                .withPreferred(asked.preferred());
-        return new ListCommand.Keys(keys.partition(), keys.range(), keys.limit(), keys.values(), strict, keys.memory());
+    int needed() {
+        return needed;
     }
 
-    private static int needed(ListCommand.Page command, ClusterState cluster) {
-        return switch (command) {
-            case ListCommand.Keys keys ->
-                QuorumRules.ofListing(
-                        keys.options(), cluster.bucket(keys.range().bucket()), cluster.view(), keys.partition());
-            case ListCommand.Buckets ignored -> 1;
-        };
+    long deadlineNanos() {
+        return deadlineNanos;
+    }
+
+    /** Whether R owners with a complete copy of the partition have sent their pages. */
+    boolean hasEnoughPages() {
+        return complete.size() >= needed;
     }
 
     private void askUntilEnough(EventContext event) {
-        while (next < candidates.size() && complete.size() + expected(event) < needed) {
+        while (next < candidates.size() && complete.size() + expectedPages(event) < needed) {
             ask(candidates.get(next++), event);
         }
     }
 
     /** How many pages are still expected. That of a suspect is not, but it counts if it comes. */
-    private long expected(EventContext event) {
+    private long expectedPages(EventContext event) {
         return waiting.stream()
                 .filter(node ->
                         node.equals(context.self()) || event.cluster().view().isReadable(node))
@@ -190,17 +142,17 @@ public final class ListOperation extends Operation {
 
     private void readOwnPage(ListRequest request, EventContext event) {
         if (waiting.add(context.self())) {
-            isAskingItself = true;
+            isCallingOwnReplica = true;
             context.local().list(request, event, this::ownPageRead);
-            isAskingItself = false;
+            isCallingOwnReplica = false;
         }
     }
 
     private void ownPageRead(ListReply reply, EventContext event) {
-        if (isAskingItself) {
+        if (isCallingOwnReplica) {
             waiting.remove(context.self());
             take(context.self(), reply, event);
-        } else if (!answered) {
+        } else if (!isAnswered) {
             replied(context.self(), reply, event);
             context.operations().stepped(this);
         }
@@ -259,22 +211,23 @@ public final class ListOperation extends Operation {
     }
 
     private void mergeIfEnough(EventContext event) {
-        if (reads != null || answered) {
+        if (reads != null || isAnswered) {
             return;
         }
-        if (complete.size() >= needed) {
+        if (hasEnoughPages()) {
             merge(complete, event);
-        } else if (next == candidates.size() && (waiting.isEmpty() || (mayTakeWhatThereIs() && expected(event) == 0))) {
-            mergeWhatThereIs(event);
+        } else if (next == candidates.size()
+                && (waiting.isEmpty() || (maySettleForFewerPages() && expectedPages(event) == 0))) {
+            mergeFewerPagesOrFail(event);
         }
     }
 
-    private boolean mayTakeWhatThereIs() {
+    private boolean maySettleForFewerPages() {
         return !strict && !waiting.contains(context.self()) && complete.size() + incomplete.size() > 0;
     }
 
     /** No further owner can be asked: a sloppy listing takes the pages that it has. */
-    private void mergeWhatThereIs(EventContext event) {
+    private void mergeFewerPagesOrFail(EventContext event) {
         List<ListReply> all = new ArrayList<>(complete);
         all.addAll(incomplete);
         // An owner that builds its index can be asked soon, and may have keys that these pages lack.
@@ -291,28 +244,7 @@ public final class ListOperation extends Operation {
 
     private void merge(List<ListReply> replies, EventContext event) {
         switch (command) {
-            case ListCommand.Keys keys -> {
-                List<KeyPage> pages = new ArrayList<>(replies.size());
-                for (ListReply reply : replies) {
-                    if (reply instanceof ListReply.Keys page) {
-                        pages.add(page.page());
-                        oldestFence = Math.min(oldestFence, page.fence());
-                    }
-                }
-                KeyPage merged = KeyPageMerge.merge(pages, keys.range().order(), keys.limit());
-                if (!keys.memory().take(merged.nameBytes())) {
-                    answer(new ListOutcome.Failed(Failure.OVERLOADED, GetOutcome.NO_MEMORY.detail()), event);
-                    return;
-                }
-                long halfTime = event.nanos() + (deadlineNanos - event.nanos()) / 2;
-                reads = new ListedKeyReads(
-                        merged,
-                        keys.values(),
-                        keys.memory(),
-                        halfTime,
-                        (key, memory, then, at) -> get(keys, key, memory, then, at));
-                readOn(event);
-            }
+            case ListCommand.Keys keys -> mergeKeys(keys, replies, event);
             case ListCommand.Buckets ignored -> {
                 if (replies.getFirst() instanceof ListReply.Buckets page) {
                     answer(new ListOutcome.Buckets(page.page()), event);
@@ -321,49 +253,40 @@ public final class ListOperation extends Operation {
         }
     }
 
-    private void get(
-            ListCommand.Keys keys,
-            KeyPage.ListedKey key,
-            Reservation memory,
-            GetRequest.Requester then,
-            EventContext event) {
-        VersionSet agreed = key.state();
-        if (agreed != null && complete.size() >= needed) {
-            long wallMillis = event.now().wallMillis();
-            ConflictPolicy policy =
-                    event.cluster().bucket(keys.range().bucket()).policy();
-            VersionSet resolved = DocumentState.resolve(agreed, policy, wallMillis);
-            new ReservedRead(then, memory, policy)
-                    .answer(new GetOutcome.Read(resolved, wallMillis, null, needed, agreed, oldestFence), event);
+    private void mergeKeys(ListCommand.Keys keys, List<ListReply> replies, EventContext event) {
+        List<KeyPage> pages = new ArrayList<>(replies.size());
+        long oldestFence = PurgeFences.HIGHEST;
+        for (ListReply reply : replies) {
+            if (reply instanceof ListReply.Keys page) {
+                pages.add(page.page());
+                oldestFence = Math.min(oldestFence, page.fence());
+            }
+        }
+        KeyPage merged = KeyPageMerge.merge(pages, keys.range().order(), keys.limit());
+        if (!keys.memory().take(merged.nameBytes())) {
+            answer(new ListOutcome.Failed(Failure.OVERLOADED, GetOutcome.NO_MEMORY.detail()), event);
             return;
         }
-        long leftMillis = (deadlineNanos - event.nanos()) / EventContext.NANOS_PER_MILLI;
-        RequestOptions asked = keys.options();
-        Key listed = Key.of(
-                keys.range().bucket(), key.name(), event.cluster().view().ring().partitions());
-        event.out().reads().load(List.of(listed), event, at -> {
-            if (!answered) {
-                // Reads may have switched to a ring with another N since the pages were requested.
-                int r = needed(keys, at.cluster());
-                RequestOptions options = asked.withR(r).withTimeoutMillis((int) Math.max(1, leftMillis));
-                GetOperation.start(then, new GetCommand(listed, options, memory), at, context);
-            }
-        });
+        long halfTimeNanos = event.nanos() + (deadlineNanos - event.nanos()) / 2;
+        ListedKeyGetter getter = new ListedKeyGetter(this, keys, oldestFence, context);
+        reads = new ListedKeyReads(merged, keys.values(), keys.memory(), halfTimeNanos, getter);
+        continueGets(event);
     }
 
-    private void readOn(EventContext event) {
+    /** Starts further gets, and answers the client when all have ended. Runs again after each get. */
+    private void continueGets(EventContext event) {
         ListedKeyReads reading = reads;
-        if (reading == null || answered) {
+        if (reading == null || isAnswered) {
             return;
         }
-        reading.readOn(
+        reading.startGets(
                 (ignored, at) -> {
-                    readOn(at);
+                    continueGets(at);
                     context.operations().stepped(this);
                 },
                 event);
         ListOutcome outcome = reading.outcome();
-        if (outcome != null && !answered) {
+        if (outcome != null && !isAnswered) {
             answer(outcome, event);
         }
     }
@@ -381,8 +304,9 @@ public final class ListOperation extends Operation {
     /** Asks one more owner, and the silent ones again: a message may be lost. */
     private void askAgain(EventContext event) {
         boolean isOnlySilentLeft = next == candidates.size();
-        if (mayTakeWhatThereIs() && (isOnlySilentLeft || !event.cluster().view().isReadable(candidates.get(next)))) {
-            mergeWhatThereIs(event);
+        if (maySettleForFewerPages()
+                && (isOnlySilentLeft || !event.cluster().view().isReadable(candidates.get(next)))) {
+            mergeFewerPagesOrFail(event);
             return;
         }
         patienceNanos *= 2;
@@ -399,7 +323,7 @@ public final class ListOperation extends Operation {
     }
 
     private void answer(ListOutcome outcome, EventContext event) {
-        answered = true;
+        isAnswered = true;
         event.out().listDone(client, outcome);
     }
 
@@ -410,6 +334,6 @@ public final class ListOperation extends Operation {
 
     @Override
     public boolean isFinished() {
-        return answered;
+        return isAnswered;
     }
 }

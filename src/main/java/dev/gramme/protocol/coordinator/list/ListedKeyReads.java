@@ -22,25 +22,20 @@ final class ListedKeyReads {
     /** The page ends early when its values have this size. */
     private static final int MAX_VALUE_BYTES = 1 << 20;
 
-    /** Begins the get of one key, and passes its outcome to {@code then}, maybe at once. */
-    interface Getter {
-        void get(KeyPage.ListedKey key, Reservation memory, GetRequest.Requester then, EventContext event);
-    }
-
     private final KeyPage page;
     private final boolean withValues;
     /** After this time the page ends early, so that the client has it before its deadline. */
     private final long untilNanos;
 
-    private final Getter getter;
+    private final ListedKeyGetter getter;
     private final Reservation memory;
 
     /** For all keys but the first, which the page can't do without. */
-    private final Reservation ahead;
+    private final Reservation readAheadMemory;
 
     private final ReadWindow window = new ReadWindow();
     /** By position in the page: keys of which a get has found no value. */
-    private final BitSet gone = new BitSet();
+    private final BitSet withoutValue = new BitSet();
     /** By position in the page, what the gets have found, if the client wants that. */
     private final GetOutcome.@Nullable Read[] found;
 
@@ -50,17 +45,17 @@ final class ListedKeyReads {
     private int next;
     private int inFlight;
     private long valueBytes;
-    private boolean isBeginning;
-    private boolean hasBegunAll;
+    private boolean isStarting;
+    private boolean hasStartedAll;
     private GetOutcome.@Nullable Failed failure;
 
-    ListedKeyReads(KeyPage page, boolean withValues, Reservation memory, long untilNanos, Getter getter) {
+    ListedKeyReads(KeyPage page, boolean withValues, Reservation memory, long untilNanos, ListedKeyGetter getter) {
         this.page = page;
         this.withValues = withValues;
         this.untilNanos = untilNanos;
         this.getter = getter;
         this.memory = memory;
-        this.ahead = memory.part(ReadWindow.MAX_BYTES);
+        this.readAheadMemory = memory.part(ReadWindow.MAX_BYTES);
         this.end = page.keys().size();
         this.found = new GetOutcome.Read[page.keys().size()];
     }
@@ -70,41 +65,42 @@ final class ListedKeyReads {
      *
      * @param then runs after each of them has ended
      */
-    void readOn(GetRequest.Requester then, EventContext event) {
-        if (isBeginning) {
+    void startGets(GetRequest.Requester then, EventContext event) {
+        if (isStarting) {
             // A get was answered at once, while others are being begun.
             return;
         }
-        isBeginning = true;
+        isStarting = true;
         while (inFlight < (withValues ? window.size(MAX_IN_FLIGHT) : MAX_IN_FLIGHT) && isMoreWanted(event)) {
             int position = next++;
             KeyPage.ListedKey key = page.keys().get(position);
             if (withValues || !key.certain()) {
                 inFlight++;
-                Reservation ofKey = (position == 0 ? memory : ahead).part();
-                getter.get(
-                        key,
-                        ofKey,
-                        new GetRequest.Requester() {
-                            @Override
-                            public void answer(GetOutcome outcome, EventContext at) {
-                                if (!withValues) {
-                                    ofKey.release();
-                                }
-                                ended(position, outcome);
-                                then.answer(outcome, at);
-                            }
-
-                            @Override
-                            public boolean getsOthersNext() {
-                                return true;
-                            }
-                        },
-                        event);
+                startGet(position, key, then, event);
             }
         }
-        isBeginning = false;
-        hasBegunAll = !isMoreWanted(event);
+        isStarting = false;
+        hasStartedAll = !isMoreWanted(event);
+    }
+
+    private void startGet(int position, KeyPage.ListedKey key, GetRequest.Requester then, EventContext event) {
+        Reservation ofKey = (position == 0 ? memory : readAheadMemory).part();
+        GetRequest.Requester requester = new GetRequest.Requester() {
+            @Override
+            public void answer(GetOutcome outcome, EventContext at) {
+                if (!withValues) {
+                    ofKey.release();
+                }
+                ended(position, outcome);
+                then.answer(outcome, at);
+            }
+
+            @Override
+            public boolean getsOthersNext() {
+                return true;
+            }
+        };
+        getter.get(key, ofKey, requester, event);
     }
 
     private boolean isMoreWanted(EventContext event) {
@@ -117,7 +113,7 @@ final class ListedKeyReads {
         inFlight--;
         switch (outcome) {
             case GetOutcome.Read read -> {
-                gone.set(position, read.visible().values().isEmpty());
+                withoutValue.set(position, read.visible().values().isEmpty());
                 if (withValues) {
                     found[position] = read;
                     long bytes = StateCodec.sizeHint(read.versions());
@@ -137,13 +133,13 @@ final class ListedKeyReads {
         if (failure != null) {
             return new ListOutcome.Failed(failure.failure(), failure.detail());
         }
-        if (isBeginning || inFlight > 0 || !hasBegunAll) {
+        if (isStarting || inFlight > 0 || !hasStartedAll) {
             return null;
         }
         int count = Math.min(next, end);
         List<ListOutcome.Entry> entries = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-            if (!gone.get(i)) {
+            if (!withoutValue.get(i)) {
                 entries.add(new ListOutcome.Entry(page.keys().get(i).name(), found[i]));
             }
         }

@@ -1,0 +1,146 @@
+package dev.gramme.protocol.coordinator.get;
+
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.coordinator.CoordinatorContext;
+import dev.gramme.protocol.coordinator.GetRequest;
+import dev.gramme.protocol.coordinator.PeerLatency;
+import dev.gramme.protocol.coordinator.ReplicaSelector;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.ReadResult;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.ReplicaStatus;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the key from the replicas for one {@link GetOperation}. It knows the <i>candidates</i>, the nodes that the get
+ * may ask, best first; it sends the requests, and records the answers in {@link ReadAttempts}. The operation decides
+ * when to ask, and when the answers are enough.
+ *
+ * <p>If this node is a replica, it is normally read first. The requests to the others then carry the digest of its
+ * state, so that a replica with the same state need not send it.
+ */
+final class ReplicaReader {
+    private final long id;
+    private final int partition;
+    private final GetRequest request;
+    private final List<NodeId> candidates;
+    private final ReadAttempts attempts;
+    private final CoordinatorContext context;
+
+    /** The index of the first candidate that has not been asked. */
+    private int next;
+
+    /** This node's own state; null if it has not been read, or can't be. */
+    private @Nullable ReadResult own;
+
+    /** The digest of {@link #own}; 0 until a request needs it. */
+    private long ownDigest;
+
+    /** @param id of the operation, which its messages carry */
+    ReplicaReader(
+            long id, GetRequest request, List<NodeId> candidates, ReadAttempts attempts, CoordinatorContext context) {
+        this.id = id;
+        this.partition = request.partition();
+        this.request = request;
+        this.candidates = candidates;
+        this.attempts = attempts;
+        this.context = context;
+    }
+
+    /** Returns the nodes that a get may ask under the current view, best first. */
+    static List<NodeId> candidatesFor(GetRequest request, EventContext event, CoordinatorContext context) {
+        return ReplicaSelector.forReads(request.partition(), request.strict(), request.quorum(), event, context);
+    }
+
+    boolean isAnyLeft() {
+        return next < candidates.size();
+    }
+
+    /** Whether the next candidate is a last resort: a spare node beyond the preference list, or a suspect. */
+    boolean isNextFallback(EventContext event) {
+        NodeId node = candidates.get(next);
+        return event.cluster().forReads(partition).spare().contains(node)
+                || !event.cluster().view().isReadable(node);
+    }
+
+    /** Tells {@link PeerLatency} which candidates were passed over, so that a later get tries them again. */
+    void reportSkipped() {
+        for (int i = next; i < candidates.size(); i++) {
+            context.latency().skipped(candidates.get(i));
+        }
+    }
+
+    /** Asks the best remaining candidate. This node reads its own state at once, without a message. */
+    void askNext(EventContext event) {
+        NodeId node = candidates.get(next++);
+        ReadAttempt attempt = attempts.add(node, event.nanos());
+        if (node.equals(context.self())) {
+            own = context.local().read(partition, request.key(), event.cluster());
+            takeOwn(attempt, event);
+            return;
+        }
+        if (!event.cluster().owns(node, partition)) {
+            event.out().count(MetricEvent.FALLBACK_ASKED);
+        }
+        context.latency().sent(node);
+        send(node, event);
+    }
+
+    private void takeOwn(ReadAttempt attempt, EventContext event) {
+        if (own == null) {
+            attempts.refused(attempt);
+            return;
+        }
+        if (own.incomplete()) {
+            event.out().count(MetricEvent.READ_OF_LACKING);
+        }
+        attempts.read(attempt, own, event);
+    }
+
+    /** Sends the request to another node, for the first time or again. */
+    void send(NodeId node, EventContext event) {
+        if (own != null && ownDigest == 0) {
+            ownDigest = context.local().digestOf(partition, own.state());
+        }
+        long ring = event.cluster().strictRing(request.strictRing(), node);
+        event.out().send(node, new Message.ReplicaGet(id, request.key(), ownDigest, ring), request.deadlineNanos());
+    }
+
+    /** Records the reply of another node, and how long it took. */
+    void take(Message.ReplicaGetReply reply, ReadAttempt attempt, EventContext event) {
+        boolean incomplete = reply.status() == ReplicaStatus.LACKING;
+        if (reply.status() != ReplicaStatus.OK && !incomplete) {
+            attempts.refused(attempt);
+            return;
+        }
+        context.latency().measured(attempt.node, event.nanos() - attempt.askedNanos);
+        if (reply.unchanged()) {
+            event.out().count(MetricEvent.GET_DIGEST_MATCHED);
+        }
+        if (incomplete) {
+            context.incompleteReplicas().add(attempt.node, partition, event.nanos());
+        }
+        VersionSet state = reply.unchanged() && own != null ? own.state() : reply.state();
+        attempts.read(attempt, new ReadResult(state, reply.hinted(), incomplete, reply.fence()), event);
+    }
+
+    /** Adapts the candidates to a new view. A strict get adds no owners of another ring than it began with. */
+    void updateCandidates(EventContext event) {
+        ClusterView view = event.cluster().view();
+        if (!request.strict() || request.strictRing() == view.ring().version()) {
+            for (NodeId node : candidatesFor(request, event, context)) {
+                if (!candidates.contains(node)) {
+                    candidates.add(node);
+                }
+            }
+        }
+        List<NodeId> unasked = candidates.subList(next, candidates.size());
+        unasked.removeIf(node -> !view.mayAnswer(node));
+        unasked.sort(Comparator.comparing(node -> !view.isReadable(node)));
+    }
+}

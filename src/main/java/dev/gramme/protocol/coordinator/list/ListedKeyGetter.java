@@ -1,0 +1,70 @@
+package dev.gramme.protocol.coordinator.list;
+
+import dev.gramme.model.document.DocumentState;
+import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.KeyPage;
+import dev.gramme.model.request.ListCommand;
+import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.request.Reservation;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.coordinator.CoordinatorContext;
+import dev.gramme.protocol.coordinator.GetRequest;
+import dev.gramme.protocol.coordinator.get.GetOperation;
+import dev.gramme.protocol.coordinator.get.ReservedRead;
+import dev.gramme.protocol.core.EventContext;
+import java.util.List;
+
+/**
+ * Gets one key of a merged page, when {@link ListedKeyReads} asks for it. If the pages of R owners agree on the state
+ * of a record, that state is the answer, and no message is sent. Any other key takes an ordinary {@link GetOperation},
+ * with the listing's quorum and the time that it has left.
+ */
+final class ListedKeyGetter {
+    private final ListOperation listing;
+    private final ListCommand.Keys command;
+    private final long pagesFence;
+    private final CoordinatorContext context;
+
+    /** @param pagesFence the lowest purge fence among the pages that were merged */
+    ListedKeyGetter(ListOperation listing, ListCommand.Keys command, long pagesFence, CoordinatorContext context) {
+        this.listing = listing;
+        this.command = command;
+        this.pagesFence = pagesFence;
+        this.context = context;
+    }
+
+    /** Passes the outcome to {@code then}, at once or in a later event. */
+    void get(KeyPage.ListedKey key, Reservation memory, GetRequest.Requester then, EventContext event) {
+        VersionSet agreed = key.state();
+        if (agreed != null && listing.hasEnoughPages()) {
+            answerFromPages(agreed, memory, then, event);
+        } else {
+            startGet(key, memory, then, event);
+        }
+    }
+
+    private void answerFromPages(VersionSet agreed, Reservation memory, GetRequest.Requester then, EventContext event) {
+        long wallMillis = event.now().wallMillis();
+        ConflictPolicy policy = event.cluster().bucket(command.range().bucket()).policy();
+        VersionSet resolved = DocumentState.resolve(agreed, policy, wallMillis);
+        GetOutcome.Read read = new GetOutcome.Read(resolved, wallMillis, null, listing.needed(), agreed, pagesFence);
+        new ReservedRead(then, memory, policy).answer(read, event);
+    }
+
+    private void startGet(KeyPage.ListedKey listed, Reservation memory, GetRequest.Requester then, EventContext event) {
+        long leftMillis = (listing.deadlineNanos() - event.nanos()) / EventContext.NANOS_PER_MILLI;
+        int partitions = event.cluster().view().ring().partitions();
+        Key key = Key.of(command.range().bucket(), listed.name(), partitions);
+        event.out().reads().load(List.of(key), event, at -> {
+            if (!listing.isFinished()) {
+                // Reads may have switched to a ring with another N since the pages were requested.
+                int r = ListPlan.quorumOf(command, at.cluster());
+                RequestOptions options = command.options().withR(r).withTimeoutMillis((int) Math.max(1, leftMillis));
+                GetOperation.start(then, new GetCommand(key, options, memory), at, context);
+            }
+        });
+    }
+}
