@@ -19,7 +19,11 @@ public final class BundleSizes {
     /** Besides the values that the client has sent, which have their own limit. */
     public static final long MAX_BYTES = 8 << 20;
 
-    /** No other coordinator is tried, because it would store the record apart from those that were accepted. */
+    /**
+     * Refuses a record for which the batch has no room. No other coordinator is tried, because it would store the
+     * record apart from those that were accepted. Do not reword the text: the forwarding node, which may run another
+     * version, recognises the refusal by it ({@code ForwardedPut.isFinal}).
+     */
     public static final PutOutcome.Failed FULL = new PutOutcome.Failed(
             Failure.OVERLOADED,
             "there is no memory to store this record together with the others of its key: send it again in a smaller"

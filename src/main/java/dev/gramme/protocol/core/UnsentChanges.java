@@ -33,9 +33,17 @@ public final class UnsentChanges {
     /** A key takes no writes while its value and its unsent changes have this size, and no value may be larger. */
     public static final int MAX_BYTES = 4 << 20;
 
+    /**
+     * Refuses a write because the key has reached {@link #MAX_BYTES}. Do not reword the text: the forwarding node,
+     * which may run another version, recognises the refusal by it ({@link #isBackpressure}).
+     */
     public static final PutOutcome FULL = new PutOutcome.Failed(
             Failure.OVERLOADED, "the key has 4 MiB of changes that its history has not published yet: try again soon");
 
+    /**
+     * Refuses a write because the publisher of the history is behind. Its text is fixed too, like that of
+     * {@link #FULL}.
+     */
     public static final PutOutcome BEHIND = new PutOutcome.Failed(
             Failure.OVERLOADED, "the bucket is written faster than its history is published: try again soon");
 

@@ -261,7 +261,15 @@ public final class ForwardedPut extends Operation {
         return false;
     }
 
-    /** Whether no other candidate may be tried after this refusal. */
+    /**
+     * Whether the client gets this refusal, and no other candidate is tried. That is so if the request itself is at
+     * fault, and for three kinds of overload that another coordinator must not work around: {@link UnsentChanges#FULL},
+     * {@link UnsentChanges#BEHIND} and {@link BundleSizes#FULL}.
+     *
+     * <p>On the wire, a refusal is only a {@link Failure} and a text, and these three share {@link Failure#OVERLOADED}
+     * with ordinary overload. So they are recognised by comparison with the constants that their senders use. Their
+     * texts are part of the wire format, and {@code FinalRefusalsTest} pins them.
+     */
     public static boolean isFinal(PutOutcome.Failed refusal) {
         return refusal.failure().isSameEverywhere()
                 || UnsentChanges.isBackpressure(refusal)

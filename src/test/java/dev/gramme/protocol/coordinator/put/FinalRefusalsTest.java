@@ -1,0 +1,64 @@
+package dev.gramme.protocol.coordinator.put;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.protocol.codec.MessageCodec;
+import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.node.MiniCluster;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Three refusals differ from ordinary overload only by their texts, which are therefore part of the wire format. They
+ * are spelled out here, as other versions send them, so that rewording one of the constants fails this test.
+ */
+class FinalRefusalsTest {
+    private static final Key KEY = Key.of("b", "k");
+
+    private final MiniCluster cluster = new MiniCluster(5, 3);
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "the key has 4 MiB of changes that its history has not published yet: try again soon",
+                "the bucket is written faster than its history is published: try again soon",
+                "there is no memory to store this record together with the others of its key: send it again in a"
+                        + " smaller batch"
+            })
+    void a_final_refusal_reaches_the_client_and_no_other_coordinator_is_tried(String text) {
+        PutOutcome refusal = new PutOutcome.Failed(Failure.OVERLOADED, text);
+
+        assertThat(outcomeIfFirstCoordinatorAnswers(refusal)).isEqualTo(refusal);
+        assertThat(cluster.count(MetricEvent.PUT_FORWARD_RETRIED)).isZero();
+    }
+
+    @Test
+    void after_any_other_overload_the_next_coordinator_gets_the_put() {
+        PutOutcome refusal = new PutOutcome.Failed(Failure.OVERLOADED, "too many requests are in flight at this node");
+
+        assertThat(outcomeIfFirstCoordinatorAnswers(refusal)).isInstanceOf(PutOutcome.Written.class);
+        assertThat(cluster.count(MetricEvent.PUT_FORWARD_RETRIED)).isEqualTo(1);
+    }
+
+    private PutOutcome outcomeIfFirstCoordinatorAnswers(PutOutcome answer) {
+        NodeId asked = cluster.nonOwner(KEY);
+        List<MiniCluster.Flight> forwarded = new ArrayList<>();
+        cluster.lost = flight -> flight.message() instanceof Message.CoordinatePut && forwarded.add(flight);
+        long request = cluster.send(asked, cluster.command(KEY, CausalContext.EMPTY, "v"));
+        cluster.lost = flight -> false;
+
+        MiniCluster.Flight first = forwarded.getFirst();
+        Message reply = new Message.CoordinatePutReply(((Message.CoordinatePut) first.message()).id(), answer);
+        cluster.deliver(first.to(), asked, MessageCodec.decode(MessageCodec.encode(reply)));
+        return cluster.puts.get(request);
+    }
+}
