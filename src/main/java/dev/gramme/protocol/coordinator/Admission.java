@@ -20,12 +20,18 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Decides whether this node can coordinate a request, before it has asked any node or written anything. */
+/**
+ * The checks with which every request begins: whether this node is overloaded, whether R or W is possible, and whether
+ * the ring and the local disk allow the request. They run before any node is asked and anything is written, so a
+ * refused request has certainly had no effect. This class also words the refusals for too few replicas.
+ */
 public final class Admission {
     private static final String FULL = "too many requests are in flight at this node";
     private static final String SLOPPY_MAY_HELP =
             ": with quorum=sloppy, other nodes may take the place of owners, except in a strong bucket";
-    /** See {@link ClusterView#isCurrent}. */
+    /**
+     * Follows the name of a node that does not know yet whether its ring is current: see {@link ClusterView#isCurrent}.
+     */
     public static final String RING_UNCONFIRMED =
             " serves no strict request before it has heard from a majority of the members: try again, or ask another"
                     + " node";
@@ -64,7 +70,11 @@ public final class Admission {
         return new GetOutcome.Failed(Failure.UNAVAILABLE, detail);
     }
 
-    /** Continues a sentence about a read that got too few answers, and {@code incomplete} more that do not count. */
+    /**
+     * Returns the end of an error message that begins like "1 of 2 replicas answered".
+     *
+     * @param incomplete how many further replicas answered from an incomplete partition, which does not count
+     */
     public static String whyNoMore(int incomplete) {
         return incomplete == 0
                 ? ", the others can't be reached"
@@ -103,8 +113,9 @@ public final class Admission {
     }
 
     /**
-     * Returns why no document may get appended elements yet; empty if it may. A member that this node has not heard of
-     * does not count, so that a node takes appends when it starts alone. An older one is sent no such document.
+     * Returns why no change may append to a list in a document yet; empty if it may. All known members must understand
+     * such documents. A member that this node has not heard of does not count, so that a node takes appends when it
+     * starts alone. If that member turns out to run an older version, it is not sent these documents.
      */
     public static String objectionToLists(ClusterState cluster) {
         return cluster.view().objectionTo("append", Formats.LISTS);

@@ -12,11 +12,13 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Bounds the states that one event writes for the records of one key. They are all in memory at once, and even a small
- * put may have a large state, because that includes its siblings or its whole document.
+ * Bounds the memory that a batch of puts needs at its coordinator. The puts of a batch write several records (values
+ * with a sort key) beneath one key, and begin in the same event, so their new states are all in memory at once. Even a
+ * small put may have a large state, because that includes its siblings or its whole document. Once the states beneath
+ * one key have reached {@link #MAX_BYTES}, further puts of the batch are refused.
  */
 public final class BundleSizes {
-    /** Besides the values that the client has sent, which have their own limit. */
+    /** Does not include the values that the client has sent, which have their own limit. */
     public static final long MAX_BYTES = 8 << 20;
 
     /**
@@ -43,17 +45,17 @@ public final class BundleSizes {
     }
 
     public boolean hasRoomFor(Key key) {
-        return bytesByKey.isEmpty() || !key.isRecord() || bytesByKey.getOrDefault(above(key), 0L) < MAX_BYTES;
+        return bytesByKey.isEmpty() || !key.isRecord() || bytesByKey.getOrDefault(parentOf(key), 0L) < MAX_BYTES;
     }
 
     public void written(ClientWrite write, VersionSet state) {
         if (isCounting && write instanceof PutCommand put && put.key().isRecord()) {
             long sentBytes = StateCodec.sizeHint(CommandCodec.contentOf(put.action()));
-            bytesByKey.merge(above(put.key()), StateCodec.sizeHint(state) - sentBytes, Long::sum);
+            bytesByKey.merge(parentOf(put.key()), StateCodec.sizeHint(state) - sentBytes, Long::sum);
         }
     }
 
-    private static Key above(Key record) {
+    private static Key parentOf(Key record) {
         return new Key(record.bucket(), record.name());
     }
 }

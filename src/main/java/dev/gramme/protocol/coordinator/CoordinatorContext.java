@@ -3,7 +3,19 @@ package dev.gramme.protocol.coordinator;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.core.LocalReplica;
 
-/** The state that all requests of one loop share. */
+/**
+ * The collaborators and the state that all requests of one loop share. {@code Coordinator} creates it once, and passes
+ * it to every {@link Operation}.
+ *
+ * @param local this node's own replica
+ * @param latency how fast the peers answer, and how many messages to them are in flight
+ * @param hedges limits how often gets ask an extra replica
+ * @param incompleteReplicas the replicas that gets should ask last
+ * @param operations the requests in progress
+ * @param sharedVersions combines concurrent changes of one document
+ * @param bundleSizes bounds the memory of a batch of puts
+ * @param proposer carries out the requests for strong buckets
+ */
 public record CoordinatorContext(
         CoordinatorLimits limits,
         LocalReplica local,

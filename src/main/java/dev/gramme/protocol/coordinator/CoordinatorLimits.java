@@ -12,6 +12,9 @@ import dev.gramme.model.ring.NodeId;
  */
 public record CoordinatorLimits(
         NodeId self, int maxRequests, int maxInFlightPerPeer, int hedgeCapMillis, int replicaTimeoutMillis) {
-    /** For each unanswered request, so many answered ones may still wait for a replica. */
+    /**
+     * An answered request may linger, to wait for its remaining replicas. The loop has room for this many lingering
+     * requests for each of {@code maxRequests}.
+     */
     static final int LINGERING_PER_REQUEST = 4;
 }

@@ -3,8 +3,9 @@ package dev.gramme.protocol.coordinator;
 import java.util.Arrays;
 
 /**
- * A binary heap of times with operation ids, earliest first. It holds ids, not operations, so an operation that has
- * ended is garbage at once; its entry leaves the heap when its time comes.
+ * The timer queue of {@link OperationTable}: a binary min-heap of wake-up times, each with the id of an operation. It
+ * holds ids, not operations, so an operation that has ended can be garbage-collected at once. Entries are never
+ * cancelled; a stale one leaves the heap when its time comes.
  */
 final class Deadlines {
     private long[] atNanos = new long[64];

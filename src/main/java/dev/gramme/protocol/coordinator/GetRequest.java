@@ -8,10 +8,11 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.protocol.core.EventContext;
 
 /**
- * A get that a client asks of this node, or a listing of its own.
+ * A get that this node coordinates, with its partition, quorum and deadline worked out. It comes from a client, or from
+ * a listing that needs the value of a key.
  *
+ * @param requester receives the outcome
  * @param needed R
- *
  * @param strictRing for a strict get, the version of the ring whose owners count; else 0
  */
 public record GetRequest(
@@ -20,7 +21,10 @@ public record GetRequest(
     public interface Requester {
         void answer(GetOutcome outcome, EventContext event);
 
-        /** Whether the answer may lead to gets of other keys. */
+        /**
+         * Whether the answer may make this loop get other keys in the same event, as a listing does. See
+         * {@link Operation#onlyKey}.
+         */
         default boolean getsOthersNext() {
             return false;
         }

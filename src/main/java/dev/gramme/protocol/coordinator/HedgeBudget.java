@@ -1,13 +1,15 @@
 package dev.gramme.protocol.coordinator;
 
 /**
- * Lets one get in ten ask one more replica because the others are slow (Dean and Barroso 2013, "The Tail at Scale").
- * That hides the one slow replica. When all are slow because they have too much to do, more messages would make them
- * slower still.
+ * Limits hedged reads to about one get in ten. A get <i>hedges</i> when it asks one more replica because those that it
+ * has asked are slow (Dean and Barroso 2013, "The Tail at Scale"). That hides a single slow replica. But when all
+ * replicas are slow because they are overloaded, more messages would make them slower still.
+ *
+ * <p>This is a token bucket: each get earns a tenth of a token, and each hedge takes a whole one.
  */
 public final class HedgeBudget {
     private static final double SHARE = 0.1;
-    /** Unused hedges that are kept, for the moment in which a replica stops answering. */
+    /** The size of the bucket. It covers the burst of hedges when a replica suddenly stops answering. */
     static final int MOST_KEPT = 50;
 
     private double left = MOST_KEPT;

@@ -9,12 +9,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The replicas that have lately reported a partition incomplete. For one second, gets ask them after all other owners,
- * because their answers would not count.
+ * Remembers which replicas have lately answered that their copy of a partition is
+ * {@linkplain dev.gramme.protocol.core.IncompletePartitions incomplete}, for example after the loss of a disk. Such
+ * answers do not count towards R, so for one second reads ask these replicas after all other owners.
  */
 public final class IncompleteReplicas {
     static final int REMEMBERED_MILLIS = 1_000;
-    /** With more, all are forgotten, and report again. */
+    /** At this size the table is cleared. The next answers of incomplete replicas fill it again. */
     private static final int MAX_REMEMBERED = 65_536;
 
     private record Replica(NodeId node, int partition) {}

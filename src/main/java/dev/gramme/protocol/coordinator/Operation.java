@@ -9,14 +9,28 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request in progress. Every message that it sends bears its id, so {@link OperationTable} finds it for each reply.
+ * A request in progress, as a state machine: a put, a get, a page of a listing, or a step of a strong bucket's
+ * protocol.
+ *
+ * <p>An operation never blocks. It sends messages that carry its {@link #id}, and {@code Coordinator} calls it back for
+ * each reply, timeout and change of the cluster. Its life in the {@link OperationTable} is:
+ *
+ * <ol>
+ *   <li>It is {@linkplain OperationTable#add added}, and takes its first step.
+ *   <li>After every step, {@link OperationTable#stepped} sets its timer to {@link #wakeNanos}.
+ *   <li>It {@linkplain #isAnswered answers} its client. It may go on after that, to repair replicas or store hints.
+ *   <li>Once it {@linkplain #isFinished is finished}, it is removed and {@linkplain #release released}.
+ * </ol>
  */
 public abstract class Operation {
     public static final long NEVER = Long.MAX_VALUE;
 
     public final long id;
     public final int partition;
-    /** No state that this request reads or writes is older ({@link dev.gramme.protocol.core.PurgeFences}). */
+    /**
+     * The {@linkplain dev.gramme.protocol.core.PurgeFences purge fence} under which the request began. No state that it
+     * reads or writes is older.
+     */
     public final long fence;
 
     /** For {@link OperationTable}: the earliest time at which {@link Deadlines} will wake this operation. */
@@ -42,7 +56,10 @@ public abstract class Operation {
         this.fence = fence;
     }
 
-    /** Returns the only key that the next reply can make this node read or write; null if there may be others. */
+    /**
+     * Returns the only key that the next reply can make this node read or write; null if there may be others. The loop
+     * uses this to predict whether handling the reply may have to wait for the disk.
+     */
     public @Nullable Key onlyKey() {
         return null;
     }
@@ -50,13 +67,16 @@ public abstract class Operation {
     /** Takes a reply, which may be late, duplicated, or of a kind that this operation does not wait for. */
     public void replied(NodeId from, Message.KeyReply reply, EventContext event) {}
 
-    /** Gives {@code node} more time: see {@link dev.gramme.protocol.core.Patience}. The deadline stays. */
+    /**
+     * A large message to or from {@code node} is still on its way, so the node gets more time before it counts as
+     * silent. The request's deadline stays.
+     */
     public void progressed(NodeId node, EventContext event) {}
 
     /** Takes note that a message of this operation did not reach {@code to}. */
     public void undeliverable(NodeId to, EventContext event) {}
 
-    /** Reacts to a new view of the cluster: does not wait any longer for nodes that it calls down. */
+    /** Reacts to a new view of the cluster, for example by no longer waiting for nodes that are down. */
     public void viewChanged(EventContext event) {}
 
     /** Tells what the unanswered operation waits for, unless that is another operation. Changes nothing. */
@@ -81,6 +101,6 @@ public abstract class Operation {
     /** Whether the operation waits for nothing any more. */
     public abstract boolean isFinished();
 
-    /** Returns what the finished operation still holds of {@link PeerLatency}. Most hold nothing. */
+    /** Called once when the operation is removed. Tells {@link PeerLatency} of messages that are still unanswered. */
     public void release() {}
 }

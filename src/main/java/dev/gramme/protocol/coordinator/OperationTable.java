@@ -12,7 +12,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests in progress in one loop: finds each by the id of its messages, wakes it when it is due, and counts them.
+ * The requests in progress in one loop. The table has three duties:
+ *
+ * <ul>
+ *   <li>It finds the {@link Operation} that a reply belongs to, and wakes operations when their timers are due.
+ *   <li>It bounds their number ({@link #isFull}).
+ *   <li>It tells ring changes and tombstone purges whether requests from before them are still running
+ *       ({@link #isCaughtUp}, {@link #isAnyOlderThan}).
+ * </ul>
  */
 public final class OperationTable {
     private final int maxRequests;
@@ -25,7 +32,7 @@ public final class OperationTable {
     private final Deadlines deadlines = new Deadlines();
     private long epoch;
     private int unanswered;
-    /** Requests whose place another one is about to take: see {@link #startInPlaceOf}. */
+    /** Operations that are handing their request over to a new one: see {@link #startInPlaceOf}. */
     private int replaced;
 
     /** Of the unanswered ones, those that this node coordinates. */
@@ -51,7 +58,10 @@ public final class OperationTable {
                         || byId.size() - replaced >= maxRequests * (1 + CoordinatorLimits.LINGERING_PER_REQUEST);
     }
 
-    /** Lets {@code start} begin several requests. There is room for all of them, or for none. */
+    /**
+     * Runs {@code start}, which begins the puts of one batch. {@link #isFull} keeps its answer meanwhile, so that the
+     * table admits all of them or none.
+     */
     public void together(Runnable start) {
         fixedFull = isFull();
         isTogether = true;
@@ -112,7 +122,7 @@ public final class OperationTable {
         return operation != null ? operation : byFurtherId.get(id);
     }
 
-    /** Returns a new id whose replies go to {@code operation} too. */
+    /** Returns another id whose replies go to {@code operation}, which can then tell two requests to one node apart. */
     public long furtherId(Operation operation, EventContext event) {
         long id = event.out().nextId(RequestOrigin.COORDINATOR);
         byFurtherId.put(id, operation);

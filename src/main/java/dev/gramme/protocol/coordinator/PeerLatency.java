@@ -15,16 +15,16 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PeerLatency {
     private static final double MEAN_WEIGHT = 0.1;
-    private static final double FORGETTING = 0.999;
-    private static final double HIGH = 0.95;
-    private static final double STEP = 0.25;
-    private static final double LEAST_NANOS = 10_000;
+    private static final double DECAY_PER_SKIP = 0.999;
+    private static final double PERCENTILE = 0.95;
+    private static final double STEP_SHARE_OF_MEAN = 0.25;
+    private static final double MIN_NANOS = 10_000;
 
     private static final class Peer {
         final Congestion congestion = new Congestion();
         int inFlight;
         double meanNanos;
-        double highNanos;
+        double percentileNanos;
     }
 
     private final int maxInFlight;
@@ -58,7 +58,10 @@ public final class PeerLatency {
         return roomForAll == null ? hasRoom : roomForAll.computeIfAbsent(node, first -> hasRoom);
     }
 
-    /** Lets {@code start} begin several requests. Each node has room for all of their messages, or for none. */
+    /**
+     * Runs {@code start}, which begins the puts of one batch. {@link #hasRoom} keeps its first answer for each node
+     * meanwhile, so that a node gets all of their messages or none.
+     */
     public void together(Runnable start) {
         roomForAll = new HashMap<>();
         start.run();
@@ -78,18 +81,18 @@ public final class PeerLatency {
         }
     }
 
-    /** {@code node} took so long to answer a read. */
+    /** Records that {@code node} has taken {@code nanos} to answer a read. */
     public void measured(NodeId node, long nanos) {
         Peer peer = of(node);
         if (peer.meanNanos == 0) {
             peer.meanNanos = nanos;
-            peer.highNanos = 2.0 * nanos;
+            peer.percentileNanos = 2.0 * nanos;
             return;
         }
         peer.meanNanos += MEAN_WEIGHT * (nanos - peer.meanNanos);
-        double step = STEP * Math.max(peer.meanNanos, LEAST_NANOS);
-        peer.highNanos += nanos > peer.highNanos ? step * HIGH : -step * (1 - HIGH);
-        peer.highNanos = Math.max(peer.highNanos, LEAST_NANOS);
+        double step = STEP_SHARE_OF_MEAN * Math.max(peer.meanNanos, MIN_NANOS);
+        peer.percentileNanos += nanos > peer.percentileNanos ? step * PERCENTILE : -step * (1 - PERCENTILE);
+        peer.percentileNanos = Math.max(peer.percentileNanos, MIN_NANOS);
     }
 
     /**
@@ -97,7 +100,7 @@ public final class PeerLatency {
      * asked again some day: otherwise a peer that was slow once could never show that it is fast again.
      */
     public void skipped(NodeId node) {
-        of(node).meanNanos *= FORGETTING;
+        of(node).meanNanos *= DECAY_PER_SKIP;
     }
 
     /** 0 if {@code node} never answered a read, which makes it worth a try. */
@@ -107,7 +110,7 @@ public final class PeerLatency {
 
     /** How long a read waits for {@code node} before it asks another replica. */
     public long patienceNanos(NodeId node, long capNanos) {
-        double high = of(node).highNanos;
-        return high == 0 ? capNanos : Math.min((long) high, capNanos);
+        double percentile = of(node).percentileNanos;
+        return percentile == 0 ? capNanos : Math.min((long) percentile, capNanos);
     }
 }

@@ -6,11 +6,16 @@ import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.message.ShardMessage;
 import org.jspecify.annotations.Nullable;
 
-/** Port: carries out requests on the keys of strong buckets. The package {@code strong} implements it. */
+/**
+ * Port through which the coordinator hands over the requests for strong buckets. These use no sloppy quorum. Instead,
+ * one owner of the key, its <i>proposer</i>, gets a majority of the owners to accept each new state in a <i>round</i>
+ * of CASPaxos. The package {@code strong} implements the port and explains the protocol.
+ */
 public interface Proposer {
     /**
-     * A node sends copies of a strong write to proposers for so long, and a proposer applies one for so long without
-     * further checks. Twice this time must be well below that for which a busy key remembers its requests.
+     * For this long a node may send a strong write to further proposers, and a proposer may apply one without checking
+     * whether the key could have forgotten an earlier copy. Twice this time must be well below the time for which a
+     * busy key remembers its requests, or a write could be applied twice.
      */
     int FRESH_MILLIS = 5_000;
 
@@ -18,7 +23,7 @@ public interface Proposer {
     void get(GetRequest.Requester requester, GetCommand command, EventContext event, CoordinatorContext context);
 
     /**
-     * Tries to answer a forwarded read without a round.
+     * Tries to answer a forwarded read without a round, by comparing the owners' states.
      *
      * @return false if the read must be {@linkplain #propose proposed}
      */
@@ -36,6 +41,6 @@ public interface Proposer {
     /** Returns the refusal for a key of this partition when too many of its owners are down. */
     PutOutcome.Failed noMajority(int partition, EventContext event);
 
-    /** Slows down the writes of a history whose publisher is behind. */
+    /** Slows down the writes to a bucket because the node that publishes its change history has fallen behind. */
     void pace(ShardMessage.Pace pace, EventContext event, CoordinatorContext context);
 }

@@ -21,49 +21,53 @@ import dev.gramme.protocol.core.ReadResult;
 import java.util.List;
 
 /**
- * A put, or a renewal of an expiry, that a client or a peer asks of this node.
+ * A write that a client or a peer asks of this node, with its partition, quorum and deadline worked out. It is a put or
+ * delete, a renewal of an expiry, or several changes of a document that {@linkplain SharedVersions share a version}. In
+ * a strong bucket it can be any command for the key's proposer, even a {@linkplain #isRead read}.
  *
- * @param needed W in the newest ring, for answers. {@code WritePlan} counts by ring
+ * @param replyTarget receives the outcome
+ * @param needed W in the newest ring, as error messages report it. {@code WritePlan} works out the W of each ring
+ *     itself
  */
 public record PutRequest(ReplyTarget replyTarget, ClientWrite write, int partition, int needed, long deadlineNanos) {
-    /** Changes that share a version have the first deadline of all. */
+    /** Changes that share a version all get the earliest of their deadlines, so these must be close together. */
     private static final long MAX_DEADLINE_DIFFERENCE_NANOS = 250 * EventContext.NANOS_PER_MILLI;
 
     public static PutRequest of(ReplyTarget replyTarget, ClientWrite write, EventContext event) {
         BucketProperties bucket = event.cluster().bucket(write.key().bucket());
         int partition = event.cluster().partitionOf(write.key());
         Ring ring = event.cluster().view().topology().latest();
+        // Terms mark a put as one for a strong bucket, also for a coordinator that has not heard of the bucket yet.
+        ClientWrite marked = bucket.policy() == ConflictPolicy.STRONG
+                        && write instanceof PutCommand put
+                        && !(put.mode() instanceof Terms)
+                ? put.withMode(Terms.NONE)
+                : write;
+        int needed = write.options().quorum() == Quorum.LOCAL
+                ? event.cluster().sites().majorityOf(ring.owners(partition))
+                : QuorumRules.ofPut(write.options(), bucket, ring);
         return new PutRequest(
                 replyTarget,
-                bucket.policy() == ConflictPolicy.STRONG
-                                && write instanceof PutCommand put
-                                && !(put.mode() instanceof Terms)
-                        ? put.withMode(Terms.NONE)
-                        : write,
+                marked,
                 partition,
-                write.options().quorum() == Quorum.LOCAL
-                        ? event.cluster().sites().majorityOf(ring.owners(partition))
-                        : QuorumRules.ofPut(write.options(), bucket, ring),
+                needed,
                 event.nanosIn(write.options().timeoutMillis()));
     }
 
     /** Returns one request for all changes, which {@linkplain #canShareWith can share} a version. */
     public static PutRequest together(List<PutRequest> requests) {
         PutRequest first = requests.getFirst();
-        return requests.size() == 1
-                ? first
-                : new PutRequest(
-                        new ReplyTarget.All(
-                                requests.stream().map(PutRequest::replyTarget).toList()),
-                        new SharedChange(requests.stream()
-                                .map(request -> (PutCommand) request.write)
-                                .toList()),
-                        first.partition,
-                        first.needed,
-                        requests.stream()
-                                .mapToLong(PutRequest::deadlineNanos)
-                                .min()
-                                .getAsLong());
+        if (requests.size() == 1) {
+            return first;
+        }
+        List<ReplyTarget> targets =
+                requests.stream().map(PutRequest::replyTarget).toList();
+        List<PutCommand> commands =
+                requests.stream().map(request -> (PutCommand) request.write).toList();
+        long earliestNanos =
+                requests.stream().mapToLong(PutRequest::deadlineNanos).min().getAsLong();
+        return new PutRequest(
+                new ReplyTarget.All(targets), new SharedChange(commands), first.partition, first.needed, earliestNanos);
     }
 
     /** Whether this is a change of a document without a read before it: see {@link SharedVersions}. */
@@ -74,7 +78,7 @@ public record PutRequest(ReplyTarget replyTarget, ClientWrite write, int partiti
                         && put.action() instanceof Action.Patch);
     }
 
-    /** Whether the same answers decide about both, at nearly the same time. */
+    /** Whether one put can stand for both: they ask for the same quorum, and have nearly the same deadline. */
     public boolean canShareWith(PutRequest other) {
         return write.options().w() == other.write.options().w()
                 && quorum() == other.quorum()
@@ -121,8 +125,8 @@ public record PutRequest(ReplyTarget replyTarget, ClientWrite write, int partiti
 
     private boolean knowsEarlierAttempt(Failure failure, LocalReplica local, EventContext event) {
         // An overloaded node must refuse without a read. All other refusals were the same at the first attempt.
-        boolean isOfNodes = failure == Failure.UNAVAILABLE || failure == Failure.STORAGE_FULL;
-        if (!isOfNodes || !(write instanceof PutCommand put)) {
+        boolean isCausedByNodes = failure == Failure.UNAVAILABLE || failure == Failure.STORAGE_FULL;
+        if (!isCausedByNodes || !(write instanceof PutCommand put)) {
             return false;
         }
         ReadResult held = local.read(partition, key(), event.cluster());

@@ -8,8 +8,9 @@ import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Ring;
 
 /**
- * How many replies a request needs (DeCandia et al. 2007, 4.5). Each number holds for one ring only, because the next
- * one may have another N.
+ * Works out the R or W of a request (DeCandia et al. 2007, 4.5): the request's own choice, or else the bucket's. In
+ * {@link RequestOptions}, 0 means that the request has made no choice. Each result holds for one ring only, because the
+ * next ring may have another N.
  */
 public final class QuorumRules {
     private QuorumRules() {}
@@ -31,13 +32,16 @@ public final class QuorumRules {
         return owners > 0 && isPossible(r, ring.replicas()) ? Math.min(r, owners) : r;
     }
 
-    /** Returns the R of a page of keys. By default, a strict listing also meets sloppy and local writes. */
+    /** Returns the R of a page of keys. By default, a strict listing also overlaps with sloppy and local writes. */
     public static int ofListing(RequestOptions options, BucketProperties bucket, ClusterView view, int partition) {
         int r = ofGet(options, bucket, view, partition);
         return options.quorum() == Quorum.STRICT && options.r() == 0 ? Math.max(r, bucket.ownersToMeetWrites(view)) : r;
     }
 
-    /** Returns the W of a sloppy or strict put in this ring. While N changes, the client's W may fit only the other. */
+    /**
+     * Returns the W of a sloppy or strict put in this ring. It is capped at the ring's N: while N changes, the client's
+     * W may be possible only in the other ring.
+     */
     public static int ofPut(RequestOptions options, BucketProperties bucket, Ring ring) {
         return options.w() == 0
                 ? Math.max(bucket.writeQuorum(ring), leastByDefault(options, bucket, Property.W, ring))

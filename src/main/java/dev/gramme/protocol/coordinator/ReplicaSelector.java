@@ -12,7 +12,11 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** Chooses the nodes to ask, best first. */
+/**
+ * Turns a key's preference list (DeCandia et al. 2007, 4.3) into the order in which a request tries the nodes:
+ * {@link #coordinators} for a put, and {@link #forReads} for a get or a listing. The nodes that store a put's copies
+ * are chosen by {@code WritePlan}.
+ */
 public final class ReplicaSelector {
     private ReplicaSelector() {}
 
@@ -37,7 +41,7 @@ public final class ReplicaSelector {
             return proposers(cluster.view(), request.partition());
         }
         PreferenceList list = cluster.forWrites(request.partition());
-        List<NodeId> nodes = coordinators(request, list, cluster, self);
+        List<NodeId> nodes = inPreferenceOrder(request, list, cluster, self);
         orderBySite(nodes, request.partition(), cluster);
         for (NodeId owner : list.missing()) {
             if (cluster.view().mayStore(owner)) {
@@ -45,16 +49,20 @@ public final class ReplicaSelector {
             }
         }
         if (cluster.policy(request.key()) == ConflictPolicy.MERGE) {
-            Ring settled = cluster.view().topology().settled();
-            for (NodeId owner : cluster.sites().nearFirst(settled.owners(list.partition()))) {
-                if (cluster.view().isWritable(owner)) {
-                    nodes.remove(owner);
-                    nodes.add(0, owner);
-                    break;
-                }
-            }
+            moveFirstOwnerToFront(nodes, list.partition(), cluster);
         }
         return counting(nodes, request.quorum(), cluster);
+    }
+
+    private static void moveFirstOwnerToFront(List<NodeId> nodes, int partition, ClusterState cluster) {
+        Ring settled = cluster.view().topology().settled();
+        for (NodeId owner : cluster.sites().nearFirst(settled.owners(partition))) {
+            if (cluster.view().isWritable(owner)) {
+                nodes.remove(owner);
+                nodes.add(0, owner);
+                break;
+            }
+        }
     }
 
     /** Sorts the owners before other nodes, and within both groups the nodes of this site first. */
@@ -89,15 +97,17 @@ public final class ReplicaSelector {
     private static List<NodeId> proposers(ClusterView view, int partition) {
         List<NodeId> owners = new ArrayList<>(view.topology().settled().owners(partition));
         owners.removeIf(owner -> !view.mayAnswer(owner));
-        // An owner with a full disk can still read, and a suspect may still answer.
-        // An owner that leaves is refused by those that have ended the change.
-        owners.sort(Comparator.comparingInt(
-                owner -> !view.isWritable(owner) ? 2 : view.topology().latest().owns(owner, partition) ? 0 : 1));
-        owners.sort(Comparator.comparing(owner -> !view.isReadable(owner)));
+        // Suspects come last, and before them owners with a full disk, which can still read. An owner that leaves comes
+        // after those that stay, because nodes that have ended the ring change refuse it.
+        owners.sort(Comparator.comparing((NodeId owner) -> !view.isReadable(owner))
+                .thenComparing(owner -> !view.isWritable(owner))
+                .thenComparing(owner ->
+                        view.isWritable(owner) && !view.topology().latest().owns(owner, partition)));
         return owners;
     }
 
-    private static List<NodeId> coordinators(
+    /** Returns the nodes that are up, with the client's preferred owner and then this node moved to the front. */
+    private static List<NodeId> inPreferenceOrder(
             PutRequest request, PreferenceList list, ClusterState cluster, NodeId self) {
         Ring settled = cluster.view().topology().settled();
         NodeId preferred = request.write().options().preferred();
@@ -133,7 +143,7 @@ public final class ReplicaSelector {
     public static List<NodeId> replicas(PreferenceList list, NodeId self, boolean strict, PeerLatency latency) {
         List<NodeId> nodes =
                 new ArrayList<>(list.entries().size() + list.spare().size());
-        int first = 0;
+        int firstOther = 0;
         for (PreferenceList.Entry entry : list.entries()) {
             NodeId node = entry.node();
             if (strict && !entry.isPrimary()) {
@@ -141,11 +151,12 @@ public final class ReplicaSelector {
             }
             if (node.equals(self)) {
                 nodes.add(0, node);
-                first = 1;
+                firstOther = 1;
             } else if (latency.hasRoom(node)) {
+                // Insertion sort of the owners by latency. Fallbacks follow them in the list, and keep their order.
                 int at = nodes.size();
                 while (entry.isPrimary()
-                        && at > first
+                        && at > firstOther
                         && latency.meanNanos(nodes.get(at - 1)) > latency.meanNanos(node)) {
                     at--;
                 }

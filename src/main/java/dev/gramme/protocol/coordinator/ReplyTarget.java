@@ -11,14 +11,14 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 
-/** The client or the peer that waits for a put's outcome. */
+/** The receiver of a put's outcome. It lets an operation answer without knowing where the put came from. */
 public sealed interface ReplyTarget {
     void answer(PutOutcome outcome, EventContext event);
 
     /** Says that the put is advancing, to a peer that would otherwise turn to another coordinator. */
     default void progressed(EventContext event) {}
 
-    /** Whether the answer may lead to gets of other keys. */
+    /** Whether the answer may make this loop get other keys: see {@link Operation#onlyKey}. */
     default boolean getsOthersNext() {
         return false;
     }
@@ -54,7 +54,7 @@ public sealed interface ReplyTarget {
         }
     }
 
-    /** Those who wait for changes that share a version. */
+    /** The receivers of several changes that {@linkplain SharedVersions share a version}. All get the same outcome. */
     record All(List<ReplyTarget> targets) implements ReplyTarget {
         @Override
         public void answer(PutOutcome outcome, EventContext event) {
@@ -67,7 +67,7 @@ public sealed interface ReplyTarget {
         }
     }
 
-    /** A read of a strong key, which has become a command. */
+    /** A get of a strong key that was sent to the key's proposer like a put. Its outcome is converted back. */
     record Reader(GetRequest.Requester requester) implements ReplyTarget {
         @Override
         public void answer(PutOutcome outcome, EventContext event) {

@@ -5,11 +5,13 @@ import dev.gramme.protocol.core.EventContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets changes of one document that come at the same time share a version. While a version of the document is being
- * stored, further changes wait. Then one version carries out all of them. So a counter that many clients increment
- * costs few versions.
+ * Combines concurrent changes of one document (a JSON value in a bucket with the policy {@code merge}) into one
+ * version, much like a group commit. While a version of the document is being replicated, further changes wait. Then a
+ * single put carries out all of them. If a hundred clients increment a counter at once, the first increment may be one
+ * version and the other 99 a second one.
  *
- * <p>Only changes without a read before them take part: they are right whatever else the document holds.
+ * <p>Only changes without a read before them take part, because they are right whatever else the document holds.
+ * {@code WaitingChanges}, in {@code put}, is the implementation.
  */
 public interface SharedVersions {
     /**

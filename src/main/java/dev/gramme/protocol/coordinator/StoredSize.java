@@ -6,7 +6,10 @@ import dev.gramme.model.version.Version;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.ReadResult;
 
-/** Tells how large the values are that a request for a key will make this node hold, before the request begins. */
+/**
+ * Measures the values that this node stores for a key, so that a request can {@linkplain Reservation reserve} memory
+ * for them before it begins.
+ */
 public final class StoredSize {
     private StoredSize() {}
 

@@ -9,7 +9,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The thing that keeps a request from its answer, for operators to see. No decision depends on it.
+ * Describes what an unanswered request is waiting for: a queue, this node's disk, a transaction's lock, or certain
+ * replicas. Operations report it through {@link Operation#describeWait}, for operators to see. No decision depends on
+ * it.
  *
  * @param nodes the replicas that have not answered, in order; empty if they are unknown, and for other kinds
  */

@@ -4,13 +4,29 @@
  *
  * <h2>Where to start</h2>
  *
- * <p>{@code Coordinator} starts each request, and hands every later event to the operation that waits for it.
- * {@code PutOperation} and {@code GetOperation} each follow a request from its first message to its last. A put that
- * another node should coordinate is a {@code ForwardedPut}. A {@code ListOperation} answers one page of a listing: it
- * merges the pages of R owners, and gets the keys on which they differ. The decisions are pure helpers:
- * {@code ReplicaSelector} (which nodes, in which order), {@code WritePlan} (which of them get a version, for which
- * owner, and when that is enough), and {@code GetTracker}, which counts replies as a fold, after Riak's
- * {@code riak_kv_get_core}.
+ * <p>{@code Coordinator}, in {@code dispatch}, starts each request as an {@link Operation}: a state machine that
+ * follows the request from its first message to its last, like the state machine for each request in section 5 of the
+ * paper. With N = 3 and R = W = 2:
+ *
+ * <ul>
+ *   <li><b>A put</b> is coordinated by an owner of the key. If the client has asked another node, a
+ *       {@code ForwardedPut} passes it on. The coordinator's {@code PutOperation} creates the new version, sends it to
+ *       the two other owners, and answers when two nodes have stored it. If an owner is down or silent,
+ *       {@code WritePlan} picks a fallback, which keeps the version as a hint.
+ *   <li><b>A get</b> is coordinated by the node that the client has asked. Its {@code GetOperation} reads two replicas,
+ *       asks a third if one of them is slow, returns the merged versions, and repairs stale replicas.
+ *   <li><b>A listing</b> is answered page by page. A {@code ListOperation} merges the pages of two owners, and gets the
+ *       keys on which they differ.
+ * </ul>
+ *
+ * <p>This package has what the operations share. {@link Admission} decides whether a request may begin,
+ * {@link QuorumRules} how many replies it needs, and {@link ReplicaSelector} which nodes it asks.
+ * {@link OperationTable} holds the operations in progress. Requests for strong buckets leave through the
+ * {@link Proposer} port.
+ *
+ * <p>A node divides its partitions among several <i>loops</i>, each of which handles one event at a time and has its
+ * own coordinator. So nothing here needs a lock, and nothing reads a clock or sends a message by itself: the time and
+ * the collector of effects come with each event ({@link dev.gramme.protocol.core.EventContext}).
  *
  * <p>A reply carries the id of its request, by which it finds its operation. Messages may be lost, duplicated and
  * reordered: an operation takes a reply only from a node that it has asked and that has not answered yet.
@@ -31,8 +47,8 @@
  *
  * <h2>While the ring changes</h2>
  *
- * <p>There are two sets of owners then ({@link dev.gramme.model.ring.Topology}). A put goes to both and needs W places
- * of each. A get asks only the owners by the ring that this node reads from, and those overlap with every put.
+ * <p>There are two sets of owners then ({@link dev.gramme.model.ring.Topology}). A put goes to both and needs W copies
+ * for each set. A get asks only the owners by the ring that this node reads from, and those overlap with every put.
  *
  * <ul>
  *   <li>Few nodes may be up. So an owner by one ring may also be the fallback for an owner by the other: it keeps its

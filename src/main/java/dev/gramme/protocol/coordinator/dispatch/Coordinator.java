@@ -41,9 +41,19 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts the requests of one loop, and hands each event to the operation that waits for it: {@code PutOperation},
- * {@link ForwardedPut}, {@link GetOperation}, {@link ListOperation}, {@link DotsOperation}, or in strong buckets those
- * of the {@link Proposer}. Not thread-safe.
+ * The entry point for the requests of one loop (DeCandia et al. 2007, 4.5). The loop's {@code DataPlane} calls it for
+ * each request of a client, each put that a peer forwards, each reply, and each tick of the clock.
+ *
+ * <p>A request becomes an {@link Operation}, to which the coordinator passes all later events:
+ *
+ * <ul>
+ *   <li>A get becomes a {@link GetOperation}, and a listing a {@link ListOperation} or a {@link DotsOperation}.
+ *   <li>A put becomes a {@code PutOperation} if this node is the best one to coordinate it, and otherwise a
+ *       {@link ForwardedPut}, which sends it to a node that calls {@link #coordinatePut}.
+ *   <li>A request that this node coordinates in a strong bucket goes to the {@link Proposer}.
+ * </ul>
+ *
+ * <p>Not thread-safe.
  */
 public final class Coordinator {
     /** Writes over smaller values reserve nothing for them, so they are served even if memory is short. */
@@ -79,7 +89,7 @@ public final class Coordinator {
         GetOperation.start((outcome, at) -> then.accept(outcome), command, event, context);
     }
 
-    /** A client of this node wants a page of a listing, or the last dots of all members. */
+    /** A client of this node wants a page of a listing, or the last dots of all members ({@link DotsOperation}). */
     public void list(long client, ListCommand command, EventContext event) {
         switch (command) {
             case ListCommand.Page page -> ListOperation.start(client, page, event, context);
@@ -94,7 +104,7 @@ public final class Coordinator {
      */
     public void put(long client, PutCommand command, EventContext event) {
         long storedBytes = StoredSize.of(command.key(), command.memory(), event, context);
-        // The old state, and the new one.
+        // The put holds both the old state and the new one.
         if (storedBytes > UNCOUNTED_BYTES && !command.memory().take(2 * storedBytes)) {
             event.out().putDone(client, PutOutcome.NO_MEMORY);
             return;
@@ -109,8 +119,8 @@ public final class Coordinator {
     }
 
     /**
-     * Lets {@code start} begin or continue puts that belong together: none of them waits, and there is room for all or
-     * for none.
+     * Runs {@code start}, which begins or continues the puts of one batch, so that they stay in step: none of them
+     * waits to share a version, and the limits on requests and messages admit all of them or none.
      */
     public void together(Runnable start) {
         operations.together(() -> inBundles(start));
@@ -121,6 +131,10 @@ public final class Coordinator {
         context.latency().together(() -> context.bundleSizes().together(step));
     }
 
+    /**
+     * Coordinates a put here if this node is the best candidate. Forwards it if another node is, or if this node
+     * refuses it for a reason that need not hold elsewhere.
+     */
     public static void put(PutRequest request, EventContext event, CoordinatorContext context) {
         PutOutcome.Failed refusal = context.operations().isFull()
                 ? Admission.overloaded(event)
@@ -138,11 +152,15 @@ public final class Coordinator {
         } else if (isBestHere) {
             refusal = begin(request, event, context);
         } else {
+            // The client gets this answer only if forwarding yields no better one.
             refusal = ForwardedPut.UNREACHABLE;
         }
-        if (refusal != null && ForwardedPut.isFinal(refusal)) {
+        if (refusal == null) {
+            return;
+        }
+        if (ForwardedPut.isFinal(refusal)) {
             request.answer(refusal, event);
-        } else if (refusal != null) {
+        } else {
             ForwardedPut.start(request, candidates, isBestHere, refusal, event, context);
         }
     }
@@ -275,7 +293,7 @@ public final class Coordinator {
         return operations.isCaughtUp();
     }
 
-    /** Whether a request on {@code partition} is in progress that began under an older fence. */
+    /** Whether a request on {@code partition} is in progress that began under an older purge fence. */
     public boolean hasOlderRequests(int partition, long fence) {
         return operations.isAnyOlderThan(partition, fence);
     }

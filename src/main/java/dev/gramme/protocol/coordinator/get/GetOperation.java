@@ -35,8 +35,11 @@ import org.jspecify.annotations.Nullable;
  *       repair).
  * </ol>
  *
- * <p>The answer of an incomplete replica does not count. If R others can't be reached, a sloppy get takes it all the
- * same, rather than none. A strict get never does.
+ * <p>The answer of an incomplete replica, one that may have lost data, does not count. If R others can't be reached, a
+ * sloppy get takes it all the same, rather than none. A strict get never does.
+ *
+ * <p>This class makes the decisions. {@link ReplicaReader} sends the requests, {@link ReadAttempts} keeps the answers,
+ * {@link GetSchedule} has the timers, and {@link ReadRepair} does the last step.
  */
 public final class GetOperation extends Operation {
     /** How long an answered get waits for the other replicas it has asked, to repair them. */
@@ -78,11 +81,16 @@ public final class GetOperation extends Operation {
                 request.quorum() == Quorum.LOCAL ? 0 : event.cluster().sites().roundTripMillis());
     }
 
+    /**
+     * Begins a get, refuses it, or hands it to the proposer if the bucket is strong. In each case {@code client} gets
+     * exactly one answer, possibly before this method returns.
+     */
     public static void start(
             GetRequest.Requester client, GetCommand command, EventContext event, CoordinatorContext context) {
         ConflictPolicy policy = event.cluster().policy(command.key());
         ReservedRead requester = new ReservedRead(client, command.memory(), policy);
         boolean isStrong = policy == ConflictPolicy.STRONG;
+        // Taking 0 bytes only asks whether the reservation is full.
         if (!command.memory().take(0) || (isStrong && !requester.reserveOwn(command.key(), event, context))) {
             requester.answer(GetOutcome.NO_MEMORY, event);
             return;
@@ -244,7 +252,10 @@ public final class GetOperation extends Operation {
         }
     }
 
-    /** Whether a sloppy get takes answers of incomplete replicas: only if there is no other replica, and late. */
+    /**
+     * Whether a sloppy get settles for the answers of incomplete replicas. It does so only if no replica is left to
+     * ask, and the silent ones have had their time.
+     */
     private boolean isEnoughWithIncomplete(EventContext event) {
         GetTracker tracker = attempts.tracker();
         return !request.strict()
@@ -285,6 +296,7 @@ public final class GetOperation extends Operation {
         request.requester().answer(GetOutcome.NO_MEMORY, event);
     }
 
+    /** Ends the get, and repairs the stale replicas if at least two have answered. */
     private void finish(EventContext event) {
         isFinished = true;
         GetTracker tracker = attempts.tracker();

@@ -4,7 +4,15 @@ import dev.gramme.protocol.coordinator.HedgeBudget;
 import dev.gramme.protocol.coordinator.Operation;
 import dev.gramme.protocol.core.EventContext;
 
-/** When one get asks one more replica, and when it asks the silent ones again. All times are in nanoseconds. */
+/**
+ * The two timers of a {@link GetOperation}, besides its deadline:
+ *
+ * <ul>
+ *   <li>The <i>hedge</i> timer says when to ask one more replica, because those that were asked are slower than usual.
+ *   <li>The <i>repeat</i> timer says when to send the request to the silent replicas again, because a message may have
+ *       been lost.
+ * </ul>
+ */
 final class GetSchedule {
     /**
      * From this time on a fallback may be asked in place of a silent owner. Puts wait as long before they use a
@@ -25,6 +33,7 @@ final class GetSchedule {
         long nearNanos = replicaTimeoutMillis * EventContext.NANOS_PER_MILLI;
         this.repeatGapNanos = nearNanos + farMillis * EventContext.NANOS_PER_MILLI;
         this.repeatNanos = nowNanos + repeatGapNanos;
+        // Both times leave enough of the deadline for the further replica to answer.
         this.lateNanos = nowNanos + Math.min(nearNanos, deadlineNanos - nowNanos) / 4;
         this.fallbackNanos = nowNanos + Math.min(repeatGapNanos, (deadlineNanos - nowNanos) / 2);
     }
@@ -56,8 +65,8 @@ final class GetSchedule {
     }
 
     /**
-     * Whether the silent replicas have had their time, so that a get may do without them. If not, {@link #isHedgeDue}
-     * will be true when they have.
+     * Whether the silent replicas have had their time, so that a get may do without them. If not, this also sets the
+     * hedge timer to that time, so that the get wakes up then.
      */
     boolean isFallbackTime(long nowNanos) {
         if (nowNanos < fallbackNanos) {

@@ -4,8 +4,8 @@ import dev.gramme.model.version.Invariants;
 import dev.gramme.model.version.VersionSet;
 
 /**
- * Counts the replies to one get, as a fold: each result makes the next tracker, and {@link #verdict} tells how the get
- * stands.
+ * The read quorum of one get, after Riak's {@code riak_kv_get_core}: counts the replies and merges their states. It is
+ * immutable. Each reply yields the next tracker, and {@link #verdict} tells whether the get is decided.
  *
  * @param needed R
  * @param asked how many replicas were asked, with this node itself

@@ -33,7 +33,7 @@ final class ReadAttempts {
 
     /**
      * @param needed R
-     * @param purgedFence of this node
+     * @param purgedFence the fence of the last purge that this node knows of
      */
     ReadAttempts(int partition, int needed, long purgedFence, PeerLatency latency) {
         this.partition = partition;
@@ -60,7 +60,7 @@ final class ReadAttempts {
         return expected < tracker.needed();
     }
 
-    /** Returns the merged state for the client, after counting the replicas behind it independently of the tracker. */
+    /** Returns the merged state for the client. As a safety check, counts the answers again without the tracker. */
     VersionSet result() {
         int nodes = 0;
         for (int i = 0; i < all.size(); i++) {
@@ -83,7 +83,10 @@ final class ReadAttempts {
         return attempt;
     }
 
-    /** The attempt that {@code node} has just answered; null if no answer of that node is waited for. */
+    /**
+     * Returns the waiting attempt of {@code node}, whose message is then no longer in flight; null if there is none.
+     * The caller must go on with {@link #read} or {@link #refused}.
+     */
     @Nullable
     ReadAttempt stopWaitingFor(NodeId node) {
         for (ReadAttempt attempt : all) {
@@ -130,7 +133,7 @@ final class ReadAttempts {
     /**
      * A replica has purged tombstones up to {@code fence}: older answers do not count any more.
      *
-     * @return whether there were any
+     * @return whether an answer that had counted was discarded
      */
     boolean purged(long fence, EventContext event) {
         event.cluster().purgeFences().observe(partition, 0, fence);

@@ -10,15 +10,18 @@ import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.message.Message;
 
-/** Brings the replicas up to date that answered a get with a stale state (DeCandia et al. 2007, 5). */
+/**
+ * Read repair (DeCandia et al. 2007, 5): when a {@link GetOperation} ends, the merged state goes to the owners that
+ * answered with a stale one.
+ */
 final class ReadRepair {
     private ReadRepair() {}
 
     /**
      * Only owners are repaired: a fallback keeps what it got as a hint, and nothing else.
      *
-     * <p>A replica that only lacks versions whose puts may still be in progress is not repaired: these bring them. On
-     * keys that are written often, most reads would otherwise send the same once more.
+     * <p>A replica is not repaired if it only lacks versions so recent that their puts may still be delivering them. On
+     * keys that are written often, most reads would otherwise send these versions a second time.
      *
      * @param merged the state to which all answers together amount
      * @param fence of the oldest answer
@@ -31,7 +34,7 @@ final class ReadRepair {
             long fence,
             EventContext event,
             CoordinatorContext context) {
-        long youngMillis = event.now().wallMillis()
+        long recentSinceMillis = event.now().wallMillis()
                 - context.limits().replicaTimeoutMillis()
                 - event.cluster().sites().roundTripMillis();
         for (ReadAttempt attempt : attempts.all()) {
@@ -39,7 +42,7 @@ final class ReadRepair {
             if (!isOwner
                     || !attempt.isMerged()
                     || attempt.found.equals(merged)
-                    || isBeingWritten(attempt.found, merged, youngMillis)) {
+                    || isBeingWritten(attempt.found, merged, recentSinceMillis)) {
                 continue;
             }
             event.out().count(MetricEvent.READ_REPAIR);
@@ -56,13 +59,13 @@ final class ReadRepair {
     /**
      * Whether {@code found} lacks versions, and the puts of all of them may still be in progress.
      *
-     * @param youngMillis these were written after this time
+     * @param recentSinceMillis the put of a version from this wall-clock time or later may still be in progress
      */
-    static boolean isBeingWritten(VersionSet found, VersionSet merged, long youngMillis) {
+    static boolean isBeingWritten(VersionSet found, VersionSet merged, long recentSinceMillis) {
         boolean isAnyMissing = false;
         for (Version version : merged.siblings()) {
             if (!found.context().covers(version.dot())) {
-                if (HybridLogicalClock.millis(version.time()) < youngMillis) {
+                if (HybridLogicalClock.millis(version.time()) < recentSinceMillis) {
                     return false;
                 }
                 isAnyMissing = true;

@@ -12,8 +12,11 @@ import dev.gramme.protocol.coordinator.StoredSize;
 import dev.gramme.protocol.core.EventContext;
 
 /**
- * Charges a get's {@link Reservation} for the state that it holds. Only storage knows the size, so a loop reads one
- * state at a time unreserved, and drops it within the same event if there is no room.
+ * Wraps the requester of a get, and charges the request's memory {@link Reservation} for the state that the get holds.
+ * If there is no room, the requester gets {@link GetOutcome#NO_MEMORY} in place of the value.
+ *
+ * <p>The size of a state is known only after it has been read. So a loop holds one state at a time without a
+ * reservation, and drops it within the same event if there is no room.
  */
 public final class ReservedRead implements GetRequest.Requester {
     private final GetRequest.Requester requester;

@@ -12,6 +12,7 @@ import dev.gramme.protocol.coordinator.Admission;
 import dev.gramme.protocol.coordinator.CoordinatorContext;
 import dev.gramme.protocol.coordinator.Operation;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.PurgeFences;
 import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.message.ListReply;
 import dev.gramme.protocol.message.ListRequest;
@@ -20,7 +21,13 @@ import dev.gramme.protocol.message.ReplicaStatus;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** Asks all members for their last dots. The answer lacks those of members that are down or stay silent. */
+/**
+ * Asks all members for their <i>last dots</i>: the highest dot that each of their actors has minted so far. A
+ * background delete of many keys begins with this. The answers, joined into one causal context, tell the versions that
+ * exist now from those that are written later and must stay.
+ *
+ * <p>The result lacks the dots of members that are down or stay silent.
+ */
 public final class DotsOperation extends Operation {
     /** Times that a member is asked if it is silent or unreachable: the connection may come back at once. */
     private static final int ATTEMPTS = 3;
@@ -34,7 +41,7 @@ public final class DotsOperation extends Operation {
     private boolean answered;
 
     private DotsOperation(long client, ListCommand.Dots command, EventContext event, CoordinatorContext context) {
-        super(event.out().nextId(RequestOrigin.COORDINATOR), command.partition(), Long.MAX_VALUE);
+        super(event.out().nextId(RequestOrigin.COORDINATOR), command.partition(), PurgeFences.HIGHEST);
         this.client = client;
         this.context = context;
     }

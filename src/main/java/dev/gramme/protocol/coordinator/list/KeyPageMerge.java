@@ -10,7 +10,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Merges the pages that several replicas have sent of the same range. */
+/** Merges the pages of keys that several owners have sent for the same range, for a {@link ListOperation}. */
 final class KeyPageMerge {
     /** One name as the pages list it, and how many of them do. */
     private record Agreement(KeyPage.ListedKey key, int pages) {
@@ -30,9 +30,12 @@ final class KeyPageMerge {
     private KeyPageMerge() {}
 
     /**
-     * The merged page ends with the first of the pages that were cut: behind it, that replica has said nothing. A key
-     * is certain if all replicas are certain of it. Otherwise it may have been deleted, or one of them has missed it. A
-     * record keeps its state if all replicas have this one.
+     * Returns the union of the pages, as far as all of them reach. If one page ends at {@code k} and another at
+     * {@code p}, the result ends at {@code k}, because the first owner has said nothing about later keys.
+     *
+     * <p>A key is <i>certain</i> to have a value only if every page lists it as certain. Otherwise it may have been
+     * deleted, or an owner has missed it, and only a get can tell. A record keeps its state if all pages have the same
+     * digest for it.
      */
     static KeyPage merge(List<KeyPage> pages, Comparator<FullName> order, int maxKeys) {
         FullName end = pages.stream()

@@ -25,24 +25,26 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One page of a listing, in one partition, at the node that the client asked.
+ * One page of a listing, in one partition, at the node that the client asked. {@link ListPlan} chooses the owners and
+ * R.
  *
  * <ol>
  *   <li>Ask R owners for their pages, and others in place of those that do not answer, suspects last. A strict listing
  *       asks so many that one of them has each acknowledged write.
- *   <li>Merge the pages, as far as the shortest one reaches.
+ *   <li>Merge the pages, as far as the shortest one reaches ({@link KeyPageMerge}).
  *   <li>Get each key on which the owners differ ({@link ListedKeyReads}): one of them may have missed its last write or
  *       its delete. That also repairs the stale one.
  * </ol>
  *
- * <p>So a listing shows what gets with the same quorum would find. A key that R owners hold with values only needs no
- * get: whatever their merged state is, it has a value. The sizes of buckets are estimates, so one owner suffices.
+ * <p>So a listing shows what gets with the same quorum would find. If R owners all hold a key without any tombstone, it
+ * needs no get: whatever their merged state is, it has a value.
  *
- * <p>If the client wants values, the first owner sends the states of records, and the others their digests. A record on
- * which they agree needs no get either, unless its bucket is strong: a page does not tell whether a state is settled.
+ * <p>If the client wants values, the first owner sends the states of records (values with a sort key), and the others
+ * their digests. A record on which they agree needs no get either, unless its bucket is strong: a page does not tell
+ * whether the owners have decided on a state.
  *
- * <p>The page of an incomplete owner does not count. If R others can't be reached, a sloppy listing takes what there
- * is. A strict one never does. Fallbacks are not asked: they have only hints, which lie in no order of keys.
+ * <p>The page of an owner with an incomplete partition does not count. If R others can't be reached, a sloppy listing
+ * settles for the pages that it has. A strict one never does. Fallbacks are not asked, because hints are not listed.
  */
 public final class ListOperation extends Operation {
     private final long client;
@@ -54,20 +56,29 @@ public final class ListOperation extends Operation {
     private final List<NodeId> candidates;
     private final long deadlineNanos;
 
+    /** The index of the first candidate that has not been asked. */
     private int next;
+
     private final SortedSet<NodeId> waiting = new TreeSet<>();
+    /** The pages that count towards R. */
     private final List<ListReply> complete = new ArrayList<>();
+    /** The pages of owners that may have lost part of the partition. */
     private final List<ListReply> incomplete = new ArrayList<>();
+
     private boolean isAnyBuildingIndex;
+    /** True during the call for this node's own page, which may call back before it returns. */
     private boolean isCallingOwnReplica;
+
     private long patienceNanos;
     private long askAgainNanos;
 
+    /** Null while pages are being collected; set when they have been merged. */
     private @Nullable ListedKeyReads reads;
+
     private boolean isAnswered;
 
     private ListOperation(long client, ListPlan.Admitted plan, EventContext event, CoordinatorContext context) {
-        // A page is no state that could undo a purge. The gets have fences of their own.
+        // A page is never written anywhere, so no purge has to wait for it. The gets have fences of their own.
         super(event.out().nextId(RequestOrigin.COORDINATOR), plan.command().partition(), PurgeFences.HIGHEST);
         this.client = client;
         this.command = plan.command();

@@ -14,8 +14,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gets those keys of a page on which the replicas differ, and all of them if the client wants their values. The gets
- * also repair what is stale. The page ends before the first key for which there is no memory.
+ * The last step of a {@link ListOperation}: gets those keys of the merged page on which the owners differ, or all keys
+ * if the client wants their values. A few gets run at a time, and keys that turn out to have no value are left out.
+ *
+ * <p>The page ends early if its values are large, if time runs short, or before the first key for which there is no
+ * memory. The client then continues with the next page.
  */
 final class ListedKeyReads {
     private static final int MAX_IN_FLIGHT = 16;
@@ -30,7 +33,9 @@ final class ListedKeyReads {
     private final ListedKeyGetter getter;
     private final Reservation memory;
 
-    /** For all keys but the first, which the page can't do without. */
+    /**
+     * The part of {@link #memory} for all keys but the first. Only the first key is needed for the listing to advance.
+     */
     private final Reservation readAheadMemory;
 
     private final ReadWindow window = new ReadWindow();

@@ -30,8 +30,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client's put that this node forwards to a coordinator. If one does not answer, or refuses, the next candidate gets
- * the put. That is always the best one by the current view that has not had it.
+ * A client's put at a node that does not coordinate it itself, usually because it does not own the key (DeCandia et al.
+ * 2007, 4.5). This operation forwards the put to the best {@linkplain ReplicaSelector#coordinators candidate}, and
+ * relays the outcome. If the candidate refuses or stays silent, the put goes to the best one that has not had it yet,
+ * by the current view. That may be this node itself.
  *
  * <p>Two coordinators may both write the put. That is safe: their versions bear the same idempotency key and collapse
  * into one. So this node also tries the next candidate when a coordinator answers that the outcome is indeterminate.
@@ -48,12 +50,20 @@ public final class ForwardedPut extends Operation {
     private final List<NodeId> silent = new ArrayList<>(2);
 
     private final List<NodeId> tried = new ArrayList<>(2);
-    private final long lateNanos;
+    /**
+     * After this time a write to a strong key goes to no further candidate, because the key may have forgotten that it
+     * has applied an earlier copy: see {@link Proposer#FRESH_MILLIS}. Other puts have no such limit.
+     */
+    private final long freshUntilNanos;
 
-    private boolean isRefusedEverywhere;
+    private boolean hasFinalRefusal;
+    /** When the next candidate is tried; {@link #NEVER} if there was none left to try. */
     private long retryNanos = NEVER;
+    /** The client's answer if every candidate refuses or can't be reached. */
     private PutOutcome.Failed refusal;
+    /** Set if a candidate may have written the put. It then takes precedence over any refusal. */
     private PutOutcome.@Nullable Indeterminate indeterminate;
+
     private boolean answered;
 
     private ForwardedPut(
@@ -62,7 +72,7 @@ public final class ForwardedPut extends Operation {
                 event.out().nextId(RequestOrigin.COORDINATOR),
                 request.partition(),
                 event.cluster().purgeFences().fence(request.partition()));
-        this.lateNanos = request.isStrong() && !request.isRead() ? event.nanosIn(Proposer.FRESH_MILLIS) : NEVER;
+        this.freshUntilNanos = request.isStrong() && !request.isRead() ? event.nanosIn(Proposer.FRESH_MILLIS) : NEVER;
         this.request = request;
         this.command = (PutCommand) request.write();
         this.refusal = refusal;
@@ -101,9 +111,9 @@ public final class ForwardedPut extends Operation {
 
     private void tryNext(List<NodeId> candidates, EventContext event) {
         retryNanos = NEVER;
-        // After a pause of this node, a strong key may have forgotten that it has applied an earlier copy.
+
         for (NodeId candidate : candidates) {
-            if (isRefusedEverywhere || event.nanos() >= lateNanos || tried.contains(candidate)) {
+            if (hasFinalRefusal || event.nanos() >= freshUntilNanos || tried.contains(candidate)) {
                 continue;
             }
             if (candidate.equals(context.self())) {
@@ -136,7 +146,11 @@ public final class ForwardedPut extends Operation {
                 : PutOperation.start(request, event, context);
     }
 
-    /** Longer than a coordinator takes to replace a replica. A proposer replaces none, and any owner can read. */
+    /**
+     * Returns how long to wait for a candidate before the next one is tried. An ordinary coordinator gets time to
+     * replace a silent replica by a fallback. The proposer of a strong key has no fallbacks, and gets less. A read of a
+     * strong key gets least, because any owner can answer it.
+     */
     private long patienceMillis() {
         CoordinatorLimits limits = context.limits();
         if (request.isRead()) {
@@ -157,23 +171,24 @@ public final class ForwardedPut extends Operation {
     }
 
     /**
-     * The round trips to other sites: one to a far candidate, and its own. A proposer may have to end a round first,
-     * and then needs two.
+     * Returns the time to add for other sites: the round trip to the candidate, and the candidate's own round trips to
+     * the replicas. A proposer needs up to three: one to end the round in progress, and two for the next.
      */
-    private long farMillis(NodeId candidate, Sites sites) {
-        int own = request.isStrong() ? 3 : request.quorum() == Quorum.LOCAL ? 0 : 1;
-        return sites.extraMillis(candidate) + (long) own * sites.roundTripMillis();
+    private long crossSiteMillis(NodeId candidate, Sites sites) {
+        int roundTrips = request.isStrong() ? 3 : request.quorum() == Quorum.LOCAL ? 0 : 1;
+        return sites.extraMillis(candidate) + (long) roundTrips * sites.roundTripMillis();
     }
 
     private void forward(NodeId candidate, EventContext event) {
         boolean isFirst = tried.size() == (tried.contains(context.self()) ? 1 : 0);
         event.out().count(isFirst ? MetricEvent.PUT_FORWARDED : MetricEvent.PUT_FORWARD_RETRIED);
         long leftMillis = Math.max(1, (request.deadlineNanos() - event.nanos()) / EventContext.NANOS_PER_MILLI);
-        long farMillis = farMillis(candidate, event.cluster().sites());
-        long loadedMillis = context.latency().congestion().patienceMillis(event.nanos());
-        long waitMillis = Math.min(leftMillis / 2, Math.max(patienceMillis(), loadedMillis) + farMillis);
-        // A short timeout can't hurry the link. It would only make each owner a proposer, and stall other clients too.
-        retryNanos = event.nanosIn(request.isStrong() ? Math.max(waitMillis, farMillis) : waitMillis);
+        long crossSiteMillis = crossSiteMillis(candidate, event.cluster().sites());
+        long underLoadMillis = context.latency().congestion().patienceMillis(event.nanos());
+        long waitMillis = Math.min(leftMillis / 2, Math.max(patienceMillis(), underLoadMillis) + crossSiteMillis);
+        // A strong write always waits for the round trips between sites, however short its timeout. Trying the next
+        // candidate sooner would only make each owner a proposer, and stall other clients too.
+        retryNanos = event.nanosIn(request.isStrong() ? Math.max(waitMillis, crossSiteMillis) : waitMillis);
         tried.add(candidate);
         silent.add(candidate);
         context.latency().sent(candidate);
@@ -186,7 +201,7 @@ public final class ForwardedPut extends Operation {
     private long lastSendNanos() {
         return command.action() instanceof Action.Repeatable
                 ? request.deadlineNanos()
-                : Math.min(request.deadlineNanos(), lateNanos);
+                : Math.min(request.deadlineNanos(), freshUntilNanos);
     }
 
     @Override
@@ -195,7 +210,7 @@ public final class ForwardedPut extends Operation {
             long millis = Math.max(patienceMillis(), context.limits().replicaTimeoutMillis());
             retryNanos = Math.max(
                     retryNanos,
-                    event.nanosIn(millis + farMillis(node, event.cluster().sites())));
+                    event.nanosIn(millis + crossSiteMillis(node, event.cluster().sites())));
         }
     }
 
@@ -253,7 +268,7 @@ public final class ForwardedPut extends Operation {
 
     private void refused(PutOutcome.Failed failed) {
         refusal = failed;
-        isRefusedEverywhere |= isFinal(failed);
+        hasFinalRefusal |= isFinal(failed);
     }
 
     @Override
@@ -289,8 +304,10 @@ public final class ForwardedPut extends Operation {
 
     @Override
     public void viewChanged(EventContext event) {
-        boolean isOverdue = retryNanos == NEVER;
-        if (!answered && (isOverdue || silent.stream().noneMatch(event.cluster().view()::isReadable))) {
+        boolean hasRunOutOfCandidates = retryNanos == NEVER;
+        if (!answered
+                && (hasRunOutOfCandidates
+                        || silent.stream().noneMatch(event.cluster().view()::isReadable))) {
             tryNext(event);
         }
     }

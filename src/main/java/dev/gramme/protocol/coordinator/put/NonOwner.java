@@ -7,24 +7,31 @@ import dev.gramme.protocol.coordinator.put.WriteAttempt.State;
 import java.util.List;
 
 /**
- * Judges a node that refuses a put because it does not own the key. Members go from one ring to the next one after the
- * other, so a node may be right about that and count for the put all the same.
+ * Interprets the answer "I do not own this key" to a put. Members go through a ring change at different times, so a
+ * node that the coordinator takes for an owner can say this for three reasons:
+ *
+ * <ul>
+ *   <li>It is ahead: an old owner that has completed the change. It needs no copy ({@link State#FORMER_OWNER}).
+ *   <li>It is behind: a new owner that has not heard of the change. The put asks again ({@link State#NOT_YET}).
+ *   <li>Anything else, such as a lost disk, is a refusal ({@link State#REFUSED}).
+ * </ul>
  */
 final class NonOwner {
     private NonOwner() {}
 
     /**
-     * @param quorums the sets of owners that the put counts
+     * @param quorums the sets of owners that the put counts: the old and the new one, or only one
      * @param topology of the coordinator, now
      */
     static State resultOf(WriteAttempt attempt, List<List<NodeId>> quorums, Topology topology, int partition) {
         NodeId node = attempt.node;
-        if (quorums.size() == 2
-                && quorums.get(0).contains(node)
-                && !quorums.get(1).contains(node)) {
-            // The change can be withdrawn until this node reads from the new owners. Before that, the node has merely
-            // lost its disk.
-            boolean hasEnded = topology.readRing().owners(partition).equals(quorums.get(1));
+        boolean isOnlyOldOwner = quorums.size() == 2
+                && quorums.getFirst().contains(node)
+                && !quorums.getLast().contains(node);
+        if (isOnlyOldOwner) {
+            // Until this node reads from the new owners, the change can still be withdrawn, so the other node can't
+            // have completed it. It has merely lost its disk.
+            boolean hasEnded = topology.readRing().owners(partition).equals(quorums.getLast());
             return hasEnded && !attempt.isHint ? State.FORMER_OWNER : State.REFUSED;
         }
         Ring target = topology.target();

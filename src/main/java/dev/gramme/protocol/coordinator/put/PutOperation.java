@@ -29,9 +29,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * One put at the node that coordinates it (DeCandia et al. 2007, 4.5 and 4.6).
  *
- * <p>If fewer than W nodes can be asked, the put fails and nothing is written. Otherwise each event changes the state
- * of some attempts. Then {@link WritePlan} says which further nodes to ask, and {@link PutVerdict} whether the client
- * can have its answer.
+ * <ol>
+ *   <li>{@link WritePlan} chooses the nodes: the owners, and a fallback for each one that is down. If fewer than W can
+ *       be asked, the put fails and nothing is written.
+ *   <li>This node creates the new version, and writes it to its own replica.
+ *   <li>{@link VersionSender} sends the key's new state to the other nodes. Each request is a {@link WriteAttempt}.
+ *   <li>Each reply, timeout or change of the view updates some attempts. The plan then says which further nodes to ask,
+ *       and {@link PutVerdict} whether the client can have its answer.
+ * </ol>
  *
  * <p>The operation outlives its answer: it ends when each owner has the version or some node keeps a hint for it.
  */
@@ -103,6 +108,7 @@ final class PutOperation extends Operation implements WriteWaiter {
                 hints.add(attempt.owner);
             }
         }
+        // A coordinator that does not own the key stores the version itself as the first of its hints.
         NodeId hintFor = view.topology().owns(self, request.partition()) ? null : hints.removeFirst();
         return switch (context.local().write(request.write(), request.partition(), hintFor, hints, event)) {
             case WriteResult.Refused refused -> new PutOutcome.Failed(refused.failure(), refused.detail());
@@ -153,7 +159,7 @@ final class PutOperation extends Operation implements WriteWaiter {
     @Override
     public void writeEnded(long token, ReplicaStatus status, EventContext event) {
         isStoredHere |= token == version.token() && status == ReplicaStatus.OK;
-        // A hint may only point to this node's own state.
+        // A hint here may be just a reference to this node's own copy, so it counts only if that copy is stored.
         boolean isDurable = status == ReplicaStatus.OK && isStoredHere;
         for (WriteAttempt attempt : attempts) {
             if (attempt.id == token && attempt.node.equals(self)) {
@@ -161,7 +167,7 @@ final class PutOperation extends Operation implements WriteWaiter {
             }
         }
         if (isDurable) {
-            // No place has opened.
+            // Nothing has failed, so the plan needs no further node.
             answerIfDecided(event);
         } else if (!isPastDeadline) {
             step(event);
@@ -290,7 +296,7 @@ final class PutOperation extends Operation implements WriteWaiter {
         context.sharedVersions().beginWaiting(request, event, context);
     }
 
-    /** A put that is answered asks no node again. */
+    /** Returns when the attempt becomes late or is repeated. After the client's answer, nothing is repeated. */
     private long dueNanos(WriteAttempt attempt) {
         return attempt.state == State.WAITING || (attempt.state == State.NOT_YET && !isAnswered)
                 ? attempt.dueNanos

@@ -10,15 +10,26 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says how a put ends once its coordinator {@code self} has written the version:
+ * Decides the outcome of a {@link PutOperation} from the state of its {@link WritePlan}. The coordinator has written
+ * the version by then, so the put can no longer fail. It is one of:
  *
  * <ul>
- *   <li>Written: the places of W owners are filled by durable copies, and no {@link SecondCopy} is awaited.
+ *   <li>Written: durable copies fill the {@linkplain Places places} of W owners, and no {@link SecondCopy} is awaited.
  *   <li>Indeterminate: the deadline has passed, or every node that was asked has answered or is down. A node that
  *       refused or did not answer may have the version all the same.
  * </ul>
  */
-record PutVerdict(WritePlan plan, WriteResult.Written version, NodeId self) {
+final class PutVerdict {
+    private final WritePlan plan;
+    private final WriteResult.Written version;
+    private final NodeId self;
+
+    PutVerdict(WritePlan plan, WriteResult.Written version, NodeId self) {
+        this.plan = plan;
+        this.version = version;
+        this.self = self;
+    }
+
     /** The outcome while there is time left; null if the put is undecided. */
     @Nullable
     PutOutcome outcome(ClusterView view) {

@@ -6,15 +6,16 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Sites;
 
 /**
- * Where a put whose quorum is a single owner gets a second copy, so that it survives the loss of that disk. The put is
- * acknowledged with one copy only while no other node is up there.
+ * Says where a put that needs only one owner stores a second copy, so that it survives the loss of that owner's disk.
+ * An example is a local quorum in a site that has just one of the key's owners. Such a put is acknowledged with a
+ * single copy only while no other node is up in the allowed area.
  */
 enum SecondCopy {
-    /** The client or the bucket has chosen W. */
+    /** No second copy is required, because the client or the bucket has chosen W. */
     NOWHERE,
-    /** A local quorum needs no other site. */
+    /** In the coordinator's site, because a local quorum must not depend on other sites. */
     IN_SITE,
-    /** The clients of a table choose no quorum. The coordinator's site is still preferred. */
+    /** In any site, preferably the coordinator's. This is for DynamoDB tables, whose clients can't choose W. */
     ANYWHERE;
 
     static SecondCopy of(Quorum quorum, BucketProperties bucket) {

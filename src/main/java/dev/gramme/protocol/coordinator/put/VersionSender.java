@@ -13,9 +13,16 @@ import dev.gramme.protocol.message.Message;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Sends the version of one put to other nodes or keeps it as a hint here, and counts the messages in flight. */
+/**
+ * Carries out the {@linkplain WriteAttempt attempts} of one {@link PutOperation}. It sends the key's new state to
+ * another node, or stores it here as a hint, and sets the time after which a silent node counts as late. It also
+ * reports the messages in flight and their delays to the loop's {@code PeerLatency}.
+ */
 final class VersionSender {
-    /** A put holds its state while it waits, and after its answer no reservation counts that. */
+    /**
+     * An answered put extends its wait for a slow replica only if its state is at most this large, because no memory
+     * reservation covers the state any more.
+     */
     private static final int MAX_LINGERING_BYTES = 4 << 10;
 
     private final PutOperation put;
@@ -25,6 +32,7 @@ final class VersionSender {
     private final CoordinatorContext context;
     private final NodeId self;
     private Message.@Nullable ReplicaPut lastMessage;
+    /** Whether the fastest replica's delay has been recorded. */
     private boolean isMeasured;
 
     /** @param strictRing for a strict quorum, the version of the newest ring that the owners are from; else 0 */
@@ -64,9 +72,9 @@ final class VersionSender {
         long idleMillis = Patience.millis(millis, key.isRecord() ? 0 : StateCodec.sizeHint(state));
         // A fallback must still have time to answer.
         long halfLeftMillis = (put.deadlineNanos() - event.nanos()) / EventContext.NANOS_PER_MILLI / 2;
-        long loadedMillis =
+        long underLoadMillis =
                 Math.min(halfLeftMillis, context.latency().congestion().patienceMillis(event.nanos()));
-        attempt.dueNanos = event.nanosIn(Math.max(idleMillis, loadedMillis));
+        attempt.dueNanos = event.nanosIn(Math.max(idleMillis, underLoadMillis));
     }
 
     /**
@@ -87,7 +95,7 @@ final class VersionSender {
         return context.local().keepHint(put.partition, key, owner, state, put.fence, event);
     }
 
-    /** Nodes that need equal messages get the same one, which is encoded once. */
+    /** Sends the state, and moves the attempt to {@code next}. Equal messages are reused, to be encoded only once. */
     void send(WriteAttempt attempt, State next, EventContext event) {
         // Members that have ended the change accept only hints from a node that leaves, so it always names the owner.
         boolean isLeaving =
@@ -108,7 +116,7 @@ final class VersionSender {
         event.out().send(attempt.node, message, put.deadlineNanos());
     }
 
-    /** Takes the result of a request to another node. A second copy of "not yet" changes nothing. */
+    /** Records the result of a request to another node. A duplicate {@code NOT_YET} does not postpone the retry. */
     void settle(WriteAttempt attempt, State result, EventContext event) {
         if (attempt.isInFlight()) {
             context.latency().ended(attempt.node);

@@ -1,41 +1,47 @@
 package dev.gramme.protocol.coordinator.put;
 
 import dev.gramme.model.ring.Key;
-import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.coordinator.CoordinatorContext;
 import dev.gramme.protocol.coordinator.Operation;
 import dev.gramme.protocol.coordinator.PutRequest;
 import dev.gramme.protocol.coordinator.SharedVersions;
 import dev.gramme.protocol.core.EventContext;
-import dev.gramme.protocol.message.Message;
 
-/** A change of a document that waits to share the next version: see {@link SharedVersions}. */
+/**
+ * A client's change of a document, such as an increment of a counter, that is queued in {@link WaitingChanges} because
+ * an earlier put of the same document is still being replicated. When that put has its outcome, the queued changes are
+ * written together as one version (see {@link SharedVersions} for why).
+ *
+ * <p>A waiting change sends no messages. It is an {@link Operation} so that it counts towards the loop's limit on
+ * requests, and has a timer: if the earlier put takes too long, the timer starts the queued changes anyway. It never
+ * answers the client; the {@link PutOperation} that takes over its request does.
+ */
 final class WaitingChange extends Operation {
     /**
-     * Longer than a healthy cluster takes to store a version. Then the change is carried out concurrently with the
-     * previous one.
+     * The longest wait for the earlier put, which is more than a healthy cluster needs. After it, the two puts run
+     * concurrently.
      */
     private static final int MAX_WAIT_MILLIS = 100;
 
     private final PutRequest request;
     private final CoordinatorContext context;
-    private final long endNanos;
-    private boolean isOver;
+    private final long waitUntilNanos;
+    private boolean hasEndedWait;
 
     WaitingChange(long id, PutRequest request, EventContext event, CoordinatorContext context) {
         super(id, request.partition(), event.cluster().purgeFences().fence(request.partition()));
         this.request = request;
         this.context = context;
-        this.endNanos = Math.min(event.nanosIn(MAX_WAIT_MILLIS), request.deadlineNanos());
+        this.waitUntilNanos = Math.min(event.nanosIn(MAX_WAIT_MILLIS), request.deadlineNanos());
     }
 
     PutRequest request() {
         return request;
     }
 
-    /** The change is carried out now, by another operation. */
-    void begins() {
-        isOver = true;
+    /** Ends the wait, because a {@link PutOperation} is about to carry out the change. */
+    void endWait() {
+        hasEndedWait = true;
     }
 
     @Override
@@ -44,34 +50,19 @@ final class WaitingChange extends Operation {
     }
 
     @Override
-    public void replied(NodeId from, Message.KeyReply reply, EventContext event) {
-        // It has asked nobody.
-    }
-
-    @Override
-    public void undeliverable(NodeId to, EventContext event) {
-        // It has asked nobody.
-    }
-
-    @Override
-    public void viewChanged(EventContext event) {
-        // It waits only for the put before it.
-    }
-
-    @Override
     public void wake(EventContext event) {
-        if (!isOver && event.nanos() >= endNanos) {
+        if (!hasEndedWait && event.nanos() >= waitUntilNanos) {
             context.sharedVersions().beginWaiting(request, event, context);
         }
     }
 
     @Override
     public long wakeNanos() {
-        return endNanos;
+        return waitUntilNanos;
     }
 
     @Override
     public boolean isFinished() {
-        return isOver;
+        return hasEndedWait;
     }
 }

@@ -14,7 +14,12 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Queues the changes of each document while a version of it is being stored, and then starts them as one put. */
+/**
+ * Implements {@link SharedVersions} with a queue for each document. A queue is opened when a change has been written
+ * here and waits for its replicas ({@link #written}). Later changes of the document join it, each as a
+ * {@link WaitingChange}. When the put has its outcome, {@link #beginWaiting} removes the queue and starts its changes:
+ * one put for each group with the same quorum and similar deadlines.
+ */
 public final class WaitingChanges implements SharedVersions {
     /** For each document of which a version is being stored: the changes that wait for that. */
     private final Map<Key, List<WaitingChange>> waiting = new HashMap<>();
@@ -67,7 +72,7 @@ public final class WaitingChanges implements SharedVersions {
 
     private static void begin(List<WaitingChange> changes, EventContext event, CoordinatorContext context) {
         for (WaitingChange change : changes) {
-            change.begins();
+            change.endWait();
             context.operations().stepped(change);
         }
         List<PutRequest> requests = changes.stream().map(WaitingChange::request).toList();
@@ -75,7 +80,8 @@ public final class WaitingChanges implements SharedVersions {
         if (refusal == null) {
             return;
         }
-        // The document may refuse only one of them.
+        // If the document has refused the combined change, only one of its parts may be at fault. So each is tried
+        // alone.
         for (PutRequest request : requests) {
             PutOutcome.Failed own =
                     refusal.failure().isSameEverywhere() ? PutOperation.start(request, event, context) : refusal;

@@ -6,21 +6,31 @@ import dev.gramme.protocol.core.Backoff;
 import dev.gramme.protocol.core.EventContext;
 import org.jspecify.annotations.Nullable;
 
-/** One request of a put: that a node store the version for an owner, which is the node itself or gets a hint. */
+/**
+ * One copy that a put tries to store: {@link #node} is asked to store the version on behalf of {@link #owner}. If the
+ * two are the same, this is the owner's own copy. Otherwise the node is a fallback, and keeps a hint for the owner.
+ *
+ * <p>{@link WritePlan} creates the attempts, and counts them by their {@link Places}. Most go from {@code PLANNED}
+ * through {@code WAITING} to {@code STORED}.
+ */
 final class WriteAttempt {
     enum State {
+        /** The plan has chosen the node, but nothing has been sent yet. */
         PLANNED,
+        /** The request is in flight, and an answer is expected. */
         WAITING,
         /** The node has not answered in time. Its place is open, but a late answer still counts. */
         LATE,
         /** The node can't store the version yet. Its place is open, and the put asks it again. */
         NOT_YET,
+        /** The node has acknowledged the version. */
         STORED,
         /**
          * The node is an old owner that has ended the change of the ring. Its place needs no copy: nobody who still
          * reads from the old owners counts its answer, so R of the others meet the write.
          */
         FORMER_OWNER,
+        /** The node will not store the version, and is not asked again for this owner. */
         REFUSED
     }
 

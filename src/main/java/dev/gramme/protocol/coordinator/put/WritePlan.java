@@ -16,7 +16,10 @@ import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the nodes that store the version of one put (DeCandia et al. 2007, 4.6), and counts what they have stored.
+ * The sloppy quorum of one put (DeCandia et al. 2007, 4.6): chooses the nodes that store the version, and counts what
+ * they have stored. For example, the owners are A, B and C, and C is down. The plan asks A and B, and gives C's
+ * {@linkplain Places place} to D, the next node on the ring, which keeps a hint for C. If B then stays silent, its
+ * place opens, and goes to E.
  *
  * <p>One rule applies, when the put begins and again after each reply, timeout and change of the view. It depends only
  * on the current view and on the states of the attempts so far:
@@ -43,8 +46,9 @@ public final class WritePlan {
     private final NodeId self;
     private final PeerLatency latency;
     private final List<WriteAttempt> attempts = new ArrayList<>(4);
-    private WriteQuorums rings;
-    private List<Places> sets;
+    private WriteQuorums writeQuorums;
+    /** The places of each set of owners that needs its own quorum. Outside a ring change there is only one. */
+    private List<Places> placeSets;
 
     private List<List<NodeId>> quorums;
     /** The owners in any of the quorums. */
@@ -68,23 +72,24 @@ public final class WritePlan {
         this.latency = latency;
         this.quorums = view.topology().quorums(partition);
         this.owners = view.topology().owners(partition);
-        this.rings = new WriteQuorums(
+        this.writeQuorums = new WriteQuorums(
                 partition, view.topology().settled(), view.topology().latest());
-        this.sets = createPlaces();
+        this.placeSets = createPlaces();
         update(view);
         if (firstAt(self) == null) {
-            // One hint too many does no harm. It holds no place while its owner is expected to answer.
+            // The coordinator must store the version that it creates. If it is neither an owner nor needed as a
+            // fallback, it keeps a spare hint. That hint holds no place while its owner is expected to answer.
             add(self, owners.getFirst());
         }
     }
 
     private List<Places> createPlaces() {
-        return quorum == Quorum.LOCAL ? rings.ofSite(self, sites) : rings.ofAllSites(w);
+        return quorum == Quorum.LOCAL ? writeQuorums.ofSite(self, sites) : writeQuorums.ofAllSites(w);
     }
 
     /** Returns W; for a local quorum, how many of this site's newest owners it needs. */
     int needed() {
-        return sets.getLast().needed;
+        return placeSets.getLast().needed;
     }
 
     /** All attempts, oldest first. A node has at most one for each owner. */
@@ -99,22 +104,22 @@ public final class WritePlan {
 
     /** If a change of the ring was completed or withdrawn, no node reads from the other set, which stops counting. */
     void ringChanged(Topology now) {
-        if (rings.hasEndedIn(now)) {
-            rings = new WriteQuorums(partition, now.settled(), now.settled());
+        if (writeQuorums.hasEndedIn(now)) {
+            writeQuorums = new WriteQuorums(partition, now.settled(), now.settled());
             owners = now.settled().owners(partition);
             quorums = List.of(owners);
-            sets = createPlaces();
+            placeSets = createPlaces();
         }
     }
 
     /** Applies the rule. The attempts that it adds are {@code PLANNED}. */
     void update(ClusterView view) {
-        choose(view::isWritable, view, false);
+        choose(view::isWritable, view, /* acrossSites= */ false);
         if (sites.areApart() && tooFewNodes() != null) {
-            choose(view::isWritable, view, true);
+            choose(view::isWritable, view, /* acrossSites= */ true);
         }
         if (tooFewNodes() != null) {
-            choose(view::mayStore, view, true);
+            choose(view::mayStore, view, /* acrossSites= */ true);
         }
         if (lacksSecondCopy()) {
             chooseSecondCopy(view);
@@ -141,11 +146,11 @@ public final class WritePlan {
         List<NodeId> nodes = new ArrayList<>(sites.nearFirst(view.walk(partition)));
         nodes.remove(self);
         nodes.addFirst(self);
-        for (boolean mayHoldOne : new boolean[] {false, true}) {
+        for (boolean mayHoldPlaceAlready : new boolean[] {false, true}) {
             for (int i = 0; i < nodes.size() && isAnyOpen(); i++) {
                 NodeId node = nodes.get(i);
-                if ((mayHoldOne || !holdsAnyPlace(node)) && !hasFailed(node) && isUsable(node, mayBeAsked)) {
-                    standIn(node, acrossSites);
+                if ((mayHoldPlaceAlready || !holdsAnyPlace(node)) && !hasFailed(node) && isUsable(node, mayBeAsked)) {
+                    assignAsFallback(node, acrossSites);
                 }
             }
         }
@@ -210,13 +215,16 @@ public final class WritePlan {
         return node.equals(self) || (mayBeAsked.test(node) && latency.hasRoom(node));
     }
 
-    /** Gives the node an open place, if it can take one. It prefers an owner without a hint, then one of both rings. */
-    private void standIn(NodeId node, boolean acrossSites) {
+    /**
+     * Gives the node an open place, if it can take one. It prefers an owner that would not get the version otherwise,
+     * and then one that is an owner in both rings.
+     */
+    private void assignAsFallback(NodeId node, boolean acrossSites) {
         NodeId best = null;
         int bestRank = 0;
         for (NodeId owner : owners) {
             if ((acrossSites || sites.areTogether(node, owner))
-                    && sets.stream().anyMatch(places -> places.canTake(node, owner))) {
+                    && placeSets.stream().anyMatch(places -> places.canTake(node, owner))) {
                 boolean isInAll = quorums.stream().allMatch(set -> set.contains(owner));
                 int rank = 1 + (isServed(owner) ? 0 : 2) + (isInAll ? 1 : 0);
                 if (rank > bestRank) {
@@ -236,7 +244,7 @@ public final class WritePlan {
     }
 
     private void assignPlaces() {
-        for (Places places : sets) {
+        for (Places places : placeSets) {
             places.assign(attempts, quorum.isStrict());
         }
     }
@@ -276,16 +284,17 @@ public final class WritePlan {
     }
 
     private boolean holdsAnyPlace(NodeId node) {
-        return sets.getFirst().holderAt(node) != null || sets.getLast().holderAt(node) != null;
+        return placeSets.getFirst().holderAt(node) != null
+                || placeSets.getLast().holderAt(node) != null;
     }
 
     private boolean isAnyOpen() {
-        return sets.getFirst().isAnyOpen() || sets.getLast().isAnyOpen();
+        return placeSets.getFirst().isAnyOpen() || placeSets.getLast().isAnyOpen();
     }
 
     /** Returns the number of nodes that hold places in a set that has too few of them; null if each has enough. */
     public @Nullable Integer tooFewNodes() {
-        for (Places places : sets) {
+        for (Places places : placeSets) {
             if (places.held() < places.needed) {
                 return places.held();
             }
@@ -299,7 +308,7 @@ public final class WritePlan {
     }
 
     private boolean hasPlace(NodeId node) {
-        return sets.stream().anyMatch(places -> places.owners.contains(node));
+        return placeSets.stream().anyMatch(places -> places.owners.contains(node));
     }
 
     boolean isAnyWaitedFor() {
@@ -313,7 +322,7 @@ public final class WritePlan {
 
     /** Whether enough places of each set are filled. */
     boolean isWritten() {
-        for (Places places : sets) {
+        for (Places places : placeSets) {
             if (places.filled() < places.needed) {
                 return false;
             }
@@ -323,16 +332,16 @@ public final class WritePlan {
 
     /** Returns how many places the set of {@link #tooFewNodes} needs. */
     public int neededByLaggingSet() {
-        return sets.stream()
+        return placeSets.stream()
                 .filter(places -> places.held() < places.needed)
                 .findFirst()
-                .orElse(sets.getLast())
+                .orElse(placeSets.getLast())
                 .needed;
     }
 
     /** Returns the set that lacks the most filled places. */
     Places leastFilled() {
-        return Collections.min(sets, Comparator.comparingInt(places -> places.filled() - places.needed));
+        return Collections.min(placeSets, Comparator.comparingInt(places -> places.filled() - places.needed));
     }
 
     /** How many nodes have a copy that fills a place. */
@@ -340,10 +349,10 @@ public final class WritePlan {
         int copies = 0;
         for (WriteAttempt attempt : attempts) {
             // A node with a place in each set counts once.
-            WriteAttempt first = sets.getFirst().holderAt(attempt.node);
+            WriteAttempt first = placeSets.getFirst().holderAt(attempt.node);
             WriteAttempt counted = first != null && first.state == WriteAttempt.State.STORED
                     ? first
-                    : sets.getLast().holderAt(attempt.node);
+                    : placeSets.getLast().holderAt(attempt.node);
             copies += attempt == counted && attempt.state == WriteAttempt.State.STORED ? 1 : 0;
         }
         return copies;

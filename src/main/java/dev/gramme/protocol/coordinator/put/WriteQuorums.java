@@ -10,7 +10,9 @@ import java.util.SequencedSet;
 import java.util.function.ToIntFunction;
 
 /**
- * The sets of owners that must each have their own quorum of a put: one for every kind of read that must meet it.
+ * Works out the sets of owners that must each have their own quorum of a put, for its {@link WritePlan}. Normally there
+ * is one set. During a ring change, some nodes still read from the old owners while others read from the new ones, so a
+ * put needs a quorum of both to overlap with every read.
  *
  * @param before the settled ring
  * @param after the proposed ring; the settled one outside a transition
