@@ -1,8 +1,8 @@
 package dev.gramme.protocol.core;
 
 /**
- * The kinds of work besides clients' requests, as the metrics name them. Each loop and thread with work gets a slice in
- * turn, whatever kind of work it does.
+ * The kinds of work that a node does besides serving clients. Each asks for a {@link BackgroundBudget} under its kind,
+ * which names it in the metrics. The kind is no priority: each loop and thread with work gets a slice in turn.
  */
 public enum BackgroundWork {
     /** Reads pages of partitions for their new owners. */

@@ -11,7 +11,11 @@ import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import java.util.List;
 
-/** Collects the effects that a state machine asks for. They are carried out after it has handled its event. */
+/**
+ * The only way in which a state machine acts on the world: it asks here for messages to be sent, {@linkplain Mutation
+ * mutations} to be written, and clients to be answered. The effects are collected, and carried out after the event has
+ * been handled: by the runtime in production, and by the simulator in tests.
+ */
 public interface Effects {
     long NO_DEADLINE = Long.MAX_VALUE;
 

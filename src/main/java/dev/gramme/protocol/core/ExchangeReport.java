@@ -4,7 +4,8 @@ import dev.gramme.model.ring.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of an exchange.
+ * The result of an exchange: one anti-entropy session, in which two owners compare their Merkle trees of a partition
+ * and repair the keys that differ.
  *
  * @param bucket the only bucket whose keys were repaired; null for all
  * @param endedMillis wall-clock time

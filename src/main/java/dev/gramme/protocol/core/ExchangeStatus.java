@@ -2,7 +2,7 @@ package dev.gramme.protocol.core;
 
 import dev.gramme.protocol.message.ReplicaStatus;
 
-/** How an exchange ended. */
+/** How an anti-entropy exchange between two owners of a partition ended: see {@link ExchangeReport}. */
 public enum ExchangeStatus {
     /** Both hold the same. */
     EQUAL,

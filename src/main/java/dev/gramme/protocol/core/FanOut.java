@@ -8,8 +8,8 @@ import java.util.function.LongConsumer;
 import java.util.function.ToLongFunction;
 
 /**
- * Begins many requests in their order, with a bound on the bytes in flight. A request must not end before the call that
- * begins it has returned.
+ * Runs many asynchronous requests in their order, with a bound on the bytes in flight. Transactions and change streams
+ * use it when they read or write many keys. A request must not end before the call that begins it has returned.
  */
 public final class FanOut {
     /** A larger request runs alone. */
@@ -27,30 +27,7 @@ public final class FanOut {
      */
     public static <T> void all(
             List<T> parts, ToLongFunction<T> sizeBytes, BiConsumer<T, Runnable> request, Runnable then) {
-        new Object() {
-            private int begun;
-            private int running;
-            private long bytesInFlight;
-
-            void goOn() {
-                while (begun < parts.size()) {
-                    long size = sizeBytes.applyAsLong(parts.get(begun));
-                    if (running > 0 && bytesInFlight + size > MAX_BYTES_IN_FLIGHT) {
-                        return;
-                    }
-                    running++;
-                    bytesInFlight += size;
-                    request.accept(parts.get(begun++), () -> {
-                        running--;
-                        bytesInFlight -= size;
-                        goOn();
-                    });
-                }
-                if (running == 0) {
-                    then.run();
-                }
-            }
-        }.goOn();
+        new SizedRequests<>(parts, sizeBytes, request, then).startMore();
     }
 
     /**
@@ -67,27 +44,90 @@ public final class FanOut {
         if (likelyBytes > 0) {
             window.ended(likelyBytes);
         }
-        new Object() {
-            private int begun;
-            private int running;
-            private long bytes;
+        new UnsizedReads(count, likelyBytes, maxBytes, window, request, then).startMore();
+    }
 
-            void goOn() {
-                while (begun < count
-                        && bytes + running * likelyBytes < maxBytes
-                        && running < window.size(MAX_READS_IN_FLIGHT)) {
-                    running++;
-                    request.accept(begun++, size -> {
-                        running--;
-                        bytes += size;
-                        window.ended(size);
-                        goOn();
-                    });
+    /** The progress of one call of {@link FanOut#all}. */
+    private static final class SizedRequests<T> {
+        private final List<T> parts;
+        private final ToLongFunction<T> sizeBytes;
+        private final BiConsumer<T, Runnable> request;
+        private final Runnable then;
+
+        private int begun;
+        private int running;
+        private long bytesInFlight;
+
+        SizedRequests(List<T> parts, ToLongFunction<T> sizeBytes, BiConsumer<T, Runnable> request, Runnable then) {
+            this.parts = parts;
+            this.sizeBytes = sizeBytes;
+            this.request = request;
+            this.then = then;
+        }
+
+        void startMore() {
+            while (begun < parts.size()) {
+                long size = sizeBytes.applyAsLong(parts.get(begun));
+                if (running > 0 && bytesInFlight + size > MAX_BYTES_IN_FLIGHT) {
+                    return;
                 }
-                if (running == 0) {
-                    then.accept(begun);
-                }
+                running++;
+                bytesInFlight += size;
+                request.accept(parts.get(begun++), () -> {
+                    running--;
+                    bytesInFlight -= size;
+                    startMore();
+                });
             }
-        }.goOn();
+            if (running == 0) {
+                then.run();
+            }
+        }
+    }
+
+    /** The progress of one call of {@link FanOut#untilFull}. */
+    private static final class UnsizedReads {
+        private final int count;
+        private final long likelyBytes;
+        private final long maxBytes;
+        private final ReadWindow window;
+        private final BiConsumer<Integer, LongConsumer> request;
+        private final IntConsumer then;
+
+        private int begun;
+        private int running;
+        private long bytes;
+
+        UnsizedReads(
+                int count,
+                long likelyBytes,
+                long maxBytes,
+                ReadWindow window,
+                BiConsumer<Integer, LongConsumer> request,
+                IntConsumer then) {
+            this.count = count;
+            this.likelyBytes = likelyBytes;
+            this.maxBytes = maxBytes;
+            this.window = window;
+            this.request = request;
+            this.then = then;
+        }
+
+        void startMore() {
+            while (begun < count
+                    && bytes + running * likelyBytes < maxBytes
+                    && running < window.size(MAX_READS_IN_FLIGHT)) {
+                running++;
+                request.accept(begun++, size -> {
+                    running--;
+                    bytes += size;
+                    window.ended(size);
+                    startMore();
+                });
+            }
+            if (running == 0) {
+                then.accept(begun);
+            }
+        }
     }
 }

@@ -3,7 +3,8 @@ package dev.gramme.protocol.core;
 import dev.gramme.model.version.HybridLogicalClock;
 
 /**
- * Makes {@linkplain PurgeFences fences} that begin with a time, and reads that time.
+ * Builds {@linkplain PurgeFences purge fences} that begin with a time, and reads that time. The time lets a restore
+ * tell whether a backup is recent enough not to bring back values whose tombstones were purged.
  *
  * <p>The upper bits of a fence are seconds since 1970. A purge forgets only tombstones that were written before the
  * time of its fence, and its fence is higher than any that its leader has heard of. So every tombstone that was ever
@@ -23,7 +24,7 @@ public final class FenceTimestamps {
     /** The bits below the seconds, which make the fence of each purge unique. */
     public static final int UNIQUE_BITS = 27;
 
-    private static final int MILLIS = 1_000;
+    private static final int MILLIS_PER_SECOND = 1_000;
 
     private FenceTimestamps() {}
 
@@ -35,13 +36,13 @@ public final class FenceTimestamps {
      * @param mixed a well mixed number that differs for each round; its first bits become the unique part
      */
     public static long next(long highest, long latestMillis, long mixed) {
-        long seconds = Math.max((highest >> UNIQUE_BITS) + 1, Math.floorDiv(latestMillis, MILLIS) + 1);
+        long seconds = Math.max((highest >> UNIQUE_BITS) + 1, Math.floorDiv(latestMillis, MILLIS_PER_SECOND) + 1);
         return seconds << UNIQUE_BITS | mixed >>> (Long.SIZE - UNIQUE_BITS);
     }
 
     /** Returns the time of a fence, in milliseconds since the epoch. All that was purged up to it is older. */
     public static long millisOf(long fence) {
-        return (fence >> UNIQUE_BITS) * MILLIS;
+        return (fence >> UNIQUE_BITS) * MILLIS_PER_SECOND;
     }
 
     /**
@@ -52,6 +53,6 @@ public final class FenceTimestamps {
      * @param wallMillis the earliest time at which a member read its part, by that member's clock
      */
     public static long ofBackup(long wallMillis) {
-        return Math.max(0, Math.floorDiv(wallMillis - CLOCK_MARGIN_MILLIS, MILLIS)) << UNIQUE_BITS;
+        return Math.max(0, Math.floorDiv(wallMillis - CLOCK_MARGIN_MILLIS, MILLIS_PER_SECOND)) << UNIQUE_BITS;
     }
 }

@@ -5,7 +5,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.VersionSet;
 import org.jspecify.annotations.Nullable;
 
-/** Port: the states that this node keeps as hints. */
+/** Port: reads the hints of this node, that is, the states that it keeps for owners that have missed a write. */
 public interface HintedStates {
     /** Returns all hints for {@code key}, merged; empty if there are none. A fallback answers reads with that. */
     VersionSet read(int partition, Key key);

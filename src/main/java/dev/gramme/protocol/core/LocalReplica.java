@@ -12,7 +12,13 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Port: the keys that this node holds itself, as an owner and as hints for others. */
+/**
+ * Port through which the coordinator reads and writes this node's own copies of keys, without a message: those that it
+ * holds as an owner, and the hints that it keeps for other owners. {@code Replica} implements it.
+ *
+ * <p>A write is visible at once and durable later. It returns a <i>token</i>, with which the caller can
+ * {@linkplain Effects#await wait} for that. A <i>fence</i> tells how old a state may be: see {@link PurgeFences}.
+ */
 public interface LocalReplica {
     /** Whether the disk takes writes. */
     boolean isWritable();

@@ -11,8 +11,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Port: the states that this node holds as an owner. A null result means that the partition's store can't be read now.
- * Any thread may read pages.
+ * Port through which background work reads and merges the states that this node holds as an owner, mostly a page of
+ * keys at a time. A null result means that the partition's store can't be read now. Any thread may read pages.
  */
 public interface OwnedStates {
     /** @param complete whether no wanted key follows the last one */

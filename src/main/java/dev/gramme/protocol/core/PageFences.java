@@ -1,8 +1,9 @@
 package dev.gramme.protocol.core;
 
 /**
- * How old the pages of a backup may be, measured by the purges of tombstones ({@link PurgeFences}). If a node
- * does not report a fence, the pages may be older than any purge.
+ * Sums up the {@linkplain PurgeFences purge fences} that nodes report with the pages of a backup, to work out the
+ * fence of the backup. A restore compares that with the purges since, because a backup from before a purge could bring
+ * deleted values back. If a node does not report a fence, the pages may be older than any purge.
  *
  * @param fence nothing on the pages is older
  * @param purgedFence the highest purged fence that a node reported with its pages

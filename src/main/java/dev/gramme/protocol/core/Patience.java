@@ -1,12 +1,13 @@
 package dev.gramme.protocol.core;
 
 /**
- * How long a request waits for its answer before it is repeated or given to another node. The time grows with the size
- * of the work, and begins again with each {@linkplain dev.gramme.protocol.message.Message.Progress report of progress}.
- * So it need not allow for slow links.
+ * Computes a request's <i>patience</i>: how long it waits for an answer before it is repeated or given to another node.
+ * Unlike the deadline, this does not end the request. The time grows with the size of the work. It need not allow for
+ * slow links, because it begins again with each {@linkplain dev.gramme.protocol.message.Message.Progress report of
+ * progress}.
  */
 public final class Patience {
-    /** A busy node decodes, changes and stores at least this much. */
+    /** The lowest rate at which a busy node is assumed to decode, change and store data: 2.5 MB/s. */
     private static final long BYTES_PER_MILLI = 2_500;
 
     private Patience() {}

@@ -1,11 +1,13 @@
 package dev.gramme.protocol.core;
 
 /**
- * How old the states may be that this node sends and accepts, for each partition. This is what keeps deleted values
- * from coming back after their tombstones were purged: the essay of {@code tombstone} explains how.
+ * The fencing tokens that keep deleted values from coming back after their tombstones were purged. Once a tombstone is
+ * gone, a delayed copy of the old value would look like a new write. So each purge of a partition has a <i>fence</i>, a
+ * number higher than all before it. Requests and states carry the fence under which they began, and a node that has
+ * purged refuses those with a lower one. The description of the package {@code tombstone} has the whole protocol.
  *
- * <p>A fence is a number. Higher ones are newer, and begin with a time ({@link FenceTimestamps}); 0 is older than any
- * purge.
+ * <p>This interface tells, for each partition, which fence this node sends and which ones it accepts. Higher fences are
+ * newer, and begin with a time ({@link FenceTimestamps}); 0 is older than any purge.
  */
 public interface PurgeFences {
     /** Higher than any fence. As a minimum it refuses every state; as the fence of a state it passes every minimum. */

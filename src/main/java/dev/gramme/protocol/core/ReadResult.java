@@ -7,6 +7,6 @@ import dev.gramme.model.version.VersionSet;
  *
  * @param hinted whether part of the state comes from hints for others
  * @param incomplete whether the partition is incomplete here, so that the state does not count for a read
- * @param fence the state is no older ({@link PurgeFences})
+ * @param fence the state is not older than this {@linkplain PurgeFences purge fence}
  */
 public record ReadResult(VersionSet state, boolean hinted, boolean incomplete, long fence) {}

@@ -1,6 +1,9 @@
 package dev.gramme.protocol.core;
 
-/** The table of a data plane that waits for a reply. The request's id names it: {@link Effects#nextId}. */
+/**
+ * The part of a loop that has sent a request to another node. It is encoded in the request's id
+ * ({@link Effects#nextId}), so that the reply can be routed back to it.
+ */
 public enum RequestOrigin {
     /** The operations of clients. */
     COORDINATOR,

@@ -19,8 +19,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The changes of a strong key that its bucket's history may still lack. They lie in the key's {@link Register}, so the
- * owners agree on a write and on its event together.
+ * The changes of one strong key that have not been published to its bucket's <i>history</i> yet, the change stream that
+ * has every write with its old and new value. They are stored in the key's own {@link Register}, so the owners agree on
+ * a write and on its event together, and neither can be lost without the other.
+ *
+ * <p>The key's proposer decodes them into an instance of this class, {@linkplain #add adds} a change for each write,
+ * and {@linkplain #encode encodes} them into the new state. The stream's publisher reads the {@linkplain #oldest
+ * oldest} ones, appends them to the stream, and then has them {@linkplain #trim trimmed} from the key.
  *
  * <p>The encoding is the id of the stream, and then the changes, the oldest first. Each has only its old version,
  * because its new one is the old version of the next change, or else the key's present one.
@@ -109,14 +114,18 @@ public final class UnsentChanges {
      */
     public record Rest(int nextBytes, int bytes, Dot newest) {}
 
-    /** 0 if the bucket has no history. */
+    /** The id of the bucket's history; 0 if it has none. */
     private final long stream;
 
     private final boolean hasEnded;
 
     private ByteWriter changes = new ByteWriter(0);
 
-    /** Drops the changes of a stream that can't be read. Goes on with a stream of which this node has yet to hear. */
+    /**
+     * Reads the changes in {@code state}. Those of a stream that is no longer {@linkplain #isWanted wanted} are
+     * dropped. If the state names a newer stream than {@code bucket} does, this node is behind, and continues that
+     * stream.
+     */
     public UnsentChanges(VersionSet state, BucketProperties bucket) {
         long stored = streamOf(state);
         stream = Math.max(historyOf(bucket), isWanted(stored, bucket) ? stored : 0);
@@ -174,7 +183,7 @@ public final class UnsentChanges {
         return outcome.equals(FULL) || outcome.equals(BEHIND);
     }
 
-    /** Whether a write had better wait for the next trim. */
+    /** Whether so many changes have piled up that a write should wait until the publisher has trimmed some. */
     public boolean isCrowded(Version current, long wallMillis) {
         return (changes.size() >= CROWDED_BYTES || isFull(current))
                 && Math.abs(wallMillis - ValueChange.readWallMillis(reader())) < STALLED_MILLIS;

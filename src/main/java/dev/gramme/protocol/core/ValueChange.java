@@ -9,7 +9,8 @@ import dev.gramme.protocol.codec.CommandCodec;
 import dev.gramme.protocol.codec.StateCodec;
 
 /**
- * One change of a strong key whose bucket has a history.
+ * One write to a strong key with its old and new version, as the bucket's history (its stream of all changes) shows
+ * it. The key keeps it among its {@link UnsentChanges} until it is published.
  *
  * @param id names this change and no other. The dot of the new version would not, because a renewal keeps it
  * @param wallMillis by the proposer's clock

@@ -19,7 +19,7 @@ public sealed interface WriteResult {
      * @param context what the client has seen now, for its next write
      * @param siblings how many values a reader would see now, with the new version if it is a tombstone
      * @param expiresMillis wall-clock time at which the version expires; 0 for never, or if no node knows it any more
-     * @param fence {@code state} is no older ({@link PurgeFences})
+     * @param fence {@code state} is not older than this {@linkplain PurgeFences purge fence}
      */
     record Written(
             long token,

@@ -4,14 +4,19 @@ import dev.gramme.protocol.core.Backoff;
 import dev.gramme.protocol.core.pending.PendingRequests;
 import dev.gramme.protocol.core.reads.PolledLoad;
 
-/** The state of hint delivery to one owner. */
+/**
+ * The progress of {@link HintDelivery} for one owner: the batch in flight, the pause after a failure, and the partition
+ * with which to go on. {@link HintReassignment} keeps its position here too.
+ */
 final class DeliveryState {
     /** The hints of the last batch, even if it has timed out: a late reply still confirms its hint. */
     final PendingRequests.Group requests;
 
     final Backoff backoff = new Backoff(HintDelivery.FIRST_BACKOFF_MILLIS, HintDelivery.MAX_BACKOFF_MILLIS);
 
+    /** Loads this node's own states for those hints of a batch that only point to them. */
     final PolledLoad load = new PolledLoad();
+    /** Whether a hint of the current batch could not be read or delivered. */
     boolean failed;
     /**
      * The partition with which the next batch begins. After a failure, that is the one behind the failed batch, so that
@@ -19,6 +24,7 @@ final class DeliveryState {
      */
     int partition;
 
+    /** The partition behind the current batch. */
     int nextPartition;
     /** The partition with which {@link HintReassignment} goes on. */
     int reassignPartition;

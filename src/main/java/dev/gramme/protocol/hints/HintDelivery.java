@@ -20,8 +20,17 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delivers hints to owners that are back, a batch at a time to each, and drops a hint when its owner has stored the
- * state durably. If an owner stays away and its hints become too many or too old, they expire ({@link HintExpiry}). Not
+ * Hinted handoff (DeCandia et al. 2007, 4.6): delivers this node's hints to their owners once these are back. With each
+ * {@link #tick}, as far as the budget for background work allows, it
+ *
+ * <ul>
+ *   <li>sends a batch of hints to each owner that is up and has none in flight. A hint is dropped when its owner has
+ *       stored the state durably. After a failure, the next batch waits for a backoff;
+ *   <li>redirects the hints for nodes that no longer own their keys ({@link HintReassignment});
+ *   <li>ends the hints for an owner that stays away, if they are too many or too old ({@link HintExpiry}).
+ * </ul>
+ *
+ * <p>A hint with an empty state is a <i>pointer</i>: the owner is sent this node's own copy of the key. Not
  * thread-safe: one per loop.
  */
 public final class HintDelivery {
@@ -168,8 +177,12 @@ public final class HintDelivery {
             owner.backoff.pause(IDLE_MILLIS, event.nanos());
         }
         owner.failed = false;
-        // A node that has left the ring must name the owner. Members accept no other writes from it.
-        NodeId hintFor = event.cluster().view().serves(context.self()) ? null : id;
+        sendBatch(id, owner, selected, event);
+    }
+
+    /** Sends as many of the hints as the budget allows, and adapts the size of the next batch to that. */
+    private void sendBatch(NodeId id, DeliveryState owner, List<Hints.Hint> selected, EventContext event) {
+
         long maxBytes = context.budget().sliceBytes(MAX_BATCH_BYTES);
         int taken = 0;
         boolean skipped = false;
@@ -192,11 +205,7 @@ public final class HintDelivery {
                 context.holder().drop(hint, event);
             } else {
                 bytes += StateCodec.sizeHint(state);
-                long messageId = event.out().nextId(RequestOrigin.BACKGROUND);
-                long promised = event.cluster().purgeFences().promisedFence(hint.partition());
-                Message put = new Message.ReplicaPut(messageId, hint.key(), state, hintFor, promised);
-                owner.requests.send(
-                        id, messageId, put, timeoutMillis, new SentHint(hint, StateDigest.of(state)), event);
+                send(id, owner, hint, state, event);
             }
         }
         if (taken > 0) {
@@ -213,6 +222,15 @@ public final class HintDelivery {
             owner.partition = owner.nextPartition;
             owner.backoff.pause(owner.requests.isIdle() ? IDLE_MILLIS : 0, event.nanos());
         }
+    }
+
+    private void send(NodeId id, DeliveryState owner, Hints.Hint hint, VersionSet state, EventContext event) {
+        // A node that has left the ring must name the owner. Members accept no other writes from it.
+        NodeId hintFor = event.cluster().view().serves(context.self()) ? null : id;
+        long messageId = event.out().nextId(RequestOrigin.BACKGROUND);
+        long promised = event.cluster().purgeFences().promisedFence(hint.partition());
+        Message put = new Message.ReplicaPut(messageId, hint.key(), state, hintFor, promised);
+        owner.requests.send(id, messageId, put, timeoutMillis, new SentHint(hint, StateDigest.of(state)), event);
     }
 
     private static List<Key> pointerKeys(List<Hints.Hint> hints) {

@@ -7,7 +7,10 @@ import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Lets owners take turns when there is not enough background work for all of them. */
+/**
+ * A round robin over the owners for which this node keeps hints. The budget for background work may allow only one
+ * batch in a tick; without this, the first owner would get every one.
+ */
 final class OwnerTurns {
     private @Nullable NodeId last;
 

@@ -7,9 +7,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The dots that a replica has minted in this run: for each actor, all from its first counter on. No copy of the disk
- * from before this run contains them. That includes the copy of a cleanly closed directory, whose actors go on. So
- * whatever else this node has lost, it has not lost these versions.
+ * Remembers which dots a replica has minted in this run, that is, since the process started. For each actor these are
+ * all from its first counter on.
+ *
+ * <p>A node that learns that its disk is older than a tombstone purge must set its data aside. It may keep the versions
+ * with these dots, because they can't stem from the old disk.
  */
 final class CurrentRunDots {
     private final SortedMap<Long, Long> firstCounters = new TreeMap<>();

@@ -23,9 +23,12 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Turns changes of documents into versions. */
+/**
+ * Applies clients' changes to a document, a JSON value that is a CRDT, in a bucket with the policy {@code merge}.
+ * {@link VersionWriter} calls it at the coordinator, and stores the new version that it returns.
+ */
 final class DocumentWriter {
-    /** The documents that a loop has changed last, which it mostly changes again, are kept decoded. */
+    /** This many of the latest documents are kept decoded, because they are likely to be changed again. */
     private static final int MAX_LATEST = 16;
 
     private final VersionMinter minter;

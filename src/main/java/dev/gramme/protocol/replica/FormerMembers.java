@@ -9,8 +9,12 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The last dots of nodes that have left the ring. Nobody can ask these nodes any more, and a background delete must
- * know that their versions are older than itself. Once they are older than clocks can differ, their times say so too.
+ * Remembers the last dots that nodes have announced as they left the ring. A background delete asks all members for
+ * their last dots, to tell existing versions from later ones. Former members can't be asked, so {@link ListResponder}
+ * answers for them.
+ *
+ * <p>An entry is needed only for as long as clocks can differ. After that, the timestamps of the node's versions show
+ * that they are older than the delete.
  */
 final class FormerMembers {
     private static final long REMEMBERED_NANOS = TimeUnit.MILLISECONDS.toNanos(HybridLogicalClock.MAX_DRIFT_MILLIS);

@@ -6,9 +6,10 @@ import java.util.Map;
 import java.util.function.BiPredicate;
 
 /**
- * Remembers how old the hints are that this node took in this run ({@link dev.gramme.protocol.core.PurgeFences}). Of
- * hints found on the disk only the promised fence is known, which may be an old one. All of this is in memory only: it
- * matters only if this node learns that its disk has lost a promise.
+ * Remembers under which {@linkplain dev.gramme.protocol.core.PurgeFences purge fence} this node took each hint since it
+ * started. This matters only if the node learns that it has missed a purge, for example because its disk was restored.
+ * It must then drop the hints that may be older than the purge, and can keep those that are known here to be newer. All
+ * of this is in memory only, so hints from an earlier run count as old.
  */
 final class HintFences {
     /**

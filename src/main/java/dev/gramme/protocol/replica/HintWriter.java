@@ -15,8 +15,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the hints that this node keeps for other owners. A hint is a state, or a pointer (an empty state) if this
- * node's own data already has that state.
+ * Writes the hints that this node keeps for other owners (DeCandia et al. 2007, 4.6). A hint is normally the whole
+ * state of a key. If this node owns the key too, the hint is only a <i>pointer</i>: an empty state that means "send
+ * that owner my own copy".
  *
  * <p>A change of the ring can make owners of fallbacks and fallbacks of owners. So a new hint continues the existing
  * one: a hint with a state keeps having one, and a pointer to data that this node no longer owns becomes a state.

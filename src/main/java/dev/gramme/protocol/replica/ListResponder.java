@@ -22,8 +22,11 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Answers requests for pages of listings, and for the last dots, of other nodes and of this one. Hints for others are
- * not listed.
+ * The replica's side of listings: reads a page of keys or buckets from the store, for a coordinator at this node or
+ * another. Hints for others are not listed.
+ *
+ * <p>It also reports this node's <i>last dots</i>, the highest that its actors have minted so far. A background delete
+ * needs them to tell existing versions from later ones.
  */
 final class ListResponder {
     private final NodeId self;
@@ -139,7 +142,10 @@ final class ListResponder {
                 : clusterState.view().topology().mayAnswerFor(self, request.partition(), request.ring());
     }
 
-    /** Covers all dots that this node's actors have given, and none that they will give. No version gets these two. */
+    /**
+     * Returns a context that covers all dots that this node's current actors have minted, and none that they will mint.
+     * To that end it mints one dot of each actor, which no version gets.
+     */
     private CausalContext lastDots() {
         return CausalContext.of(dots.mint()).withUpTo(dots.mintForHint());
     }

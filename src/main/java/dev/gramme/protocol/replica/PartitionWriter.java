@@ -17,7 +17,10 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Merges many keys of one partition at a time, as an owner would merge them one by one. */
+/**
+ * Merges many states from another node or a backup into this node's replica, in one log record. The result is the same
+ * as if they had arrived one by one.
+ */
 public final class PartitionWriter {
     private final PendingStateView stateView;
     private final StateMerger stateMerger;

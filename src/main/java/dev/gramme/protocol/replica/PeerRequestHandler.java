@@ -13,7 +13,11 @@ import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import org.jspecify.annotations.Nullable;
 
-/** Answers the reads and writes of coordinators at other nodes. A write is answered when it is durable. */
+/**
+ * The replica's side of gets and puts: answers the {@link Message.ReplicaGet} and {@link Message.ReplicaPut} of other
+ * nodes from the local {@link Replica}. A write is acknowledged when it is durable. It is refused if the disk is full,
+ * if this node is not the owner that the sender takes it for, or if the write is older than a tombstone purge.
+ */
 public final class PeerRequestHandler {
     private final NodeId self;
     private final Replica replica;
@@ -75,7 +79,6 @@ public final class PeerRequestHandler {
     }
 
     public void answerPut(NodeId from, Message.ReplicaPut message, EventContext event) {
-        ClusterState clusterState = event.cluster();
         Effects out = event.out();
         out.count(MetricEvent.REPLICA_WRITE);
         if (!replica.isWritable()) {
@@ -83,40 +86,44 @@ public final class PeerRequestHandler {
             return;
         }
         try {
-            int partition = clusterState.partitionOf(message.key());
-            NodeId hintFor = message.hintFor();
-            // A coordinator with an older ring could acknowledge a write that readers with the current ring miss.
-            boolean isPast = message.ring() != 0
-                    && message.ring() < clusterState.view().topology().settled().version();
-            if (isPast || ((hintFor == null || hintFor.equals(self)) && !clusterState.owns(self, partition))) {
-                out.count(MetricEvent.REQUEST_NOT_OWNER);
-                out.send(from, new Message.ReplicaPutReply(message.id(), ReplicaStatus.NOT_OWNER));
-                return;
-            }
-            clusterState.purgeFences().observe(partition, message.fence(), 0);
-            if (isOutdated(partition, hintFor, message.fence(), clusterState.purgeFences())) {
-                out.count(MetricEvent.OUTDATED_REFUSED);
-                PurgeFences purgeFences = clusterState.purgeFences();
-                out.send(
-                        from,
-                        new Message.Outdated(
-                                message.id(),
-                                partition,
-                                purgeFences.fence(partition),
-                                purgeFences.purgedFence(partition)));
-                return;
-            }
-            if (hintFor != null && !hintFor.equals(self)) {
-                replica.hints().recordFence(partition, message.key(), message.fence(), clusterState.purgeFences());
-            }
-            Long token = replica.merge(partition, message.key(), message.state(), hintFor, event);
-            if (token == null) {
-                out.send(from, new Message.ReplicaPutReply(message.id(), ReplicaStatus.OK));
-            } else {
-                out.await(token, new WaitingCoordinator(from, message.id()));
-            }
+            storeOrRefuse(from, message, event);
         } catch (StoreBrokenException e) {
             out.send(from, new Message.ReplicaPutReply(message.id(), ReplicaStatus.STORAGE_BROKEN));
+        }
+    }
+
+    private void storeOrRefuse(NodeId from, Message.ReplicaPut message, EventContext event) {
+        ClusterState clusterState = event.cluster();
+        Effects out = event.out();
+        int partition = clusterState.partitionOf(message.key());
+        NodeId hintFor = message.hintFor();
+        // A coordinator with an older ring could acknowledge a write that readers with the current ring miss.
+        boolean isOfOlderRing = message.ring() != 0
+                && message.ring() < clusterState.view().topology().settled().version();
+        boolean isAskedAsOwner = hintFor == null || hintFor.equals(self);
+        if (isOfOlderRing || (isAskedAsOwner && !clusterState.owns(self, partition))) {
+            out.count(MetricEvent.REQUEST_NOT_OWNER);
+            out.send(from, new Message.ReplicaPutReply(message.id(), ReplicaStatus.NOT_OWNER));
+            return;
+        }
+        clusterState.purgeFences().observe(partition, message.fence(), 0);
+        if (isOutdated(partition, hintFor, message.fence(), clusterState.purgeFences())) {
+            out.count(MetricEvent.OUTDATED_REFUSED);
+            PurgeFences purgeFences = clusterState.purgeFences();
+            out.send(
+                    from,
+                    new Message.Outdated(
+                            message.id(), partition, purgeFences.fence(partition), purgeFences.purgedFence(partition)));
+            return;
+        }
+        if (!isAskedAsOwner) {
+            replica.hints().recordFence(partition, message.key(), message.fence(), clusterState.purgeFences());
+        }
+        Long token = replica.merge(partition, message.key(), message.state(), hintFor, event);
+        if (token == null) {
+            out.send(from, new Message.ReplicaPutReply(message.id(), ReplicaStatus.OK));
+        } else {
+            out.await(token, new WaitingCoordinator(from, message.id()));
         }
     }
 

@@ -29,11 +29,16 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replica of one loop's keys: all that this node stores of them, as an owner and as hints for others. A fence says
- * how old a state may be ({@link dev.gramme.protocol.core.PurgeFences}). Not thread-safe.
+ * This node's copies of the keys of one loop: the states that it holds as an owner, and the hints that it keeps for
+ * other owners. The local coordinator calls it through {@link LocalReplica}, and the coordinators of other nodes
+ * through {@link PeerRequestHandler}.
+ *
+ * <p>This class decides whether a write is stored as an owner or as a hint, and which {@linkplain PurgeFences purge
+ * fence} a state carries. {@link VersionWriter} creates new versions, {@link StateMerger} merges those of other nodes,
+ * {@link HintWriter} writes hints, and all reads and writes of single keys go through the {@link PendingStateView}.
  *
  * <p>The store reports its damage itself, with file and offset. To a request, a store that can't be read only means
- * that this node can't help.
+ * that this node can't help. Not thread-safe.
  */
 public final class Replica implements LocalReplica {
     private static final WriteResult.Refused OUTDATED =
@@ -201,7 +206,7 @@ public final class Replica implements LocalReplica {
                 : fences.promisedFence(partition);
     }
 
-    /** The same for what was read under the fence {@code found} or a higher one. */
+    /** The fence of a state that includes the result of a read, which was made under the fence {@code found}. */
     private long fenceOfRead(long found, WriteTarget target, EventContext event) {
         PurgeFences fences = event.cluster().purgeFences();
         if (target.isOwned()) {

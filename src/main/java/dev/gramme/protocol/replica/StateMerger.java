@@ -9,7 +9,11 @@ import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.MetricEvent;
 
-/** Merges the states of other nodes into the state that this node holds as an owner. */
+/**
+ * Merges a state from another node into the one that this node holds as an owner. The merge itself is
+ * {@link VersionSet#mergeAndRemember}. This class adds the bucket's conflict policy, and two checks: whether this
+ * node's store has lost versions, and whether two copies of one version differ.
+ */
 final class StateMerger {
     private final DotSource dots;
     private final HybridLogicalClock clock;

@@ -10,7 +10,10 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.MetricEvent;
 
-/** Gives each version its dot and its time. No other class mints dots for clients' writes. */
+/**
+ * Gives each new version its dot, which identifies it in causal contexts, and its hybrid logical time, by which
+ * last-write-wins orders it. {@link VersionWriter} and {@link DocumentWriter} call it at the coordinator of a put.
+ */
 final class VersionMinter {
     /**
      * A put that arrives within this time is prompt. This is much longer than a message takes and than clocks differ

@@ -25,7 +25,11 @@ import dev.gramme.protocol.core.WriteResult;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Turns clients' puts into versions, and renews the expiry of versions. */
+/**
+ * The coordinator's local step of a put (DeCandia et al. 2007, 4.4 and 4.5): turns the client's value and context into
+ * a new version, and writes the key's new state here. The coordinator then sends that state to the other replicas.
+ * Changes of documents and renewals of an expiry take the same path.
+ */
 final class VersionWriter {
     private final PendingStateView stateView;
     private final HintWriter hints;

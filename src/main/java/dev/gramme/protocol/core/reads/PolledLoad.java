@@ -4,7 +4,10 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.protocol.core.EventContext;
 import java.util.List;
 
-/** {@link DiskReads#load} for a task that tries again with each tick. */
+/**
+ * Adapts {@link DiskReads#load} to a background task that runs with each tick and wants no callback. The task calls
+ * {@link #poll} with the keys that it is about to read, and goes on when that returns true.
+ */
 public final class PolledLoad {
     private boolean isBegun;
     private boolean hasEnded;

@@ -5,7 +5,10 @@ import dev.gramme.protocol.core.UnreadableException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** {@link DiskReads#readPage} for a background task that tries again with each tick. */
+/**
+ * Adapts {@link DiskReads#readPage} to a background task that runs with each tick and wants no callback. The task calls
+ * {@link #poll} until that returns the page.
+ */
 public final class PolledPage<T> {
     private boolean isWaiting;
     private int partitionOfPage;
