@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
-/** Encodes bucket tables and refusals. */
+/**
+ * Encodes a {@link Message.BucketTable}, the properties of buckets as members gossip them. Each bucket has a set of
+ * flags, most of which say whether an optional part follows.
+ */
 final class BucketTableCodec {
     /** An empty name, policy, r, w and time. */
     private static final int MIN_BUCKET_BYTES = 12;

@@ -8,7 +8,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes the messages that travel as one: each as it would be alone, with its length before it. */
+/**
+ * Encodes {@link Message.Requests} and {@link Message.Replies}, which bundle the writes to one key's records, or the
+ * replies to them. Each inner message is encoded as it would be alone, with its length before it. Bundles do not nest.
+ */
 final class BundleCodec {
     /** A length, a format and a type. */
     private static final int MIN_MESSAGE_BYTES = 3;

@@ -20,7 +20,13 @@ import dev.gramme.model.version.Dot;
 import java.util.Objects;
 import java.util.Optional;
 
-/** Encodes commands and their outcomes. */
+/**
+ * Encodes a {@link PutCommand} and its {@link PutOutcome}, which travel when a put is forwarded to its coordinator.
+ *
+ * <p>Every command has the layout of a plain put: key, context, content and options. Other actions put their payload
+ * into that content ({@link #contentOf}). The fields of later {@link Formats} follow at the end, and last the kind and
+ * the arguments of a command for a strong key.
+ */
 public final class CommandCodec {
     private static final String RESERVED = "application/vnd.gramme.";
 

@@ -1,6 +1,10 @@
 package dev.gramme.protocol.codec;
 
-/** The message format with which each feature came. The package description says what each format adds. */
+/**
+ * The message format with which each feature came. During a rolling upgrade, code compares these numbers with the
+ * newest format that a member understands, before it sends that member a message or allows the feature. The codecs use
+ * them to tell which fields a message has. The package description says what each format adds.
+ */
 public final class Formats {
     static final int EXPIRY = 2;
     static final int EXCHANGES = 2;

@@ -10,7 +10,7 @@ import dev.gramme.protocol.message.RingSnapshot;
 import dev.gramme.protocol.message.Rumour;
 import java.util.List;
 
-/** Encodes gossip and the messages that carry it. */
+/** Encodes gossip, the messages that carry it, and the refusal of a node that does not belong to the cluster. */
 public final class GossipCodec {
     /** A rumour's kind, a node of one letter, an incarnation, a flag, a node. */
     private static final int MIN_RUMOUR_BYTES = 7;

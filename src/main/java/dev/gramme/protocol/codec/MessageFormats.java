@@ -36,7 +36,11 @@ import dev.gramme.protocol.message.Vote;
 import dev.gramme.protocol.message.VoteRequest;
 import java.util.List;
 
-/** Determines the format of each message. The package description explains formats. */
+/**
+ * Determines the format in which a message is sent: the oldest one that can express its contents, so that members with
+ * an older version understand as many messages as possible. For example, a {@link Message.ReplicaPut} needs format 2
+ * only if a value in it expires. The package description explains formats.
+ */
 final class MessageFormats {
     private static final int FIRST = 1;
 

@@ -13,7 +13,7 @@ import dev.gramme.protocol.message.TreeReply;
 import dev.gramme.protocol.message.Vote;
 import dev.gramme.protocol.message.VoteRequest;
 
-/** Estimates the encoded sizes of messages without encoding them. */
+/** Estimates the encoded sizes of messages without encoding them, to size buffers and to count bytes in flight. */
 final class MessageSizes {
     /** Enough for nearly every message without values. */
     private static final int SMALL_MESSAGE_BYTES = 192;

@@ -5,7 +5,7 @@ import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.PodStatus;
 
-/** Encodes the polls of nodes that follow the size of a StatefulSet. */
+/** Encodes a {@link Message.PodPoll}, which nodes exchange when they follow the size of a Kubernetes StatefulSet. */
 final class PodCodec {
     private static final PodStatus.Stage[] STAGES = PodStatus.Stage.values();
 

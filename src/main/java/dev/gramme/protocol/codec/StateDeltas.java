@@ -10,7 +10,11 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.message.StateDelta;
 import org.jspecify.annotations.Nullable;
 
-/** Makes, applies and encodes {@linkplain StateDelta deltas}, for messages and for the commit log. */
+/**
+ * Makes, applies and encodes {@linkplain StateDelta deltas}. A write to a strong key often changes a few bytes of a
+ * large state. Messages and the commit log then carry only the difference from the previous state, with digests of
+ * both, so that a delta is never applied to the wrong one.
+ */
 public final class StateDeltas {
     /** Smaller states are always sent and logged whole, because an fsync writes a block anyway. */
     private static final int MIN_STATE_BYTES = 4 << 10;

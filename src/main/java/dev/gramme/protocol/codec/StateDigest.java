@@ -16,7 +16,8 @@ import dev.gramme.model.version.VersionSet;
 import java.util.Map;
 
 /**
- * Computes a 64-bit digest of the whole state of a key.
+ * Computes a 64-bit digest of the whole state of a key. Nodes compare digests to find out whether they hold the same
+ * state without sending it: in gets, transfers, anti-entropy and purges.
  *
  * <p>Dots name versions uniquely, so the context and the dots would be enough if memory never failed. But a version
  * that was damaged before its record's checksum was computed still has the right dot, and only its content shows the

@@ -8,7 +8,11 @@ import dev.gramme.protocol.message.ShardMessage;
 import dev.gramme.protocol.message.TransactionMessage;
 import dev.gramme.protocol.message.TreeReply;
 
-/** The lanes of a {@link SendQueue}, the most urgent first. The order of the constants is part of the format. */
+/**
+ * The priority classes of a {@link SendQueue}, the most urgent first. Each lane is a queue of its own, so a small
+ * message overtakes the large ones. Fragments name their lane by its ordinal, so the order of the constants is part of
+ * the wire format.
+ */
 enum Lane {
     /** Messages between members. A ping that waits behind data makes a busy node look dead. */
     MEMBERS(0),
@@ -23,7 +27,8 @@ enum Lane {
     static final int MAX_MEDIUM_BYTES = 128 << 10;
 
     /**
-     * After so many batches in a row without its waiting messages, the lane comes first; 0 if it needs no such turn.
+     * Prevents starvation: once this many frames in a row have taken nothing from the waiting lane, it goes first. 0
+     * for the urgent lanes, which need no such help.
      */
     final int maxSkips;
 

@@ -17,8 +17,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The encoded messages that wait for the link to one node. The package description has the rules. Messages in one lane
- * keep their order, and so do the writes of one key. Not thread-safe.
+ * The encoded messages that wait for the connection to one node. The transport {@linkplain #offer offers} each message,
+ * and {@linkplain #take takes} the contents of the next frame whenever the connection has room.
+ *
+ * <p>Messages wait in {@linkplain Lane lanes} by urgency and size. Those in the <i>bulk</i> lanes, the larger ones and
+ * those of transfers, may be cut into fragments, so that urgent messages can pass between them. Messages in one lane
+ * keep their order, and so do the writes of one key. The package description has the other rules. Not thread-safe.
  */
 public final class SendQueue {
     /** The limit for messages between members, which are few and small. */

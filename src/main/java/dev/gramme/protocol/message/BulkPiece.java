@@ -4,7 +4,7 @@ import dev.gramme.model.version.Bytes;
 import java.util.List;
 
 /**
- * A piece of a partition's file. Since format 15.
+ * Answers a {@link BulkRequest} with a piece of a partition's file. Since format 15.
  *
  * @param status {@link ReplicaStatus#LACKING} if the answering node has nothing that is worth a copy
  * @param copy the same in all pieces of one copy

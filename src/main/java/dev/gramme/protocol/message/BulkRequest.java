@@ -3,7 +3,8 @@ package dev.gramme.protocol.message;
 import dev.gramme.model.version.Bytes;
 
 /**
- * Asks an owner for a piece of a partition's file. The answer is a {@link BulkPiece}. Since format 15.
+ * Asks an owner for the next piece of a <i>bulk copy</i>, in which a large partition is copied in the store's own
+ * encoding and not key by key. The answer is a {@link BulkPiece}. Since format 15.
  *
  * @param ring the hash of the sender's settled ring
  * @param copy as in the previous piece; {@link #NEW_COPY} for the first one

@@ -11,7 +11,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * One of the answers that a node gives a backup together, with the status, headers and body that it would have alone.
+ * One HTTP response inside another. The backup command can ask a node for several pages in one HTTP request. The body
+ * of the response is then a list of these, each with the status, headers and body that it would have alone. This is not
+ * a message between nodes.
  */
 public record BundledAnswer(int status, Map<String, String> headers, Bytes body) {
     /** The status, the number of headers, and an empty body. */

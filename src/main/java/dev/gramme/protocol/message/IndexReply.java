@@ -2,7 +2,7 @@ package dev.gramme.protocol.message;
 
 import java.util.List;
 
-/** Answers some items of an {@link IndexRequest}. */
+/** Answers those items of an {@link IndexRequest} that belong to one loop of the receiver. */
 public record IndexReply(long id, List<Answer> answers) implements Message.KeyReply {
     /**
      * @param isDone false if the item must be sent again

@@ -6,8 +6,8 @@ import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.version.CausalContext;
 
 /**
- * Asks an owner of a partition for a page of a listing, or a member for its last dots. The answer is the {@link
- * ListReply} of the same kind.
+ * Asks an owner of a partition for a page of a listing, or a member for its last dots, with which a background delete
+ * tells existing versions from later ones. The answer is the {@link ListReply} of the same kind.
  */
 public sealed interface ListRequest extends Message.PartitionRequest {
     /**

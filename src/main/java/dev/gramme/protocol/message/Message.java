@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A message from one node to another. Messages travel one way; a reply carries the {@code id} of its request, which the
- * requesting node chose.
+ * requesting node chose. The nested interfaces group the messages by the part of the receiver that handles them.
+ *
+ * <p>A put is {@link CoordinatePut}, if it is forwarded, and then {@link ReplicaPut}; a get is {@link ReplicaGet}.
+ * {@link Ping} and the records after it are the gossip protocol. Larger families of messages have files of their own.
  */
 public sealed interface Message
         permits Message.KeyRequest,

@@ -5,7 +5,7 @@ import dev.gramme.model.encoding.ByteWriter;
 import java.util.List;
 
 /**
- * The work of a node since its start, and what it has to do now.
+ * The work of a node since its start, and what it has to do now, as it answers a {@link Message.LoadRequest}.
  *
  * @param atMillis the node's wall clock
  * @param requests the clients' requests for single keys since its start, by the time that they took

@@ -1,7 +1,8 @@
 package dev.gramme.protocol.message;
 
 /**
- * The state that a node reports to those that follow the size of a StatefulSet.
+ * The state that a node reports in a {@link Message.PodPoll}. On Kubernetes, nodes can follow the size of their
+ * StatefulSet, joining and leaving the ring as it is scaled. They poll each other for this to coordinate that.
  *
  * @param size the size that it has just read; {@link #UNKNOWN_SIZE} if it can't read one, or follows none
  * @param isComplete whether it is in the ring, and is not rebuilding a lost disk

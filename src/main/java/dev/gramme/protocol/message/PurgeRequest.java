@@ -2,7 +2,11 @@ package dev.gramme.protocol.message;
 
 import java.util.List;
 
-/** A request of a purge round in one partition. */
+/**
+ * A request from the leader of a <i>purge round</i>, which removes old tombstones from one partition in three steps.
+ * The description of the package {@code tombstone} explains the steps, and {@link dev.gramme.protocol.core.PurgeFences}
+ * the fences.
+ */
 public sealed interface PurgeRequest extends Message.PartitionRequest {
     /**
      * The first step of a purge round, sent to every member: which of these keys do you hold in exactly these states,

@@ -4,7 +4,10 @@ import dev.gramme.model.ring.Key;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A request from one owner of a partition to another, to find and fetch differences. */
+/**
+ * A request of anti-entropy (DeCandia et al. 2007, 4.7), from one owner of a partition to another. The sender descends
+ * the Merkle tree where the hashes differ, and then fetches the keys and states of the leaves that it reaches.
+ */
 public sealed interface RepairRequest extends Message.PartitionRequest {
     /** The hash of the sender's settled ring. A node with another ring answers {@link ReplicaStatus#NOT_OWNER}. */
     long ring();

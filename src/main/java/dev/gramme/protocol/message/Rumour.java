@@ -2,7 +2,7 @@ package dev.gramme.protocol.message;
 
 import dev.gramme.model.ring.NodeId;
 
-/** One piece of news about a member. */
+/** One piece of news about a member. Rumours spread as part of the {@link Gossip} on other messages, as in SWIM. */
 public sealed interface Rumour {
     NodeId member();
 

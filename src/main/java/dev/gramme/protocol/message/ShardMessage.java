@@ -4,8 +4,9 @@ import dev.gramme.model.ring.Key;
 import java.util.List;
 
 /**
- * A message about a shard of a stream. Planes handle only {@link Flush} and {@link Pace}. A node sends these to itself
- * too.
+ * A message about one {@link Shard} of a bucket's change stream. Each shard has a <i>publisher</i>, the node that
+ * appends its events in batches called <i>pages</i>. The loops' data planes handle only {@link Flush} and {@link Pace}.
+ * A node sends these messages to itself too.
  */
 public sealed interface ShardMessage extends Message {
     Shard shard();
@@ -23,7 +24,8 @@ public sealed interface ShardMessage extends Message {
     record Published(Shard shard) implements ShardMessage {}
 
     /**
-     * Asks each data plane of a node for a {@link Flushed}, once its present notices for the shard are in pages.
+     * Asks each data plane of a node for a {@link Flushed}, once the changes that it still has to report to the shard's
+     * publisher (its <i>notices</i>) are in pages.
      *
      * @param ring the latest version of the ring that the sender knows
      */

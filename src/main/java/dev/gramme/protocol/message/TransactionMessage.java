@@ -7,7 +7,10 @@ import dev.gramme.model.version.KeyLock;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A message that decides who settles a transaction, and when. It is safe to lose, delay or repeat one. */
+/**
+ * A message for the recovery of transactions whose coordinator has stopped and left keys locked. These messages only
+ * decide which node settles such a transaction, and when, so it is safe to lose, delay or repeat one.
+ */
 public sealed interface TransactionMessage extends Message {
     /** Lists all that the sender is working on, and replaces its previous list. */
     record Working(List<Attempt> attempts) implements TransactionMessage {}

@@ -21,7 +21,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the owners of partitions for their fences, because they may have purged keys that this node has never heard of.
+ * Asks the owners of partitions for their {@linkplain dev.gramme.protocol.core.PurgeFences purge fences}, when this
+ * node starts, joins or gains a partition. They may have purged tombstones that this node has never heard of, and it
+ * must not accept older copies of those keys.
  *
  * <p>A node that gains a partition must accept nothing older than the last purge of any owner, and a joining node must
  * keep no such hint. So it asks all settled owners, and reports itself prepared only when all have answered and the

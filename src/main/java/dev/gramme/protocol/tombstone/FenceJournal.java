@@ -19,8 +19,18 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the fences of one loop to the disk, one record of a partition at a time: promises, purges, and the reaction to
- * a purge that this node has missed. Not thread-safe.
+ * Makes the steps of the purge protocol durable, for the partitions of one loop. It writes three things to the commit
+ * log, and updates {@link PartitionFences} as the writes end:
+ *
+ * <ul>
+ *   <li>a <i>promise</i> that this node keeps no hint older than a fence;
+ *   <li>a <i>purge</i>, which removes the confirmed keys at an owner;
+ *   <li>a <i>quarantine</i>, which sets a partition's data aside because this node has missed a purge
+ *       ({@link #quarantineOutdatedData}).
+ * </ul>
+ *
+ * <p>Each partition has at most one such record in flight. The package description explains the protocol. Not
+ * thread-safe.
  */
 final class FenceJournal {
     enum Kind {

@@ -8,8 +8,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The fences of one loop's partitions. Promised fences are on the disk. A current fence above the promised one is only
- * in memory, and a restart falls back to the promise.
+ * Implements {@link PurgeFences} for one loop. The rest of the data plane reads the fences here;
+ * {@link PurgeParticipant}, {@link FenceJournal} and {@link FenceDiscovery} move them. The package description explains
+ * the current, the promised and the purged fence.
+ *
+ * <p>Promised fences are on the disk. A current fence above the promised one is only in memory, and a restart falls
+ * back to the promise.
  */
 public final class PartitionFences implements PurgeFences {
     /** The promises of this node for one partition, and the limits of what it accepts there. */

@@ -10,8 +10,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One partition in a leader's pass: how far it was read, the keys found since the last round, and the round that is in
- * progress. Nothing is read during a round. Not thread-safe.
+ * The progress of purging one partition, at the node that leads its purges. It collects purgeable keys page by page,
+ * until there are enough for a {@link PurgeRound} or the partition ends, and then holds that round and its timers.
+ * Nothing is read during a round. {@link PurgeRounds} keeps one for each partition in progress. Not thread-safe.
  */
 final class PartitionPurge {
     final int partition;

@@ -17,7 +17,19 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Takes part in purge rounds, those of other nodes and those of this one. Not thread-safe. */
+/**
+ * This node's side of the purge rounds that any node leads, itself included. It answers the three requests of a
+ * {@link PurgeRound}:
+ *
+ * <ol>
+ *   <li>{@link PurgeRequest.Ask}: as an owner, it confirms the keys that it holds in the same state and could purge.
+ *   <li>{@link PurgeRequest.Raise}: it adopts the new fence, and promises it as soon as it has no older request and no
+ *       hint of the partition.
+ *   <li>{@link PurgeRequest.Commit}: as an owner, it removes the keys.
+ * </ol>
+ *
+ * <p>Promises and purges are answered only when {@link FenceJournal} has made them durable. Not thread-safe.
+ */
 final class PurgeParticipant {
     /** Sends a reply to another node, or to the round that this node leads. */
     interface ReplySender {

@@ -6,8 +6,9 @@ import dev.gramme.protocol.core.EventContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds keys to purge by searching the partitions that one loop leads, page by page. It pauses between pages
- * unless there is much to purge, and between passes. {@link PurgeRounds} leads the rounds. Not thread-safe.
+ * The background scan for old tombstones. A <i>pass</i> reads, page by page, all partitions of one loop whose purges
+ * this node leads, and hands the purgeable keys to {@link PurgeRounds}. It pauses between passes, and also between
+ * pages unless it is finding keys. Not thread-safe.
  */
 final class PurgePass {
     /** Pause after a member has said that it does not purge, which only a restart with another setting changes. */

@@ -20,9 +20,12 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One purge round, as its leader sees it; the package's description explains the steps. The round is kept in memory
- * only. Each step relies on facts that stay true, so a round may stop anywhere, and each request may be lost,
- * duplicated or repeated.
+ * One purge of up to {@value #KEYS_PER_ROUND} keys of a partition, as its leader sees it: the owners confirm the keys,
+ * all nodes promise a new fence, and the owners remove the keys. {@link PurgeParticipant} is the other side, and the
+ * package description explains why this is safe.
+ *
+ * <p>The round is kept in memory only. Each step relies on facts that stay true, so a round may stop anywhere, and each
+ * request may be lost, duplicated or repeated.
  */
 final class PurgeRound {
     /** The most keys in a round; they fit into one message. */

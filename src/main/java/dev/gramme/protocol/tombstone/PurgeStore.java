@@ -8,7 +8,11 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Port: what purges need from this node's stores, hints and requests, for the partitions of one loop. */
+/**
+ * Port through which the purge protocol reaches the rest of the node, for the partitions of one loop: it finds
+ * purgeable keys in the store, tells whether hints or requests stand in the way of a promise, and prepares a
+ * quarantine. {@code LocalPurgeStore} implements it.
+ */
 public interface PurgeStore {
     /**
      * A page of a partition.

@@ -7,7 +7,11 @@ import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.reads.PolledLoad;
 import java.util.List;
 
-/** Starts rounds for the deletes that this loop has seen, without reading other data. Not thread-safe. */
+/**
+ * A shortcut past the {@link PurgePass}: starts purge rounds for the keys whose deletes this loop has written itself
+ * ({@link RecentDeletes}), without scanning the partitions for them. It is used only if tombstones are kept for no
+ * longer than the pause between two passes. Not thread-safe.
+ */
 final class RecentDeletePurge {
     /** The most rounds that one event starts, so that requests need not wait long. */
     private static final int ROUNDS_PER_TICK = 4;

@@ -18,8 +18,18 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the purge protocol for the partitions of one loop: leads purge rounds, takes part in the rounds of other nodes,
- * and sets data aside that may be older than a purge. Not thread-safe.
+ * The entry point of the purge protocol for one loop; the package description explains the protocol. The data plane
+ * passes it ticks, messages and changes of the view, and it routes them to its parts:
+ *
+ * <ul>
+ *   <li>{@link PurgePass} and {@link RecentDeletePurge} find old tombstones, and {@link PurgeRounds} leads the rounds
+ *       that purge them.
+ *   <li>{@link PurgeParticipant} answers the leaders of rounds, this node included.
+ *   <li>{@link FenceDiscovery} asks other owners for their fences.
+ *   <li>{@link FenceJournal} writes to the disk, and sets data aside that may be older than a purge.
+ * </ul>
+ *
+ * <p>Not thread-safe.
  */
 public final class TombstonePurge {
     private final NodeId self;
