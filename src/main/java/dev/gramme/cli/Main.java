@@ -85,7 +85,7 @@ public final class Main {
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 // Keys and values may begin with an at sign.
                 .setExpandAtFiles(false)
-                .setDefaultValueProvider(new Variables(System.getenv()))
+                .setDefaultValueProvider(new EnvironmentDefaults(System.getenv()))
                 .registerConverter(Path.class, Main::path)
                 .registerConverter(Address.class, Main::address)
                 .setParameterExceptionHandler((failure, given) -> explain(failure))

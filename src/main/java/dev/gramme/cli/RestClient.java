@@ -119,7 +119,7 @@ public final class RestClient {
      */
     public synchronized String authorization() {
         if (authorization == null) {
-            String variable = Variables.get(System.getenv(), "GRAMME_KEY");
+            String variable = EnvironmentDefaults.get(System.getenv(), "GRAMME_KEY");
             if (key != null) {
                 authorization = "Bearer " + OwnSecret.ofFlag(key.strip());
             } else if (!nodes().basicAuthorization().isEmpty() || variable == null || certificate != null) {

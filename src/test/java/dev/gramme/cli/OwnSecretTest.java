@@ -34,9 +34,10 @@ class OwnSecretTest {
 
     @Test
     void a_line_end_around_a_variable_does_not_matter_and_an_empty_one_is_none() {
-        assertThat(Variables.get(Map.of("GRAMME_KEY", MADE + "\r\n"), "GRAMME_KEY"))
+        assertThat(EnvironmentDefaults.get(Map.of("GRAMME_KEY", MADE + "\r\n"), "GRAMME_KEY"))
                 .isEqualTo(MADE);
-        assertThat(Variables.get(Map.of("GRAMME_KEY", " "), "GRAMME_KEY")).isNull();
+        assertThat(EnvironmentDefaults.get(Map.of("GRAMME_KEY", " "), "GRAMME_KEY"))
+                .isNull();
     }
 
     @Test
@@ -117,8 +118,8 @@ class OwnSecretTest {
     void addresses_may_have_spaces_between_them() throws IOException {
         try (FakeNode node = new FakeNode().answering(Reply.of(200, "tea"))) {
             CommandLine commands = Main.commandLine()
-                    .setDefaultValueProvider(
-                            new Variables(Map.of("GRAMME_URL", " " + node.url() + ", " + node.url() + ",\n")));
+                    .setDefaultValueProvider(new EnvironmentDefaults(
+                            Map.of("GRAMME_URL", " " + node.url() + ", " + node.url() + ",\n")));
             assertThat(commands.execute("get", "b", "k")).isZero();
             assertThat(node.asked).hasSize(1);
         }
@@ -127,7 +128,8 @@ class OwnSecretTest {
     @Test
     void an_empty_variable_leaves_the_default() {
         CommandLine commands = Main.commandLine()
-                .setDefaultValueProvider(new Variables(Map.of("GRAMME_URL", "", "GRAMME_CA", "", "GRAMME_DATA", "")));
+                .setDefaultValueProvider(
+                        new EnvironmentDefaults(Map.of("GRAMME_URL", "", "GRAMME_CA", "", "GRAMME_DATA", "")));
         CommandLine get =
                 commands.parseArgs("get", "b", "k").subcommand().commandSpec().commandLine();
         assertThat((Object) get.getCommandSpec().findOption("--ca").getValue()).isNull();

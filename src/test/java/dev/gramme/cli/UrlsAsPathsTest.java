@@ -95,7 +95,8 @@ class UrlsAsPathsTest {
     @ValueSource(strings = {"GRAMME_CONFIG server", "GRAMME_CA status"})
     void a_variable_refuses_a_url(String variableAndCommand) {
         String[] words = variableAndCommand.split(" ");
-        CommandLine line = Main.commandLine(words[1]).setDefaultValueProvider(new Variables(Map.of(words[0], URL)));
+        CommandLine line =
+                Main.commandLine(words[1]).setDefaultValueProvider(new EnvironmentDefaults(Map.of(words[0], URL)));
         assertThatThrownBy(() -> line.parseArgs(words[1])).hasMessageContaining(REFUSAL);
     }
 

@@ -11,64 +11,92 @@ import dev.gramme.model.version.Bytes;
 import io.smallrye.mutiny.Uni;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves a consistent query of a local index. The index's entries may lag, so this does without them: each step reads
- * all items of the partition key from the table, and selects the next few in the index's order, as {@code ORDER BY}
- * with {@code LIMIT} would.
+ * Serves a Query of a local secondary index with {@code ConsistentRead}.
+ *
+ * <p>Indexes are updated asynchronously, so a consistent query can't use their entries. A local index holds only items
+ * of one partition key, however, so this class reads those from the table and sorts them itself. They may not fit into
+ * memory. Each call of {@link #next} therefore works like {@code ORDER BY} with {@code LIMIT}: it scans all of them,
+ * keeps the first few in the index's order, and remembers the last one, behind which the next call continues.
+ *
+ * <p>For example, if the table yields the index keys 7, 2, 9, 4 and two items are wanted, the first call returns 2 and
+ * 4. The second call scans all four again, ignores those up to 4, and returns 7 and 9.
  */
 final class SortingWalk implements Walk {
-    /** As JSON, and one item in any case. */
+    /** The most bytes of JSON that one call keeps, unless a single item is larger. */
     private static final int MAX_KEPT_BYTES = 2 << 20;
 
-    private final Supplier<Walk> collection;
-    private final Function<Item, @Nullable Key> entryOf;
-    private KeyRange left;
+    private final Supplier<Walk> startTableScan;
+    private final Function<Item, @Nullable Key> indexKeyOf;
+
+    /** The index keys that the query asks for and that no call has returned yet. */
+    private KeyRange remaining;
+
     private boolean isOver;
 
     /**
-     * @param collection begins a walk through all items of the partition key
-     * @param entries those that are wanted
+     * @param startTableScan begins a consistent read of all items of the partition key, in the table's order
+     * @param indexKeyOf returns the key that an item has in the index; null if the item lacks the indexed attribute
+     * @param range the index keys that the query asks for
      */
-    SortingWalk(Supplier<Walk> collection, Function<Item, @Nullable Key> entryOf, KeyRange entries) {
-        this.collection = collection;
-        this.entryOf = entryOf;
-        this.left = entries;
+    SortingWalk(Supplier<Walk> startTableScan, Function<Item, @Nullable Key> indexKeyOf, KeyRange range) {
+        this.startTableScan = startTableScan;
+        this.indexKeyOf = indexKeyOf;
+        this.remaining = range;
     }
 
     @Override
     public Uni<Stream<Item>> next(int wanted, Reservation memory) {
         FirstItems first = new FirstItems(wanted, memory);
-        Walk all = collection.get();
-        return BodyMemory.during(
-                        memory, step -> all.next(Page.MAX_STEP, step).invoke(some -> some.forEach(first::offer)))
-                .replaceWith(all)
-                .repeat()
-                .whilst(some -> !all.isOver())
-                .collect()
-                .last()
-                .map(done -> moveBehind(first, memory));
+        return scanTable(first::offer, memory).map(scanned -> advancePast(first, memory));
     }
 
-    private Stream<Item> moveBehind(FirstItems first, Reservation memory) {
+    @Override
+    public boolean isOver() {
+        return isOver;
+    }
+
+    /** Passes every item of the partition key to the consumer, and holds only one batch of them at a time. */
+    private Uni<Walk> scanTable(Consumer<Item> consumer, Reservation memory) {
+        Walk scan = startTableScan.get();
+        Uni<Stream<Item>> readBatch = BodyMemory.during(
+                memory, part -> scan.next(Page.MAX_STEP, part).invoke(batch -> batch.forEach(consumer)));
+        return readBatch
+                .replaceWith(scan)
+                .repeat()
+                .whilst(walk -> !walk.isOver())
+                .collect()
+                .last();
+    }
+
+    /** Returns the selected items, and makes the next call continue behind them. */
+    private Stream<Item> advancePast(FirstItems first, Reservation memory) {
         StoredTable.reserveToDecode(first.kept.values().stream(), memory);
-        isOver = !first.hasDropped;
-        left = first.kept.isEmpty() ? left : left.behind(first.kept.lastKey());
+        isOver = !first.hasEvicted;
+        if (!first.kept.isEmpty()) {
+            remaining = remaining.behind(first.kept.lastKey());
+        }
         return first.kept.values().stream().map(StoredItems::decode);
     }
 
     /** Of the items offered so far, those that come first in the index, up to a number and a size. */
     private final class FirstItems {
-        private final NavigableMap<FullName, Bytes> kept = new TreeMap<>(left.order());
+        /** The items by their index keys. They are kept as JSON, which takes much less memory than a decoded item. */
+        private final NavigableMap<FullName, Bytes> kept = new TreeMap<>(remaining.order());
+
         private final int wanted;
         private final Reservation memory;
         private long keptBytes;
         private long reservedBytes;
-        private boolean hasDropped;
+
+        /** Whether an item has been left for a later call. */
+        private boolean hasEvicted;
 
         FirstItems(int wanted, Reservation memory) {
             this.wanted = wanted;
@@ -76,16 +104,16 @@ final class SortingWalk implements Walk {
         }
 
         void offer(Item item) {
-            Key entry = entryOf.apply(item);
-            if (entry == null || !left.contains(entry) || mayFollowDropped(entry)) {
+            Key indexKey = indexKeyOf.apply(item);
+            if (indexKey == null || !remaining.contains(indexKey) || mayFollowEvicted(indexKey)) {
                 return;
             }
             Bytes json = StoredItems.encode(item);
-            kept.put(entry.fullName(), json);
+            kept.put(indexKey.fullName(), json);
             keptBytes += json.size();
             while (kept.size() > wanted || (keptBytes > MAX_KEPT_BYTES && kept.size() > 1)) {
                 keptBytes -= kept.pollLastEntry().getValue().size();
-                hasDropped = true;
+                hasEvicted = true;
             }
             if (keptBytes > reservedBytes) {
                 BodyMemory.require(memory, keptBytes - reservedBytes);
@@ -93,14 +121,12 @@ final class SortingWalk implements Walk {
             }
         }
 
-        /** Keeping such an item would make the next step begin behind the dropped one. */
-        private boolean mayFollowDropped(Key entry) {
-            return hasDropped && left.order().compare(entry.fullName(), kept.lastKey()) >= 0;
+        /**
+         * Whether an evicted item may come before this one. A small item must then be refused even if there is room
+         * for it, or the next call would continue behind it and skip the evicted one.
+         */
+        private boolean mayFollowEvicted(Key indexKey) {
+            return hasEvicted && remaining.order().compare(indexKey.fullName(), kept.lastKey()) >= 0;
         }
-    }
-
-    @Override
-    public boolean isOver() {
-        return isOver;
     }
 }

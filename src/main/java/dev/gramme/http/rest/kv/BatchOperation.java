@@ -172,6 +172,7 @@ record BatchOperation(Kind kind, KvRequest request, Bytes value) {
         } catch (DateTimeException | ArithmeticException e) {
             throw JsonBody.invalid("expires must be a time such as 2030-01-31T12:00:00Z, not '" + text + "'");
         }
+        // Released Java clients recognise this refusal by its first words, so they must not change.
         throw JsonBody.invalid("expires must be in the next ten years, not " + text);
     }
 

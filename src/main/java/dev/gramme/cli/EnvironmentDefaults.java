@@ -10,10 +10,10 @@ import picocli.CommandLine.Model.OptionSpec;
  * Gives options their defaults from environment variables: an option names its variable as {@code descriptionKey}. A
  * variable that is empty counts as not set, because scripts and container files clear variables so.
  */
-public final class Variables implements IDefaultValueProvider {
+public final class EnvironmentDefaults implements IDefaultValueProvider {
     private final Map<String, String> environment;
 
-    Variables(Map<String, String> environment) {
+    EnvironmentDefaults(Map<String, String> environment) {
         this.environment = environment;
     }
 
