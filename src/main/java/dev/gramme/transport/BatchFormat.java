@@ -84,7 +84,9 @@ final class BatchFormat {
         }
         byte[] tag = messageSeal.of(out.array(), out.size());
         out.raw(tag, 0, tag.length);
-        byte[] text = BulkBase64.encode(out.array(), out.size());
+        byte[] text = Base64.getEncoder()
+                .encode(ByteBuffer.wrap(out.array(), 0, out.size()))
+                .array();
         if (out.size() > MAX_SCRATCH_BYTES) {
             scratch = new ByteWriter(4_096);
         }

@@ -8,6 +8,7 @@ import io.vertx.core.json.JsonObject;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -89,9 +90,15 @@ final class BridgeFrames {
                 : "a frame without an address";
     }
 
-    /** Decodes the body of a frame for which {@link #isSend} is true, with {@link BulkBase64#decodeInPlace}. */
+    /**
+     * Decodes the body of a frame for which {@link #isSend} is true.
+     *
+     * @throws IllegalArgumentException if the body is not base64
+     */
     static ByteBuffer decodeSend(byte[] frame, int length) {
-        return BulkBase64.decodeInPlace(frame, HEADER_BYTES + SEND_START.length, length - SEND_END.length);
+        int from = HEADER_BYTES + SEND_START.length;
+        int to = length - SEND_END.length;
+        return Base64.getDecoder().decode(ByteBuffer.wrap(frame, from, to - from));
     }
 
     /** Returns a frame that sends {@code base64} back to a client. */
