@@ -102,6 +102,7 @@ public class GrammeNode implements LocalNode {
     /** Waits until the started node takes requests. Returns false if it stops before that. */
     boolean awaitReady() {
         while (!draining && stopReason.isEmpty()) {
+            // The ring's version is 0 until the node knows one.
             boolean hasRing = running()
                             .parts
                             .control

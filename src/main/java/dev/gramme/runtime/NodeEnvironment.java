@@ -209,6 +209,7 @@ final class NodeEnvironment implements LoopEnvironment, AutoCloseable {
     @Override
     public void publishAccessKeys(AccessKeyTable published) {
         AccessKeyTable before = accessKeys;
+        // An open table, under which clients need no key, is saved only if it replaces one that was not open.
         boolean isKnown = published.isOpen() && (before == null || before.isOpen());
         accessKeys = published;
         if (published.isOpen()) {

@@ -85,6 +85,8 @@ final class PersistedBuckets {
             if (level > 0) {
                 names.addAll(levels.get(level - 1));
             }
+            // Use the smallest file that has room for its own changes and those of the smaller files. If the whole
+            // catalogue is at most twice that file's capacity, write all of it instead.
             if (names.size() <= CAPACITIES.get(level) && all.size() > 2 * CAPACITIES.get(level)) {
                 byte[] blob = encode(names.stream()
                         .flatMap(name -> Stream.ofNullable(all.get(name)))

@@ -176,6 +176,7 @@ final class RunningNode {
 
     LocalNode.NodeState state() {
         boolean live = !hasStuckLoop();
+        // The node counts as recovered once it knows whether clients need access keys.
         return new NodeHealth(
                         parts.environment.accessKeys() != null,
                         parts.storage.status(),

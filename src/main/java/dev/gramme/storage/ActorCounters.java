@@ -148,6 +148,9 @@ final class ActorCounters implements DotSource {
         }
     }
 
+    /**
+     * Saves the new limits before it raises them in memory, so that no counter is used before it is durably reserved.
+     */
     private synchronized void reserve() throws IOException {
         Counter o = owner;
         Counter h = hint;

@@ -40,6 +40,10 @@ import java.util.function.Consumer;
  *
  * <p>If a partition's file is unavailable for a long time, its pending changes are written to the log again, so that
  * the old segments can still be deleted.
+ *
+ * <p>The mark also saves <em>fences</em>, the numbers that order a partition's purges of tombstones, because the log
+ * segments that record them are deleted. Files are numbered by partition, and the hint file has the number
+ * {@code partitions}.
  */
 final class Checkpoint {
     private static final System.Logger LOG = System.getLogger(Checkpoint.class.getName());
@@ -98,8 +102,12 @@ final class Checkpoint {
      */
     boolean run(boolean all, boolean paced) {
         long nextSegment;
+        // Both wait for a complete checkpoint: rebuilt partitions, which the disk still lists as incomplete, and
+        // changes of hints that the log refused. Noted first, because this checkpoint may miss later ones.
         Map<Integer, Long> rebuilt = stores.incomplete().rebuilt();
         SortedMap<Integer, Integer> refusedHints = stores.hints().reappearing().beforeCheckpoint();
+        // Creates the next segment's file here, so that the log's thread need not. The second call does so for the
+        // segment after it.
         writer.prepareSegment();
         try {
             // A merge must not write a mark in between: that would omit a file whose drop is not fsynced yet.
@@ -152,7 +160,7 @@ final class Checkpoint {
         return choice.choose(partitions, flusher::bytes, firstKept);
     }
 
-    /** Writes the mark before all files are up to date. */
+    /** Writes the mark in the middle of a checkpoint, without releasing any log segment. Returns whether it could. */
     private boolean writeMarkEarly() {
         try {
             mark.rewrite();
@@ -163,7 +171,11 @@ final class Checkpoint {
         }
     }
 
-    /** Takes removed files out of the mark. If the disk is full, their removal must continue without that. */
+    /**
+     * Takes the files of dropped partitions out of the mark before they are removed, or a start after a crash would
+     * report them missing. Returns whether the checkpoint may continue. On a full disk it may even if the mark can't be
+     * written, because the removal frees space.
+     */
     private boolean markRemovedFiles(BitSet chosen) {
         boolean isAnyMarked = chosen.stream()
                 .anyMatch(partition ->
@@ -171,7 +183,10 @@ final class Checkpoint {
         return !isAnyMarked || writeMarkEarly() || writer.isFull();
     }
 
-    /** Puts the purged fence into the mark before the file forgets the purged keys. */
+    /**
+     * Puts the fence of the partition's last purge into the mark before the file forgets the purged keys. Otherwise a
+     * crash could leave neither the tombstones nor a trace of their purge. Returns false if the mark can't be written.
+     */
     private boolean markPurgedFence(int partition) {
         return !flusher.needsMark(partition) || writeMarkEarly();
     }
@@ -231,6 +246,7 @@ final class Checkpoint {
                 .forEach(partition -> choice.written(partition, nextSegment));
     }
 
+    /** Records that a fully written file needs no segment before {@code nextSegment}. Returns {@code flushed}. */
     private Flushed note(int file, long nextSegment, Flushed flushed) {
         if (flushed == Flushed.ALL) {
             choice.written(file, nextSegment);
@@ -250,15 +266,18 @@ final class Checkpoint {
         return flushed;
     }
 
+    /** The outcome of flushing one file or several, from best to worst. */
     private enum Flushed {
+        /** Everything was written and fsynced. */
         ALL,
-        /** Something must wait for the next checkpoint. */
+        /** A drop came too late for this checkpoint, or the mark lacks the fence of a purge. */
         NOT_YET,
         /** The file can't be used now. */
         UNAVAILABLE,
         /** The checkpoint can't continue. */
         FAILED;
 
+        /** Returns the worse of the two. */
         Flushed and(Flushed other) {
             return compareTo(other) < 0 ? other : this;
         }
@@ -272,6 +291,7 @@ final class Checkpoint {
      */
     private Flushed flush(Path file, BooleanSupplier flush, Consumer<Throwable> quarantine) {
         DamageConfirmation confirmation = new DamageConfirmation();
+        // Set once the damaged file was replaced. A failure of its replacement ends the checkpoint.
         boolean isNew = false;
         for (int attempt = 1; ; attempt++) {
             try {

@@ -18,6 +18,11 @@ import java.util.TreeMap;
  * valid. Each of these versions was fsynced before the mark was written. After a power failure a file may hold parts of
  * later versions. A start ignores these, and reads the changes from the log.
  *
+ * <p>The mark also keeps <em>fences</em>, the numbers that order a partition's purges of tombstones. The
+ * <em>purged</em> fence is that of the last purge. The <em>promised</em> fence is the one below which this node has
+ * promised to keep no hint. The <em>restore</em> fence is the oldest fence of a backup that it still restores;
+ * <em>internal</em> purges don't raise it, because they remove nothing that a client wrote.
+ *
  * @param needed the log segments that may have something that the files do not
  * @param extents by partition, the version of its file. The number of the hint file follows that of the last partition
  * @param namesAllFiles whether files that the mark doesn't name can be ignored. Older versions left out some valid

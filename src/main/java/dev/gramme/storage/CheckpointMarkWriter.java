@@ -10,6 +10,10 @@ import java.util.SortedMap;
 /**
  * Writes the {@link CheckpointMark}: at the end of each checkpoint, and before any change to a file that the mark must
  * record first. Thread-safe.
+ *
+ * <p>The mark is the file that tells recovery the valid version of each file, the log segments to replay, and each
+ * partition's <em>fences</em>, which order its purges of tombstones. This object's lock is held while the mark is
+ * written; {@link Checkpoint} also takes it, to keep other threads from writing one.
  */
 final class CheckpointMarkWriter {
     private final StorageContext context;
@@ -23,6 +27,7 @@ final class CheckpointMarkWriter {
     /** The promised fences for the next mark. */
     private SortedMap<Integer, Long> promisedFences;
 
+    /** The same, without the promises for internal purges, which remove nothing that a client wrote. */
     private SortedMap<Integer, Long> restoreFences;
 
     /** @param needed as the mark on the disk says */
@@ -47,7 +52,10 @@ final class CheckpointMarkWriter {
         return hasWritten;
     }
 
-    /** Call this after the log has begun a checkpoint's segment: the promises before it are in older ones. */
+    /**
+     * Notes the fsynced promises for the next mark. Call this after the log has begun a checkpoint's segment, so that
+     * the mark has every promise in the older segments, which the checkpoint may delete.
+     */
     synchronized void notePromisedFences() {
         promisedFences = stores.states().promisedFences().forced();
         // Read second, so that no promise is mistaken for that of an internal purge.
@@ -69,7 +77,7 @@ final class CheckpointMarkWriter {
         // may still be lost.
         SortedMap<Integer, RecordFile.Extent> versions = versions();
         stores.partitionFiles().known().forceNames();
-        new CheckpointMark(nowNeeded, versions, true, purgedFences, promisedFences, restoreFences)
+        new CheckpointMark(nowNeeded, versions, /* namesAllFiles= */ true, purgedFences, promisedFences, restoreFences)
                 .write(context.directory().checkpointFile());
         context.unavailableFiles().used(context.directory().checkpointFile());
         flusher.marked(purgedFences);

@@ -16,6 +16,10 @@ import org.jspecify.annotations.Nullable;
  * Decides when a checkpoint is due, and runs it in a thread of its own. When the memtables or the log have grown large
  * enough, it writes the files that changed most. All files are written when clients have become quiet, or after {@link
  * #MAX_AGE_MILLIS}. Between checkpoints the thread compacts the hints.
+ *
+ * <p>A checkpoint writes the memtables to their files, so that old segments of the commit log can be deleted. It ends
+ * by writing the <em>mark</em>, the file {@code checkpoint}, which says what recovery still needs. Other threads run
+ * checkpoints too, at shutdown and to install a transferred file; this object's lock lets only one run at a time.
  */
 public final class Checkpointer implements Runnable {
     private static final System.Logger LOG = System.getLogger(Checkpointer.class.getName());
@@ -40,6 +44,7 @@ public final class Checkpointer implements Runnable {
      */
     private static final long MAX_REBUILT_BYTES = 2L << 30;
 
+    /** The total size of the states logged as deltas since the last checkpoint of all files began. */
     private final AtomicLong rebuiltBytes = new AtomicLong();
 
     private final StorageSettings settings;
@@ -138,6 +143,7 @@ public final class Checkpointer implements Runnable {
             boolean wasRequested = requested;
             Due due = due();
             if (!stopping && due != Due.NOTHING && writer.broken().isEmpty() && !tryCheckpoint(due == Due.ALL)) {
+                // The failed checkpoint has cleared the request, which must stay for the retry.
                 requested |= wasRequested;
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS));
             }
@@ -147,9 +153,10 @@ public final class Checkpointer implements Runnable {
         }
     }
 
+    /** Writes all files without pauses, on the thread that installs a partition's file from another node. */
     private synchronized boolean checkpointUnlessStopping() {
         boolean wasRequested = requested;
-        boolean complete = !stopping && checkpoint(true, false);
+        boolean complete = !stopping && checkpoint(/* all= */ true, /* paced= */ false);
         if (wasRequested && !complete) {
             request();
         }
@@ -163,7 +170,7 @@ public final class Checkpointer implements Runnable {
     /** This thread must never end: nothing else shortens the log and empties the memtables. */
     private boolean tryCheckpoint(boolean all) {
         try {
-            return checkpoint(all, true);
+            return checkpoint(all, /* paced= */ true);
         } catch (RuntimeException | Error unexpected) {
             // For example, a JVM without a free file descriptor may fail to load a class.
             LOG.log(System.Logger.Level.ERROR, "A checkpoint failed and will be retried", unexpected);
@@ -192,6 +199,11 @@ public final class Checkpointer implements Runnable {
         ALL
     }
 
+    /**
+     * All files are due on request, when clients have been quiet for long enough, or when the last checkpoint of all
+     * files is too old; the age limit is much lower while something {@linkplain #isAwaited waits} for one. Otherwise
+     * some files are due if the memtables or the log are large.
+     */
     private Due due() {
         long unflushed = stores.unflushedBytes();
         long waiting = Math.max(unflushed, writer.bytes());
@@ -210,7 +222,11 @@ public final class Checkpointer implements Runnable {
         return stores.unflushedBytes() > 0 || isAwaited();
     }
 
-    /** Whether something other than the size of the memtables needs a checkpoint in order to proceed. */
+    /**
+     * Whether something other than the size of the memtables needs a checkpoint: a dropped partition whose file must be
+     * removed, a rebuilt partition that the disk still lists as incomplete, a change of hints that the log refused, or
+     * pending changes on a full disk.
+     */
     private boolean isAwaited() {
         return stores.states().flusher().hasDrops()
                 || stores.incomplete().awaitsCheckpoint()

@@ -30,11 +30,15 @@ import java.util.TreeMap;
  * that it is rebuilt. But most deltas that don't apply are harmless. A checkpoint writes the newest states while the
  * log goes on, so a file may be ahead of the replay: it may have a later vote, or lack a key that was purged or dropped
  * afterwards.
+ *
+ * <p>The states of strong buckets carry two Paxos ballots, the promised and the accepted one, which show which of two
+ * states is later. Both {@code replay} methods return whether they applied anything.
  */
 final class LogReplay implements LogRecovery.Replay {
     private final StateStore states;
     private final MutationApplier applier;
     private final NeededSegments needed;
+    /** The number under which {@link #needed} lists the hint file. */
     private final int hintFile;
 
     /** By partition and key, the ballot of the latest delta that is neither applied nor superseded. */
@@ -54,6 +58,7 @@ final class LogReplay implements LogRecovery.Replay {
         if (segment < needed.firstOf(ReappearingHints.isOfHint(mutation) ? hintFile : mutation.partition())) {
             return false;
         }
+        // A later state of the key, or a drop of the partition, supersedes a delta that could not be applied.
         Map<Key, Ballot> keys = unapplied.get(mutation.partition());
         if (keys != null && mutation instanceof Mutation.SetState set) {
             keys.remove(set.key());
@@ -81,14 +86,17 @@ final class LogReplay implements LogRecovery.Replay {
         return false;
     }
 
-    /** A key that was purged may have a new promise, and nothing accepted. */
+    /**
+     * Whether the stored state is at least as late as the delta's result. The promised ballots are compared first,
+     * because a key that was purged may have a new promise, and nothing accepted.
+     */
     private static boolean isAhead(Register held, StateDelta delta) {
         return held.promised().isAbove(delta.promised())
                 || (held.promised().equals(delta.promised())
                         && !delta.accepted().isAbove(held.accepted()));
     }
 
-    /** Returns an empty state if the file is unavailable. */
+    /** Tries twice, because a read that finds damage fails once. Returns an empty state if the file is unavailable. */
     private VersionSet read(int partition, Key key) {
         try {
             return states.read(partition, key);
@@ -122,8 +130,9 @@ final class LogReplay implements LogRecovery.Replay {
     }
 
     /**
-     * The log may lack the purge, but the checkpoint's mark has its fence, which is later than the key's ballots.
-     * Damage that removes a key has marked the partition by itself.
+     * Whether the key is absent because a purge of tombstones removed it after this ballot. The log may lack the purge,
+     * but the last checkpoint has saved its fence, which tells its time; 0 means that there was no purge. If damage
+     * removed the key instead, the partition is marked incomplete already.
      */
     private boolean isPurged(int partition, Key key, Ballot promised) {
         long fence = states.purgedFence(partition);

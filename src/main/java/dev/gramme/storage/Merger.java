@@ -18,11 +18,16 @@ import java.util.stream.IntStream;
 /**
  * The thread that maintains the partition files, one at a time: it merges runs, converts old files, and gives space
  * back. Checkpoints continue meanwhile, also to the same file.
+ *
+ * <p>Each flush adds a sorted <em>run</em> to a partition's file, and a merge combines several into one. Space is given
+ * back by copying the live data to a new file. An <em>old</em> file has the B-tree of an earlier release.
  */
 final class Merger {
     private static final System.Logger LOG = System.getLogger(Merger.class.getName());
 
+    /** While clients write, a file is copied if it is over twice as large as its live data and that frees 4 MiB. */
     static final SpaceLimit WHEN_BUSY = new SpaceLimit(2, 4 << 20);
+
     private static final SpaceLimit WHEN_QUIET = new SpaceLimit(1.5, 0);
 
     private static final int SLEEP_MILLIS = 5_000;
@@ -49,7 +54,9 @@ final class Merger {
     private boolean isConverting;
 
     private volatile boolean isSleeping;
+    /** Whether a file was opened or changed since this thread began to search for work. */
     private volatile boolean hasNews;
+
     private volatile boolean stopping;
     private volatile boolean isManual;
 
@@ -137,20 +144,25 @@ final class Merger {
                         failure.toString());
                 retryNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS);
             }
+            // If the failure has postponed a partition, go on with the others. Otherwise it would only repeat.
             return postponed.cardinality() > failedBefore;
         }
     }
 
+    /** Excludes files that have just failed, that a drop will remove, or that a transfer is about to replace. */
     private boolean isEligible(int partition) {
         return !postponed.get(partition)
                 && !stores.states().hidesFile(partition)
                 && !stores.states().bulk().isInstalling(partition);
     }
 
-    /** Opens a file that was not used since the start, to learn its shape. */
+    /**
+     * Opens one file that was not used since the start, to learn whether it needs work. Returns false if none is left.
+     */
     private boolean openUnknown() {
         int partition = compaction.firstUnknown(this::isEligible);
         if (partition >= 0) {
+            // Stays set if the query throws.
             postponed.set(partition);
             stores.partitionFiles().query(partition, file -> true);
             postponed.clear(partition);
@@ -158,6 +170,7 @@ final class Merger {
         return partition >= 0;
     }
 
+    /** Runs the most urgent merge or copy. Returns false if none is due. */
     private boolean next(SpaceLimit limit) throws IOException {
         boolean wasFull = log.isFull();
         long room = compaction.room(wasFull);
@@ -171,6 +184,7 @@ final class Merger {
             compaction.run(task, bytes -> {
                 measureBacklog(room);
                 pace.rest(bytes);
+                // Give up at shutdown, if the disk has filled up since the task began, or if the partition was dropped.
                 return !stopping
                         && (wasFull || !log.isFull())
                         && !stores.states().hidesFile(task.partition());

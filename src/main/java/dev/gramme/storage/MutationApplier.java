@@ -68,8 +68,10 @@ final class MutationApplier {
     }
 
     /**
-     * Whether each delta of a record that is not applied yet begins at the state that it replaces. A purge, a drop or
-     * damage may have removed that state since the vote read it.
+     * Whether the record may be logged with its <em>deltas</em>, the differences from each key's previous state. Call
+     * this before {@link #apply}. Each delta must begin at the state that the key has now, which a purge, a drop or
+     * damage may have removed since the delta was made. A record that sets a key twice, purges or drops is never
+     * trusted, because it may change that state itself.
      */
     boolean hasBases(LogRecord record) {
         Set<Key> earlier = new HashSet<>();
@@ -103,7 +105,13 @@ final class MutationApplier {
         return true;
     }
 
+    /**
+     * Records this node's promise to keep no hint older than a purge of tombstones. Readers see it at once, but a
+     * checkpoint may save it only after the returned callback has learned that it is durable.
+     */
     private PersistCallback promise(Mutation.PromiseFence promise, PersistCallback done) {
+        // An internal purge removes nothing that a client wrote, so it outdates no backup. Fences only rise, so 0
+        // changes nothing.
         long restoreFence = promise.isInternal() ? 0 : promise.fence();
         states.restoreFences().promise(promise.partition(), restoreFence);
         states.promisedFences().promise(promise.partition(), promise.fence());
@@ -116,6 +124,7 @@ final class MutationApplier {
         };
     }
 
+    /** Returns a callback that confirms the drop, or undoes it if the log refused it, and then calls {@code done}. */
     private PersistCallback resolving(int partition, PartitionMemtable.Drop drop, PersistCallback done) {
         return outcome -> {
             updater.resolve(partition, drop, outcome == PersistCallback.Outcome.DURABLE);

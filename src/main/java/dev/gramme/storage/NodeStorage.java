@@ -83,12 +83,15 @@ public final class NodeStorage implements AutoCloseable {
      */
     public void persist(List<Mutation> mutations, PersistCallback done) {
         LogRecord record = LogRecord.of(mutations);
+        // A delta is logged in place of a large state. That is safe only if the key still has the state from which the
+        // delta was made, so this is checked before the record is applied.
         if (record.hasDeltas()) {
             engine.checkpointer.deltasLogged(record.states().stream()
                     .mapToLong(state -> state.bytes().length)
                     .sum());
             record = applier.hasBases(record) ? record : record.whole();
         }
+        // From here on every outcome must go to this callback, not to done: it also confirms or undoes drops.
         PersistCallback callback = applier.apply(record, done);
         engine.checkpointer.wake();
         if (engine.isBroken()) {
@@ -245,7 +248,7 @@ public final class NodeStorage implements AutoCloseable {
 
     /** Runs a checkpoint now, and returns whether it was complete. For tests, which can't wait until one is due. */
     public boolean checkpoint() {
-        return engine.checkpointer.checkpoint(true, false);
+        return engine.checkpointer.checkpoint(/* all= */ true, /* paced= */ false);
     }
 
     /** Stops as in a crash: nothing more is written to the stores. For tests. */

@@ -135,6 +135,10 @@ final class StorageEngine {
         merger.start();
     }
 
+    /**
+     * Reports damage, and takes a new actor. The node may have lost its own writes, and a later write by the same actor
+     * would make other replicas discard them as overwritten.
+     */
     private void dataDamaged(String sentence) {
         actorCounters.renewActor();
         damageReport.report(sentence);
@@ -146,14 +150,16 @@ final class StorageEngine {
     }
 
     /**
-     * The log never pauses while a drop or a checkpoint waits for it, because until then the memtables can't be
-     * emptied.
+     * Whether the log must stop writing for a moment, which slows clients down: the memtables are too large, or merges
+     * have fallen behind. It never pauses while a dropped partition or a checkpoint waits for its answer, because until
+     * then the memtables can't be emptied.
      */
     private boolean mustPauseLog() {
         return (settings.mustPauseLog(bytesForCheckpoints()) || merger.holdsLogBack())
                 && !stores.states().flusher().awaitsLog();
     }
 
+    /** As {@link #isWritable}, but also false under overload: the paused log's queue or the memtables are full. */
     private boolean takesWrites() {
         return isWritable() && !log.isJammed() && !settings.mustRefuseWrites(bytesForCheckpoints());
     }
@@ -201,7 +207,7 @@ final class StorageEngine {
             return;
         }
         stopThreads();
-        boolean clean = writer.broken().isEmpty() && checkpointer.checkpoint(true, false);
+        boolean clean = writer.broken().isEmpty() && checkpointer.checkpoint(/* all= */ true, /* paced= */ false);
         clean = clean && stores.unflushedBytes() == 0;
         writer.deleteSpares();
         stores.close();

@@ -7,6 +7,10 @@ import java.nio.file.Path;
  * The configuration of a node's storage. The first start writes the cluster's name, the node's id and Q into the
  * directory. They can never change after that.
  *
+ * <p>The {@code must...} methods are the steps of backpressure. As pending changes grow, a checkpoint begins at 2.5
+ * segments' worth, it stops giving way to clients at 3.25, and the log pauses at 4. Writes are refused when the
+ * memtables exceed their share of the heap.
+ *
  * @param partitions Q
  * @param replicas N of the first ring. It counts only until a ring is saved
  * @param intervalMillis with {@link Durability#INTERVAL}, the log is fsynced at least this often
@@ -95,6 +99,7 @@ public record StorageSettings(
      * @param quietMillis since clients wrote more, or since the last such checkpoint
      */
     boolean mustWriteAll(long waitingBytes, long quietMillis) {
+        // One segment's worth of changes waits for QUIET_MILLIS, and a tenth of that ten times as long.
         return quietMillis >= QUIET_MILLIS
                 && waitingBytes > 0
                 && quietMillis > QUIET_MILLIS * (double) segmentBytes / waitingBytes;

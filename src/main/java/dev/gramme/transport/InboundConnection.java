@@ -160,6 +160,9 @@ final class InboundConnection extends ByteToMessageDecoder {
         }
     }
 
+    /**
+     * Returns null if the frame is not a well-formed send, for example a ping. The bridge then gets the whole frame.
+     */
     private @Nullable ByteBuffer decodeBody(ByteBuf frame) {
         int length = frame.readableBytes();
         byte[] text = length <= scratch.length ? scratch : new byte[Math.max(length, 2 * scratch.length)];

@@ -26,6 +26,7 @@ final class Link {
      * once.
      */
     interface Owner {
+        /** The peer has answered the first ping, so frames may be written. */
         void opened();
 
         /** The peer has read a frame and did not refuse it. */
@@ -34,6 +35,7 @@ final class Link {
         /** The peer reports that it skipped messages. */
         void messagesSkipped(String notice);
 
+        /** There may be room for more frames again. */
         void writable();
 
         void ended(Link link, String reason);
@@ -51,7 +53,12 @@ final class Link {
      */
     private static final int PINGS_PER_WINDOW = 4;
 
-    /** The answer to a ping shows that the peer has read all that was written before it. */
+    /**
+     * An unanswered ping. Its answer shows that the peer has read all that was written before it.
+     *
+     * @param writtenBytes the link's total when the ping was sent
+     * @param unansweredBytes how many of these the peer had not confirmed then
+     */
     private record Ping(long writtenBytes, long unansweredBytes, long sentNanos) {}
 
     private final Peer.Environment environment;
@@ -64,13 +71,20 @@ final class Link {
     /** When the peer was last heard, or when the first ping since then was sent. */
     private long silentSinceNanos = startedNanos;
 
+    /** Whether the parser expects the length of a frame next, and not its body. */
     private boolean inHeader = true;
+    /** The limit for bytes that are written but not confirmed. It adapts to the round trips of the pings. */
     private final SendWindow window;
+
     private final Queue<Ping> unansweredPings = new ArrayDeque<>();
 
+    /** The total size of the frames written, without pings. */
     private long writtenBytes;
+    /** The value of {@link #writtenBytes} at the last ping. */
     private long writtenBeforePing;
+    /** How many of the written bytes the peer has confirmed, by answering a ping behind them. */
     private long answeredBytes;
+
     private boolean refused;
     private boolean open;
     private boolean ended;
@@ -116,6 +130,7 @@ final class Link {
     void write(Buffer frame) {
         socket.write(frame);
         writtenBytes += frame.length();
+        // A ping follows the first frame at once, so that the owner soon learns that the peer accepts frames.
         boolean first = writtenBeforePing == 0;
         if (first || writtenBytes - writtenBeforePing >= window.bytes() / PINGS_PER_WINDOW) {
             ping();

@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Senders queue encoded messages, and the first one schedules a flush on the event loop. A flush sends everything
  * that is queued by then, in as few frames as the size of batches allows, until the socket is full. So batches grow
  * when the loop is busy or the peer is slow, which lowers the cost per message.
+ *
+ * <p>Any thread may {@link #send}; connecting and writing happen on the event loop. Without a connection, a message is
+ * <em>returned</em> to its sender as undeliverable at once, except for the replies of {@link #holdsReplies}.
  */
 final class Peer implements Link.Owner, Dialer.Target {
     /**
@@ -66,7 +69,9 @@ final class Peer implements Link.Owner, Dialer.Target {
     private final int batchBytes;
     private final Handler<Void> flush = ignored -> flush();
     private final AtomicBoolean flushScheduled = new AtomicBoolean();
+    /** Whether the link is open. Senders on other threads read this instead of {@link #link}. */
     private volatile boolean open;
+
     private volatile int peerFormat = MessageCodec.RELEASED_FORMAT;
 
     /**
@@ -76,7 +81,9 @@ final class Peer implements Link.Owner, Dialer.Target {
     private volatile boolean holdsReplies;
 
     private volatile String lastError = "";
+    /** Whether a link was ever open, so that the next one counts as a reconnect. */
     private boolean wasOpened;
+
     private @Nullable Link link;
     private boolean outageLogged;
     /**
@@ -114,7 +121,8 @@ final class Peer implements Link.Owner, Dialer.Target {
      *     is sent only what every member understands
      */
     void send(Message message, long deadlineNanos, @Nullable Integer newestFormat) {
-        // In this order, because opened() sets open before it clears holdsReplies.
+        // A message is queued if the link is open, or if it may be a reply that waits for the link. holdsReplies is
+        // read first, because opened() sets open before it clears holdsReplies; otherwise both could seem false.
         if (!(holdsReplies && mayBeReply(message)) && !open) {
             returnToSender(message);
             return;
@@ -247,6 +255,7 @@ final class Peer implements Link.Owner, Dialer.Target {
         open = false;
         link = null;
         refused |= former.isRefused();
+        // Only a link that lasted resets the backoff, so a peer that cuts every connection is tried less and less.
         if (former.ageMillis() > bounds.silentMillis()) {
             backoff.reset();
         }

@@ -139,10 +139,14 @@ public final class PeerTransport implements AutoCloseable {
         if (message instanceof Message.Refusal refusal) {
             loop.runOnContext(ignored -> refuse(to, refusal));
         } else {
-            queue(to, message, deadlineNanos, false);
+            queue(to, message, deadlineNanos, /* isDelivered= */ false);
         }
     }
 
+    /**
+     * @param isDelivered whether it was sent another way already, so that it is not undeliverable if there is no such
+     *     peer
+     */
     private void queue(NodeId to, Message message, long deadlineNanos, boolean isDelivered) {
         Peer peer = peers.get(to);
         if (peer != null) {
@@ -260,8 +264,9 @@ public final class PeerTransport implements AutoCloseable {
     }
 
     /**
-     * Sends a refusal over the connections of the refused node. It is often no peer, or another process with the id of
-     * a peer.
+     * Tells a node that this one refuses it. The message goes back over that node's own connections, because it is
+     * often no peer, or another process with the id of a peer. If there is a peer with that id, it gets the message
+     * too.
      */
     private void refuse(NodeId to, Message.Refusal refusal) {
         queue(to, refusal, Effects.NO_DEADLINE, serving().answer(to, refusal));

@@ -54,7 +54,7 @@ final class TlsConnections {
     Future<NetSocket> connect(NetSocket socket) {
         ChannelPipeline pipeline = pipeline(socket);
         Promise<Void> secured = Promise.promise();
-        pipeline.addFirst(handler(true), handshake(pipeline.channel(), secured));
+        pipeline.addFirst(handler(/* client= */ true), handshake(pipeline.channel(), secured));
         return secured.future().map(socket);
     }
 
@@ -92,7 +92,7 @@ final class TlsConnections {
                 Promise<Void> secured = Promise.promise();
                 secured.future().map(true).onComplete(accepted);
                 context.pipeline().addAfter(context.name(), null, handshake(context.channel(), secured));
-                context.pipeline().addAfter(context.name(), null, handler(false));
+                context.pipeline().addAfter(context.name(), null, handler(/* client= */ false));
             } else {
                 accepted.complete(false);
             }

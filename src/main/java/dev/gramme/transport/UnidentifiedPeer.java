@@ -30,7 +30,9 @@ final class UnidentifiedPeer implements Link.Owner {
     private volatile String lastError = "";
     private @Nullable Link link;
     private boolean connecting;
+    /** Set by {@link #close}, so that the link's end is not reported as a failure, and a late connection is closed. */
     private boolean closing;
+
     private long idleTimer;
 
     UnidentifiedPeer(HostAndPort address, Peer.Environment environment) {

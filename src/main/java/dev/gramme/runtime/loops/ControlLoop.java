@@ -67,7 +67,7 @@ public final class ControlLoop implements RingAdmin, AutoCloseable {
     private volatile Consumer<FollowDecision> onFollowed = decision -> {};
     private long nextRequest = 1;
     private long snapshotNanos = System.nanoTime();
-    /** The value of {@code plane.changes()} when the snapshot was made. */
+    /** The value of {@code plane.changes()} when the snapshot was made; -1 to make the next one soon. */
     private long snapshotChanges = -1;
 
     private long storedBytesNanos = snapshotNanos - STORED_BYTES_INTERVAL_NANOS;
@@ -131,6 +131,7 @@ public final class ControlLoop implements RingAdmin, AutoCloseable {
             return;
         }
         loop.execute(() -> {
+            // A claim assigns the partitions to the members of a new ring. It is null if the command needs none.
             ClaimRequest claim = plane.claimRequest(command, LoopClient.now());
             if (claim == null) {
                 ask(request -> new Event.Administer(request, command), done);
@@ -151,12 +152,13 @@ public final class ControlLoop implements RingAdmin, AutoCloseable {
     /** Compares the keys of clients with those of the other members: {@link Event.CompareAccessKeys}. */
     public void compareAccessKeys(boolean toAll, Consumer<KeyComparison> done) {
         if (!loop.hasRoom()) {
-            done.accept(new KeyComparison(false, List.of()));
+            done.accept(new KeyComparison(/* isMajority= */ false, List.of()));
             return;
         }
         loop.execute(() -> ask(request -> new Event.CompareAccessKeys(request, toAll), done));
     }
 
+    /** Gives the plane the ring that the other thread has computed, and then the command, which finds it cached. */
     private void claimed(ClaimRequest claim, Ring ring, ClusterCommand command, Consumer<ClusterCommandOutcome> done) {
         loop.execute(() -> {
             plane.cacheClaim(claim, ring);
@@ -171,6 +173,7 @@ public final class ControlLoop implements RingAdmin, AutoCloseable {
         handle(event.apply(request));
     }
 
+    /** Delays the answer until the changes published so far are written. It then comes on the writer's thread. */
     private <T> Consumer<T> afterWrites(Consumer<T> done) {
         return answer -> environment.afterWrites(() -> done.accept(answer));
     }

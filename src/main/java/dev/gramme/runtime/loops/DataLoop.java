@@ -111,6 +111,7 @@ public final class DataLoop implements AutoCloseable {
         private final @Nullable Consumer<?> client;
         private final long queuedNanos = System.nanoTime();
 
+        /** For an event that no client waits for. */
         EventTask(Event event) {
             this(event, 0, null);
         }
@@ -325,6 +326,9 @@ public final class DataLoop implements AutoCloseable {
         }
     }
 
+    /**
+     * Runs the read on a reader thread. It keeps its lane's permit until the loop has the result, which bounds memory.
+     */
     private void read(DiskRead read) {
         DiskReaders readers = environment.readers();
         ReadLane lane = read.lane();
@@ -334,13 +338,16 @@ public final class DataLoop implements AutoCloseable {
         });
     }
 
-    /** Mutations are durable, or never will be. The log's thread calls this. */
+    /**
+     * Tells the plane whether mutations are durable. The log's thread calls this, or this loop if the log refuses them
+     * at once.
+     */
     private void persisted(long token, PersistCallback.Outcome outcome) {
         execute(
                 switch (outcome) {
                     case DURABLE -> new Event.Persisted(token);
-                    case FULL -> new Event.PersistFailed(token, true);
-                    case BROKEN -> new Event.PersistFailed(token, false);
+                    case FULL -> new Event.PersistFailed(token, /* full= */ true);
+                    case BROKEN -> new Event.PersistFailed(token, /* full= */ false);
                 });
     }
 

@@ -66,7 +66,7 @@ public final class DataLoops implements RequestCoordinator {
 
     @Override
     public Uni<Explanation> explain(Key key) {
-        return ofKey(key).ask(request -> new Event.Explain(request, key), null);
+        return ofKey(key).ask(request -> new Event.Explain(request, key), /* refusal= */ null);
     }
 
     public DataLoop ofKey(Key key) {

@@ -81,6 +81,7 @@ public final class DiskReaders implements AutoCloseable {
     public void close() {
         isClosed = true;
         for (Lane lane : lanes.values()) {
+            // The loops return no permits any more. Each waiting thread passes this one on as it gives up.
             lane.permits.release();
             lane.threads.shutdown();
         }

@@ -17,6 +17,10 @@ import java.util.function.Consumer;
  * <p>The loop belongs to no thread. An event loop that adds a task to an idle loop runs it at once, together with the
  * tasks that other threads add meanwhile (Hendler et al. 2010, "Flat Combining"). So a request whose data is in memory
  * changes no threads. The loop's worker thread runs the ticks and the tasks that may wait for the disk.
+ *
+ * <p>At any time at most one thread <em>owns</em> the loop and runs its tasks: a Vert.x event loop, which must never
+ * block, or the worker. A <em>plane</em> is one of the node's state machines, and a <em>tick</em> lets it handle its
+ * timeouts.
  */
 public final class SerialLoop implements AutoCloseable {
     /** A loop that spends longer than this on its current task counts as stuck, and the liveness check fails. */
@@ -44,7 +48,10 @@ public final class SerialLoop implements AutoCloseable {
         }
     }
 
-    /** Gives the worker a turn, in which it ticks. */
+    /**
+     * Does nothing, but counts as a task that may wait. So it passes the loop to the worker, which ticks if that is
+     * due.
+     */
     private static final Task TICK = () -> {};
 
     private final Queue<Task> queue = new ConcurrentLinkedQueue<>();
@@ -62,9 +69,13 @@ public final class SerialLoop implements AutoCloseable {
     private final Consumer<Throwable> onFailure;
     private final Executor eventLoop;
     private final Thread worker;
+    /** Opens when no task runs any more after {@link #close} or a failure. */
     private final CountDownLatch ended = new CountDownLatch(1);
+    /** Set to hand the loop to the worker, which clears it as it begins to run the tasks. */
     private volatile boolean workerOwnsLoop;
+
     private volatile boolean closed;
+    /** When the last task ended. Ticks keep it fresh on an idle loop. */
     private volatile long progressNanos = System.nanoTime();
     /** When the next tick is due. */
     private volatile long dueNanos = progressNanos;
@@ -171,6 +182,7 @@ public final class SerialLoop implements AutoCloseable {
 
     private void work() {
         stopOnFailure(() -> {
+            // Whether a TICK waits in the queue, so that no second one is added. The constructor queued the first.
             boolean isTickQueued = true;
             while (!closed) {
                 if (workerOwnsLoop) {
@@ -195,6 +207,7 @@ public final class SerialLoop implements AutoCloseable {
         long due = dueNanos;
         long now = System.nanoTime();
         alarmNanos = isTickQueued ? now + STUCK_NANOS : due;
+        // Checked after the alarm is set: either this sees a new due time, or finishTask() sees the alarm and unparks.
         if (!workerOwnsLoop && !closed && dueNanos == due) {
             LockSupport.parkNanos(this, alarmNanos - now);
         }
@@ -223,12 +236,14 @@ public final class SerialLoop implements AutoCloseable {
     private boolean finishTask() {
         long now = System.nanoTime();
         progressNanos = now;
+        // Before the count drops to 0, because only the loop's owner may ask the plane.
         if (pending.get() == 1) {
             dueNanos = ticks.dueNanos(now);
         }
         if (pending.decrementAndGet() > 0) {
             return false;
         }
+        // Wake the worker if the tasks have made the tick due before its alarm.
         if (dueNanos - alarmNanos < 0) {
             LockSupport.unpark(worker);
         }
@@ -262,6 +277,7 @@ public final class SerialLoop implements AutoCloseable {
     public void close() {
         closed = true;
         LockSupport.unpark(worker);
+        // The count never returns to 0 after this, so no other thread can become the owner.
         if (pending.getAndIncrement() == 0 || worker.getState() == Thread.State.NEW) {
             return; // Nobody runs the loop, and nobody will.
         }

@@ -37,14 +37,19 @@ final class WaitObserver {
     /** The wait that the current event ends; null if it does not tell. */
     private @Nullable Wait endedWait;
 
-    /** When the loop could have begun the current event. */
+    /**
+     * When the loop could have begun the current event. A request's time up to here is charged to what it waited for,
+     * and the rest, up to {@link #nowNanos}, to the queue.
+     */
     private long readyNanos;
 
+    /** When the current event began. */
     private long nowNanos;
 
     /** When the last event other than a tick was queued, if it had to wait behind a backlog. */
     private long backlogNanos;
 
+    /** Whether that event waited longer than {@link #LATE_TICK_NANOS}, and the loop has not been idle since. */
     private boolean hasBacklog;
 
     /** @param clients the loop's unanswered requests, by number */
@@ -62,6 +67,7 @@ final class WaitObserver {
         long heldUpNanos = plane.dueNanos(now) + LATE_TICK_NANOS;
         boolean wasIdle = now - nowNanos >= IDLE_NANOS;
         nowNanos = now;
+        // The earlier of the two: an overdue tick shows that the loop was held up even before the event was queued.
         readyNanos = heldUpNanos - queuedNanos < 0 ? heldUpNanos : queuedNanos;
         endedWait = waitEndedBy(event);
         if (event instanceof Event.Tick) {

@@ -33,6 +33,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A restored image of the whole disk does match. In that case the replica renews its actor when a peer shows it
  * later dots of that actor.
+ *
+ * <p>An <em>actor</em> is the name under which this node numbers its writes in version vectors; a node that may have
+ * forgotten some of them needs a new one. An <em>incomplete</em> partition may lack acknowledged writes, and is rebuilt
+ * from its other owners.
  */
 public final class DataDirectory implements AutoCloseable {
     /** The name of the file by which an operator gives a node an access key. */
@@ -137,6 +141,7 @@ public final class DataDirectory implements AutoCloseable {
             check(settings, root, found);
             CleanShutdownMark mark = CleanShutdownMark.of(root.resolve("closed"));
             clean = mark.matches(found.shutdownMark());
+            // The identity's shutdown mark is empty while a node runs, and so after a crash.
             if (!found.shutdownMark().isEmpty() && !mark.isSameFile(found.shutdownMark())) {
                 // A crash can't cause this. The directory was copied or restored, and other nodes may hold newer
                 // writes.

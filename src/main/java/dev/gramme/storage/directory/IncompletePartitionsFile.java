@@ -19,6 +19,9 @@ import java.util.concurrent.atomic.AtomicLongArray;
  * <p>A partition is in the file before a reader can notice that something is missing. When it is complete again, the
  * next checkpoint takes it out of the file; a crash before that makes it incomplete once more. Losses are numbered
  * again in each run.
+ *
+ * <p>Such a partition is <em>incomplete</em> until it is rebuilt from its other owners. Each loss gets a new number, so
+ * that a rebuild that began before a second loss can't mark the partition complete.
  */
 public final class IncompletePartitionsFile implements IncompletePartitions {
     private static final System.Logger LOG = System.getLogger(IncompletePartitionsFile.class.getName());
@@ -36,10 +39,12 @@ public final class IncompletePartitionsFile implements IncompletePartitions {
     /** See {@link #isAwaited}. */
     private final Set<Integer> awaited = ConcurrentHashMap.newKeySet();
 
-    /** Partitions that the file lists for certain. */
+    /** Partitions that the file on the disk lists for certain. Marking them incomplete again needs no write. */
     private final BitSet certainlyListed = new BitSet();
 
-    /** No earlier topology can make a partition complete. */
+    /**
+     * A rebuild counts only if it used a topology of this epoch or later, because earlier ones may name other owners.
+     */
     private volatile long firstRebuildEpoch;
 
     private long lastLoss;
@@ -153,6 +158,8 @@ public final class IncompletePartitionsFile implements IncompletePartitions {
     @Override
     public void markComplete(int partition, long loss, long epoch) {
         if (epoch >= firstRebuildEpoch && losses.get(partition) == loss) {
+            // First, so that a concurrent rewrite still lists the partition. The loss is cleared only if no new one
+            // came.
             rebuilt.put(partition, loss);
             awaited.remove(partition);
             losses.compareAndSet(partition, loss, NONE);

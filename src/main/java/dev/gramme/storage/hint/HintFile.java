@@ -26,6 +26,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The file of hints, created with the first hint that a checkpoint writes. A damaged one is quarantined. That loses no
  * write: a hint is a second copy, and read repair and anti-entropy bring it to the owner too.
+ *
+ * <p>The file is an MVStore, and each commit makes a new version of it, described by an <em>extent</em>. A checkpoint
+ * saves the valid extent in its <em>mark</em>, and a start after a crash opens that version. Any thread may read; this
+ * object's lock guards opening, writing and closing.
  */
 public final class HintFile {
     private static final int CACHE_MEGABYTES = 4;
@@ -36,6 +40,9 @@ public final class HintFile {
     private final StorageContext context;
     private final Path path;
     private final Consumer<String> onDamage;
+    /**
+     * Null while the file is closed. It is opened on demand, and closed after a failure so that a retry starts afresh.
+     */
     private volatile @Nullable RecordFile open;
     /** The valid version of the file; null if there is none, because the log has everything that is in the file. */
     private volatile RecordFile.@Nullable Extent validExtent;
@@ -60,6 +67,7 @@ public final class HintFile {
         }
     }
 
+    /** Returns null if the key has no hint, or if there is no usable file. */
     @Nullable
     VersionSet read(byte[] key) {
         return query(file -> file.read(key));
@@ -157,6 +165,7 @@ public final class HintFile {
         return true;
     }
 
+    /** Returns the file, opened if necessary; null if it has no valid version. */
     private @Nullable RecordFile existing() {
         RecordFile file = open;
         if (file != null) {
@@ -167,6 +176,9 @@ public final class HintFile {
         }
     }
 
+    /**
+     * Returns the open file. It creates an empty one if there is no valid version, or if the old one proves damaged.
+     */
     private synchronized RecordFile openNow() {
         RecordFile file = open;
         DamageConfirmation confirmation = new DamageConfirmation();
@@ -260,6 +272,8 @@ public final class HintFile {
         boolean stored = false;
         try {
             changes.forEach(change -> file.put(change.key(), new MemtableEntry(change.value())));
+            // Keeps the commit from overwriting the version that the mark names. The hint file's number there follows
+            // those of the partitions.
             context.marked().beforeCommit(context.partitions(), file);
             validExtent = file.commit();
             measure(file);
@@ -301,6 +315,7 @@ public final class HintFile {
                 && file.compact(context.disk(), pace, (extent, copy, copied) -> replace(file, extent, copy, copied));
     }
 
+    /** Puts the copy in the file's place. Returns false if the file was closed or written since the copy began. */
     private synchronized boolean replace(RecordFile file, RecordFile.Extent extent, Path copy, RecordFile.Extent copied)
             throws IOException {
         if (open != file || !file.extent().equals(extent)) {

@@ -35,6 +35,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The store counts the hints of each owner in each partition, so that nothing searches the file where there are
  * none. A count may therefore be too high, but never too low. It is too high after hints were lost with a damaged file,
  * until the next search finds fewer.
+ *
+ * <p>The outbox of pending index updates ({@link StoredOutbox}) is stored here too, as hints for the owner
+ * {@code NodeId.NOBODY}.
  */
 public final class HintStore implements Hints {
     private static final Bytes LEAST_NAME = Bytes.EMPTY;
@@ -45,9 +48,10 @@ public final class HintStore implements Hints {
     /** Changes that the file does not hold yet: the bytes of a {@link MemtableEntry}, by the key in the file. */
     private final PackedMap recent;
 
+    /** By owner and partition, the number of hints. */
     private final ConcurrentSkipListMap<NodeId, AtomicIntegerArray> counts = new ConcurrentSkipListMap<>();
 
-    /** Without those of the {@link StoredOutbox}. */
+    /** A live view of {@link #counts} without the outbox, whose owner sorts first. */
     private final SortedMap<NodeId, AtomicIntegerArray> countsOfNodes = counts.tailMap(NodeId.NOBODY, false);
     /**
      * By owner and partition, a place before which no hint is left. Delivered hints stay in the file until a
@@ -130,6 +134,7 @@ public final class HintStore implements Hints {
         }
     }
 
+    /** @param state null to record a removal, which hides the hint in the file */
     private void put(HintId id, @Nullable VersionSet state) {
         if (recent.put(RecordKeys.of(id), MemtableEntry.of(state).bytes())) {
             recentEntries.incrementAndGet();
@@ -260,6 +265,7 @@ public final class HintStore implements Hints {
 
     private List<HintId> idsFrom(HintId start, int limit) {
         List<HintId> ids = recentIds(start, limit);
+        // Adds the file's hints to ids, except those that a change in memory has replaced or removed.
         file.first(start, limit, id -> recent.get(RecordKeys.of(id), 0) == null, ids);
         return ids.stream().sorted().distinct().limit(limit).toList();
     }
@@ -338,9 +344,10 @@ public final class HintStore implements Hints {
         if (recent.isEmpty()) {
             return true;
         }
+        // Only entries up to this stamp leave memory afterwards. Later ones may have missed the write.
         long stamp = recent.stamp();
         file.write(recent.entries(PackedMap.WHOLE));
-        for (PackedMap.Entry entry : recent.entries(0)) {
+        for (PackedMap.Entry entry : recent.entries(/* maxBytes= */ 0)) {
             if (recent.remove(entry.key(), stamp)) {
                 recentEntries.decrementAndGet();
             }

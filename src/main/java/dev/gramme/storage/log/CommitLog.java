@@ -21,6 +21,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The queue holds at most {@code maxQueuedMutations}, and {@code queuedBytes}. While memtables take too much memory,
  * the thread pauses, so acknowledgements slow down until the queue is full.
+ *
+ * <p>Any thread may {@link #append}. Callbacks run on the log's thread, and must not wait. A large state may be logged
+ * as a <em>delta</em> from the key's previous state, its <em>base</em>. A delta is useless if the log refused its base,
+ * so the key's next state is then logged whole ({@link RefusedBases}).
  */
 public final class CommitLog implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(CommitLog.class.getName());
@@ -45,7 +49,9 @@ public final class CommitLog implements AutoCloseable {
             List<Key> bases,
             PersistCallback done) {}
 
+    /** Guards the queue and its counts, {@link #rollRequested} and {@link #closing}. */
     private final Object lock = new Object();
+
     private final LogWriter writer;
     private final FrameBuffer frame = new FrameBuffer();
     private final CommitInterval interval = new CommitInterval();
@@ -55,7 +61,9 @@ public final class CommitLog implements AutoCloseable {
     /** Many small mutations may wait, but not many large ones. */
     private final long maxQueuedBytes;
 
+    /** Whether every group is fsynced. Otherwise most frames wait up to {@link #intervalMillis} for their fsync. */
     private final boolean sync;
+
     private final int intervalMillis;
     private final BooleanSupplier mustSlowDown;
     private final Runnable onStatusChange;
@@ -63,9 +71,12 @@ public final class CommitLog implements AutoCloseable {
     private List<Entry> queue = new ArrayList<>();
     private int queuedMutations;
     private long queuedBytes;
+    /** Whether a record was refused since the log's thread last took a group. */
     private volatile boolean hasOverflowed;
+
     private boolean rollRequested;
     private boolean closing;
+    /** The status that was last reported through {@link #onStatusChange}. */
     private boolean wasWritable = true;
 
     /**
@@ -115,6 +126,7 @@ public final class CommitLog implements AutoCloseable {
             long maxBytes = bytes <= SMALL_BYTES ? maxQueuedBytes + maxQueuedBytes / 8 : maxQueuedBytes;
             boolean fits = queuedMutations + mutations.size() <= maxQueuedMutations && queuedBytes + bytes <= maxBytes;
             // A full disk may have refused the base while the record was encoded.
+            // An empty queue takes a record of any size.
             if (closing || (queuedMutations > 0 && !fits) || lacksBase(record, bases)) {
                 refusedBases.refused(bases);
                 hasOverflowed = true;
@@ -155,6 +167,8 @@ public final class CommitLog implements AutoCloseable {
 
     /**
      * Begins a new segment, and waits for that.
+     *
+     * <p>If the current segment has no frames yet, it counts as the new one.
      *
      * @return the new segment's number
      */
@@ -288,7 +302,7 @@ public final class CommitLog implements AutoCloseable {
         writer.probe();
         int reported = 0;
         try {
-            PersistCallback.Outcome outcome = commit(group, false);
+            PersistCallback.Outcome outcome = commit(group, /* intoReserve= */ false);
             boolean full = outcome == PersistCallback.Outcome.FULL;
             if (full) {
                 refuseQueuedWith(group);
@@ -296,6 +310,7 @@ public final class CommitLog implements AutoCloseable {
             reportStatus();
             for (; reported < group.size(); reported++) {
                 Entry entry = group.get(reported);
+                // On a full disk, each record that only drops partitions gets a second try, in the reserved space.
                 report(entry, full && entry.freesSpace() ? commit(List.of(entry), true) : outcome);
             }
         } finally {
@@ -304,7 +319,10 @@ public final class CommitLog implements AutoCloseable {
         }
     }
 
-    /** Adds the queue to a group that the disk had no room for, because it may have deltas from the group's states. */
+    /**
+     * Moves all queued entries into {@code group}, which the disk had no room for, so that the caller refuses them too.
+     * They may hold deltas from the group's states.
+     */
     private void refuseQueuedWith(List<Entry> group) {
         synchronized (lock) {
             while (!queue.isEmpty()) {

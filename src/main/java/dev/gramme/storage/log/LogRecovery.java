@@ -26,6 +26,10 @@ import java.util.stream.Stream;
  *     because each mutation carries a whole state, or a delta that names its base by a digest.
  * <li>Nothing says so: it is an unfinished write, and is cut off with all that follows.
  * </ul>
+ *
+ * <p>The log consists of numbered files, the <em>segments</em>. Each has a header and then <em>frames</em>: groups of
+ * mutations, numbered consecutively across segments. The <em>end mark</em> is a separate file with the number of the
+ * last segment, which shows whether whole segments were lost.
  */
 public final class LogRecovery {
     /** More frames than a log can have. It bounds the search for a whole frame behind a broken one. */
@@ -81,10 +85,11 @@ public final class LogRecovery {
     private final List<Segment> segments = new ArrayList<>();
     private final List<String> damage = new ArrayList<>();
     private final List<Path> damagedSegments = new ArrayList<>();
+    /** The number that the next frame must have; 0 until a header or a frame has shown it. */
     private long nextFrame;
     /** The segment that is being read. */
     private long segment;
-    /** Of that segment. */
+    /** Recognizes the frames of that segment, by their format and salt. */
     private LogFormat.Frames frames = new LogFormat.Frames(LogFormat.FRAME_HEADER_BYTES, 0);
 
     /** Up to this offset, a later frame says that the segment was fsynced. */
@@ -175,6 +180,7 @@ public final class LogRecovery {
         if (header.valid()) {
             expectFrame(header.firstFrame(), file);
         } else if (last && search(in, LogFormat.HEADER_BYTES).forcedFrame() == 0) {
+            // The header is torn, and nothing was ever fsynced: the crash interrupted the segment's first write.
             cutBytes += headerBytes(in);
             deleteUnused(file);
             return false;
@@ -184,6 +190,8 @@ public final class LogRecovery {
         segment = number;
         forcedEnd = 0;
         int end = readFrames(file, in, last);
+        // An earlier segment was fsynced when it was finished, so it needs work only if more than the fsync mark
+        // follows its frames.
         if (last || end + LogFormat.MARK_BYTES < in.limit()) {
             settle(file, in, end);
         }
@@ -209,6 +217,8 @@ public final class LogRecovery {
             long broken = Math.max(1, nextFrame);
             Remainder remainder = search(in, offset + 1);
             int next = remainder.frameOffset();
+            // Without proof that the expected frame was fsynced, the segment ends here. If a whole frame follows in a
+            // finished segment, that is damage all the same, because a segment is fsynced before the next begins.
             if (remainder.forcedFrame() < broken) {
                 if (!last && next >= 0) {
                     reportDamage(file, "log segment " + file + " is damaged at byte " + offset);
@@ -249,6 +259,7 @@ public final class LogRecovery {
                     "log segment " + file + " has a malformed mutation in the frame at byte " + offset + ": "
                             + malformed.getMessage());
         }
+        // If the previous frame was fsynced before this one was written, everything before this offset is durable.
         if (offset > LogFormat.HEADER_BYTES
                 && in.getLong(offset + LogFormat.FORCED_FRAME_AT)
                         == in.getLong(offset + LogFormat.FRAME_NUMBER_AT) - 1) {

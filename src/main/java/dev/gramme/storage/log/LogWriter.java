@@ -35,7 +35,9 @@ public final class LogWriter {
     /** The segments that get no more frames, oldest first. */
     private final List<LogRecovery.Segment> segments;
 
+    /** When the oldest frame that still needs an fsync was written. */
     private long firstUnforcedNanos;
+
     private volatile long forces;
     private volatile String broken = "";
 
@@ -124,15 +126,18 @@ public final class LogWriter {
     }
 
     /**
-     * Writes the frame.
+     * Writes the buffered mutations as one frame.
      *
      * @param force whether to fsync it too
-     * @param intoReserve whether to use the space that the log leaves free
+     * @param intoReserve whether to write even if the log is full, into the space that it normally leaves free
+     * @return {@code DURABLE} if it was written, even without an fsync; {@code FULL} if it was refused for now;
+     *     {@code BROKEN} if the log has failed permanently
      */
     PersistCallback.Outcome commit(FrameBuffer buffer, boolean force, boolean intoReserve) {
         if (!broken.isEmpty()) {
             return PersistCallback.Outcome.BROKEN;
         }
+        // The log becomes full if free space is below the minimum, and deleting the spare segment files doesn't help.
         if (!intoReserve && !isFull() && !space.hasRoom() && !(deleteSpares() && space.hasRoomNow())) {
             setFull();
         }

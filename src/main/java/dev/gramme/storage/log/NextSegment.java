@@ -9,19 +9,30 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Preallocates the next segment of the log: a file with space for frames, whose directory entry is already durable. The
- * frame then needs one fsync, as any other, and not the four that a new file takes. After a crash, recovery deletes a
- * segment without frames.
+ * Creates the file of the commit log's next segment ahead of time, so that clients' writes don't wait for that. The log
+ * appends <em>frames</em>, each a group of mutations, and normally fsyncs once per frame. The first frame of an
+ * unprepared file takes four fsyncs: the file, its directory, and two to replace the end mark. This class does that
+ * work in advance.
+ *
+ * <p>The <em>end mark</em> ({@link LogEndMark}) is a small file with the number of the last segment, by which recovery
+ * notices that segments were lost. It must never name a file that a crash can take away, or recovery would report
+ * damage. So it is raised after the new file is durable, and lowered before the file is deleted. Recovery itself
+ * deletes a prepared segment that got no frames.
+ *
+ * <p>The thread that runs a checkpoint calls {@link #prepare}. The log's thread calls {@link #take}, {@link #giveBack}
+ * and {@link #close}, and creates the file itself if none is prepared. Any thread may call {@link #freeRoom}.
  */
 final class NextSegment {
     private final SpareSegments spares;
     private final Path directory;
     private final LogEndMark endMark;
     private final int bytes;
-    /** The number of the segment to create next. */
+    /** The number of the prepared segment, or of the one to prepare if there is none. */
     private long number;
 
+    /** The prepared file; null if there is none. */
     private SpareSegments.@Nullable Blank file;
+
     private boolean closed;
 
     /** @param bytes the size of a new file */
@@ -33,7 +44,10 @@ final class NextSegment {
         this.number = number;
     }
 
-    /** Creates the segment, unless it is there already. If that fails, the log's thread will see why. */
+    /**
+     * Creates the segment, unless it is there already. A failure is not reported: the log's thread then tries to create
+     * the file itself, and reports its own failure.
+     */
     synchronized void prepare() {
         if (file == null && !closed) {
             try {
@@ -48,9 +62,15 @@ final class NextSegment {
         }
     }
 
+    /**
+     * Recycles the file of an old segment, or fills a new one with zeros so that frames don't make it grow. In the
+     * result, {@code bytes} is the file's size, and {@code writtenBytes} is how much was written to prepare it, which
+     * only the metrics use.
+     */
     private SpareSegments.Blank create() throws IOException {
         SpareSegments.Blank created = spares.open(LogFormat.file(directory, number));
         try {
+            // Size 0 means a new file. A recycled one has its space already, and was fsynced when it became a spare.
             if (created.bytes() == 0) {
                 created.file().write(ByteBuffer.allocate(bytes), 0);
                 created.file().force();
@@ -64,12 +84,18 @@ final class NextSegment {
         }
     }
 
-    /** Returns the file of segment {@code wanted}, which the log's thread now owns; null if that has to create it. */
+    /**
+     * Hands over the file of segment {@code wanted}, which the caller then owns. Returns null if that segment is not
+     * prepared; the caller then creates the file itself.
+     */
     synchronized SpareSegments.@Nullable Blank take(long wanted) {
         if (file == null) {
+            // Nothing is prepared. From now on prepare() must leave this segment to the caller.
             number = wanted + 1;
             return null;
         }
+        // The caller is retrying a segment that it failed to create, and the one after it was prepared meanwhile. That
+        // file stays for the next call.
         if (number != wanted) {
             return null;
         }
@@ -79,14 +105,20 @@ final class NextSegment {
         return taken;
     }
 
-    /** The log's thread could not create segment {@code refused} either, so it is still the next one. */
+    /**
+     * Undoes a {@link #take} that returned null: the log's thread could not create segment {@code refused}, so
+     * {@link #prepare} may try. Does nothing if the following segment was prepared meanwhile.
+     */
     synchronized void giveBack(long refused) {
         if (file == null) {
             number = refused;
         }
     }
 
-    /** Deletes the spare files, and makes the segment as small as a new one. Returns whether that succeeded. */
+    /**
+     * Frees disk space: deletes the files that wait to be recycled, and truncates the prepared file to the size of a
+     * new one. Returns whether that succeeded.
+     */
     synchronized boolean freeRoom() {
         try {
             spares.clear();
@@ -119,6 +151,7 @@ final class NextSegment {
     }
 
     private void delete() throws IOException {
+        // The mark first: after a crash in between, it must not name a missing file.
         endMark.endBefore(number);
         Files.deleteIfExists(LogFormat.file(directory, number));
     }

@@ -21,6 +21,10 @@ import org.jspecify.annotations.Nullable;
  * Recovery tells these zeros from a torn write.
  *
  * <p>Only the log's thread changes it. Any thread may read the segment's number and the byte counts.
+ *
+ * <p>A <em>frame</em> is one group of mutations, written at once. Two different marks appear here. The <em>fsync
+ * mark</em> follows the last frame, and tells recovery which frames were durable. The <em>end mark</em> is a separate
+ * file with the number of the last segment, by which recovery notices that segments were lost.
  */
 final class OpenSegment {
     /** How many zeros are written behind a frame that makes the file grow. */
@@ -129,6 +133,8 @@ final class OpenSegment {
         Disk.LogFile target = open == null ? create() : open;
         firstFrame = isNew ? frame : firstFrame;
         int frameBytes = buffer.frameBytes();
+        // Sealing fills in the frame's header, and for the first frame the segment's too. A later frame names the last
+        // fsynced frame of this segment, or 0 if there is none.
         ByteBuffer sealed = isNew
                 ? buffer.sealFirst(segment, segmentSalt, frame)
                 : buffer.seal(segmentSalt, frame, forcedFrame < firstFrame ? 0 : forcedFrame);
@@ -140,6 +146,7 @@ final class OpenSegment {
             growTo(target, end, frameBytes);
         }
         if (isNew) {
+            // The file's name must be durable before the end mark names it, or a crash could look like a lost segment.
             if (!isPrepared) {
                 Disk.forceDirectory(directory);
             }
@@ -189,12 +196,16 @@ final class OpenSegment {
         LogFormat.writeMark(Objects.requireNonNull(file), position, segmentSalt, forcedFrame);
     }
 
-    /** Removes what was written of a frame that found no room. */
+    /**
+     * Removes what was written of a frame that found no room. The file stays if it has earlier frames, or if it was
+     * prepared, because the end mark names it then. Otherwise it is deleted, and the next frame creates it again.
+     */
     void cutOff() throws IOException {
         Disk.LogFile open = file;
         if (open != null && (position > 0 || isPrepared)) {
             open.truncate(position);
             allocated = position;
+            // The failed frame began where the fsync mark was.
             if (position > 0 && forcedFrame >= firstFrame) {
                 LogFormat.writeMark(open, position, segmentSalt, forcedFrame);
             }

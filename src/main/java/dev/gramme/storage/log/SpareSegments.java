@@ -25,7 +25,7 @@ final class SpareSegments {
     private static final String SUFFIX = ".spare";
     /** Covers the header and the start of the first frame, which thereby can't be taken for one of any format. */
     private static final int ERASED_BYTES = 4 << 10;
-    /** As many as a checkpoint usually drops. */
+    /** The most spare files that are kept: as many as a checkpoint usually drops. */
     private static final int MOST = 4;
 
     /** @param bytes the file's size */
@@ -34,8 +34,8 @@ final class SpareSegments {
     /**
      * A file for a new segment.
      *
-     * @param bytes the file's size; 0 if it is new
-     * @param writtenBytes what was written to make it
+     * @param bytes the file's size; 0 if it was just created and is still empty
+     * @param writtenBytes how many zeros were written to prepare it, for the metrics
      */
     record Blank(Disk.LogFile file, long bytes, int writtenBytes) {}
 

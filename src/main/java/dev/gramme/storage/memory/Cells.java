@@ -11,6 +11,9 @@ import java.util.Arrays;
  * does not shrink.
  *
  * <p>Any thread may allocate and free. The user of a chain guards access to its contents.
+ *
+ * <p>Cells lie in <em>slabs</em>, arrays of about 1 MiB. A cell's number has its slab in the high bits, and its
+ * position there, counted from 1, in the low {@link #SLAB_BITS}.
  */
 public final class Cells {
     /** No cell has this number. */
@@ -135,6 +138,7 @@ public final class Cells {
             for (; room < bytes.length - done && next(cell) == cell + 1; cell++) {
                 room += CONTENT_BYTES;
             }
+            // The room is negative while the offset lies in a later cell.
             skip = Math.max(0, -room);
             int part = Math.min(bytes.length - done, room);
             if (part <= 0) {

@@ -20,6 +20,7 @@ public final class PackedMap {
     /** For a limit on the bytes of a value: no limit. */
     public static final int WHOLE = Integer.MAX_VALUE;
 
+    // The offsets of an entry's fields in its chain. LEFT and RIGHT also serve as the parameter "side".
     private static final int LEFT = 0;
     private static final int RIGHT = 4;
     private static final int KEY_LENGTH = 8;
@@ -152,6 +153,7 @@ public final class PackedMap {
                 }
                 Entry next = batch.removeFirst();
                 if (batch.isEmpty()) {
+                    // Forwards, the next possible key is this one with a zero appended. Backwards, start is exclusive.
                     start = backwards ? next.key : Arrays.copyOf(next.key, next.key.length + 1);
                 }
                 return next;
@@ -165,6 +167,8 @@ public final class PackedMap {
             return room;
         }
         int left = room;
+        // The node is wanted if it is at or above start going forwards, or below start going backwards. If it is not,
+        // neither is the subtree that comes before it.
         if (compare(start, node) > 0 == backwards) {
             left = collect(child(node, backwards ? RIGHT : LEFT), start, backwards, maxBytes, batch, left);
             if (left < 0) {

@@ -41,7 +41,7 @@ final class BucketSizeScan implements LayeredRead<BucketPage> {
 
     BucketSizeScan(RecentStates memtable, String after) {
         this.after = after;
-        for (PackedMap.Entry next : memtable.byToken().entries(0)) {
+        for (PackedMap.Entry next : memtable.byToken().entries(/* maxBytes= */ 0)) {
             String name = RecordKeys.bucket(next.key());
             if (name.compareTo(after) > 0) {
                 Recent bucket = recent.computeIfAbsent(name, b -> new Recent());

@@ -11,6 +11,8 @@ import java.util.stream.IntStream;
  * Transfers a large partition to a new owner as the pages of its file, which is much cheaper than key by key. The
  * sender reads an {@link OutgoingFile}, and the receiver writes and installs an {@link IncomingFile}. This class
  * creates both, and tracks the installations in progress.
+ *
+ * <p>A partition's <em>generation</em> is a counter that rises when the partition is dropped or loses data.
  */
 public final class BulkFiles implements BulkStore {
     private static final System.Logger LOG = System.getLogger(BulkFiles.class.getName());

@@ -30,7 +30,9 @@ final class DueKeys {
     private final byte[] first;
     private final byte[] prefix;
     private final int maxKeys;
+    /** The kind of deadline to look for: a purge, or the expiry time in one attribute of a table. */
     private final int cause;
+
     private final long wallMillis;
     private final NavigableSet<byte[]> due = new TreeSet<>(Arrays::compareUnsigned);
     private byte @Nullable [] last;
@@ -91,6 +93,7 @@ final class DueKeys {
         } else {
             due.remove(key);
         }
+        // Either limit moves the page's end down, and keys beyond it are left for the next page.
         if (bytes >= MAX_BYTES) {
             last = key;
             due.tailSet(key, false).clear();

@@ -25,7 +25,10 @@ import org.jspecify.annotations.Nullable;
 final class IncomingFile implements BulkStore.Incoming {
     private static final System.Logger LOG = System.getLogger(IncomingFile.class.getName());
 
-    /** These must stay the same between the loop's decision and the installation. */
+    /**
+     * These must stay the same between the loop's decision and the installation. The generation changes when the
+     * partition is dropped or loses data, and the purged fence when tombstones are purged.
+     */
     private record Conditions(int generation, long purgedFence) {}
 
     private final int partition;
@@ -58,7 +61,7 @@ final class IncomingFile implements BulkStore.Incoming {
     }
 
     private void requireRoom(long bytes) throws IOException {
-        if (files.compaction().room(false) < bytes) {
+        if (files.compaction().room(/* isFull= */ false) < bytes) {
             throw new IOException("the disk is nearly full");
         }
     }
@@ -77,6 +80,7 @@ final class IncomingFile implements BulkStore.Incoming {
         return contents == null ? 0 : contents.keys();
     }
 
+    /** The partition's loop calls this. Another thread runs the result, which waits for the disk. */
     @Override
     public Runnable installation() {
         FileCopy complete = Objects.requireNonNull(copy);
@@ -122,6 +126,7 @@ final class IncomingFile implements BulkStore.Incoming {
         }
     }
 
+    /** Adds the states of this node's own file that the received one does not have yet. */
     private void catchUp(FileCopy complete) {
         RunFile own = files.existing(partition);
         if (own != null) {

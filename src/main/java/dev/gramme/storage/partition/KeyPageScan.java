@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * Reads one page of a listing, in the order of names. It merges three sorted sources: a copy of the memtable's names
  * ({@link RecentNames}), the file's key index, and the file's sorted records. If several have the same name, the
  * memtable wins. The page ends no later than the copy does, because the memtable may have changes beyond it.
+ *
+ * <p>A <em>record</em> here is a key with a sort key. A name is {@code UNCERTAIN} if its siblings are partly deleted or
+ * may have expired, so that its state must be read to decide whether to list it.
  */
 final class KeyPageScan implements LayeredRead<KeyPage> {
     /** A page ends when it has looked at this much. */
@@ -133,6 +136,7 @@ final class KeyPageScan implements LayeredRead<KeyPage> {
                 walk.pass(last);
             }
         }
+        // The second argument is the name after which the next page begins; null if the listing is complete.
         return new KeyPage(listed, recent.isCut() ? last : null);
     }
 

@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Facts about the partition files that need no open file: which exist, how large they are, which version of each
  * counts, how often each has lost records, and whether their names are durable. Thread-safe.
+ *
+ * <p>An <em>extent</em> identifies one committed version of a file. The one that <em>counts</em> is the last that was
+ * fsynced, at which the file is opened.
  */
 public final class KnownFiles {
     private final StorageContext context;
@@ -39,7 +42,9 @@ public final class KnownFiles {
 
     private final AtomicIntegerArray losses;
     private final AtomicIntegerArray revisions;
+    /** By partition, how many transfers to other nodes are reading its file. */
     private final AtomicIntegerArray exports;
+
     private final AtomicReferenceArray<FileShape> shapes;
 
     /** Whether a power failure could undo the creation of a file. At first true, for the files of the previous run. */
@@ -148,8 +153,9 @@ public final class KnownFiles {
     }
 
     /**
-     * How often the partition has lost records in this run: its file was quarantined, missing or truncated. Caches and
-     * Merkle trees are dropped when their owners see a new count.
+     * How often the partition's states have changed without its loop in this run, mostly because its file was
+     * quarantined, missing or truncated: see {@link #changedUnseen}. Caches and Merkle trees are dropped when their
+     * owners see a new count.
      */
     int losses(int partition) {
         return losses.get(partition);
@@ -176,6 +182,7 @@ public final class KnownFiles {
     void changedUnseen(int partition) {
         // In this order: a loop that sees the new revision must also drop its cache.
         losses.incrementAndGet(partition);
+        // By 2, because an odd revision means that a change is in progress.
         revisions.addAndGet(partition, 2);
     }
 
@@ -187,6 +194,7 @@ public final class KnownFiles {
         return revisions.get(partition);
     }
 
+    /** Whether no change of the file was in progress at this {@link #revision}. */
     static boolean isSettled(int revision) {
         return revision % 2 == 0;
     }

@@ -22,10 +22,15 @@ import java.util.function.BiPredicate;
  * dev.gramme.storage.CheckpointMark} on the disk has that fence. Otherwise a power failure could leave a file without
  * the tombstone and no trace of the purge, because the log may not have been fsynced that far. A fence without its
  * purge does no harm.
+ *
+ * <p>A <em>drop</em> discards a whole partition. It puts a new top {@link Layer} on the memtable, which <em>hides the
+ * file</em> from readers. The layer is <em>ready</em> if the drop was durable before the current checkpoint began. Only
+ * then may the file be removed, because a drop that the log refuses is undone.
  */
 public final class MemtableFlusher {
     private final PartitionFiles files;
     private final PartitionMemtable[] memtables;
+    /** By partition, keeps a checkpoint's {@link #flush} and a transfer's {@link #flushEarly} from overlapping. */
     private final Object[] flushLocks;
     /** By partition, the purged fence of what its file holds. */
     private final AtomicLongArray flushedFences;
@@ -162,6 +167,7 @@ public final class MemtableFlusher {
         PartitionMemtable memtable = memtables[partition];
         // Read after the freeze, so that it covers all purges among the frozen states.
         long purgedFence = layer.purgedFence();
+        // The rule of order above: a purge has come since the mark was written.
         if (!layer.hidesFile() && purgedFence > markedFences.get(partition)) {
             return false;
         }
@@ -207,6 +213,7 @@ public final class MemtableFlusher {
         }
     }
 
+    /** Writes the hidden layers to the file, so that it has all the dropped data, and moves it to the quarantine. */
     private void quarantine(int partition, Layer layer) {
         PartitionMemtable memtable = memtables[partition];
         for (Layer hidden : memtable.layersBelow(layer)) {
@@ -226,6 +233,7 @@ public final class MemtableFlusher {
             Layer layer = memtables[partition].top();
             long flushed = flushedFences.get(partition);
             boolean mayBeUndone = layer.hidesFile() && !layer.isReady();
+            // The fence of a drop that may still be undone must not reach the mark.
             long fence = mayBeUndone ? flushed : Math.max(flushed, layer.purgedFence());
             if (fence > 0) {
                 fences.put(partition, fence);

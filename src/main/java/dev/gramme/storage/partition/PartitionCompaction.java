@@ -38,6 +38,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A copy catches up with those flushes, and is fsynced before it takes the old file's name. So a crash leaves one
  * file or the other, and both hold what the last checkpoint wrote. The log has everything since.
+ *
+ * <p>A file's <em>shape</em> sums up its runs; its <em>due</em> runs are those that the next merge would take. A
+ * <em>rebuild</em> is a copy that derives the key index from the states again, which also converts an old format.
  */
 public final class PartitionCompaction {
     /** A merge of all runs would double a file. From this size on, it writes a new file instead. */
@@ -60,6 +63,7 @@ public final class PartitionCompaction {
      */
     private final Map<Integer, RecordFile.Extent> copies = new HashMap<>();
 
+    /** Whether the last choice was a copy for space or a rebuild, so that a merge is next. */
     private boolean wasCopy;
 
     PartitionCompaction(PartitionFiles files, StorageContext context, OpenPartitionFiles open, KnownFiles known)
@@ -90,6 +94,7 @@ public final class PartitionCompaction {
      */
     public @Nullable Task next(SpaceLimit limit, long room, boolean isFull, IntPredicate isEligible) {
         refreshShapes();
+        // The file with the most due runs, and among equals the cheapest merge.
         Optional<Integer> toMerge = partitions(isEligible)
                 .filter(partition -> !isFull
                         && known.shape(partition).dueRuns() > 0
@@ -97,6 +102,7 @@ public final class PartitionCompaction {
                 .max(Comparator.comparing(
                         known::shape,
                         Comparator.comparingInt(FileShape::dueRuns).thenComparingLong(shape -> -shape.dueBytes())));
+        // The copy that frees the most space. A file that is being sent to another node must not be replaced.
         Optional<Integer> toCopy = partitions(isEligible)
                 // A rebuild merges within its copy, which may double that.
                 .filter(partition -> known.bytes(partition) <= (needsRebuild(partition) && !isFull ? room / 2 : room))
@@ -107,7 +113,7 @@ public final class PartitionCompaction {
                 toMerge.isPresent() && (wasCopy || known.shape(toMerge.get()).dueRuns() >= 2 * MergePolicy.TIER_RUNS);
         wasCopy = toCopy.isPresent() && !mergesFirst;
         return wasCopy
-                ? new Task(toCopy.orElseThrow(), true)
+                ? new Task(toCopy.orElseThrow(), /* isCopy= */ true)
                 : toMerge.map(partition -> new Task(
                                 partition, mergesIntoCopy(known.shape(partition)) && !known.isExported(partition)))
                         .orElse(null);
@@ -120,6 +126,7 @@ public final class PartitionCompaction {
                 .boxed();
     }
 
+    /** Scans that pass many removal markers can make a merge due, without the commit that would update the shape. */
     private void refreshShapes() {
         for (int partition = 0; partition < open.partitions(); partition++) {
             RunFile file = open.get(partition);
@@ -137,6 +144,7 @@ public final class PartitionCompaction {
         }
     }
 
+    /** Whether the due merge should write a new file: it takes all runs, is large, and few large values must move. */
     private static boolean mergesIntoCopy(FileShape shape) {
         return !shape.isOld()
                 && shape.dueRuns() == shape.runs()
@@ -148,6 +156,10 @@ public final class PartitionCompaction {
         return known.shape(partition).isOld() || toRebuild.contains(partition);
     }
 
+    /**
+     * Whether a copy would free enough space. The limit is tighter after many deletes, and a file that has not changed
+     * since its last copy never qualifies.
+     */
     private boolean isTooLarge(int partition, SpaceLimit limit) {
         long bytes = known.fileBytes(partition);
         long needed = known.bytes(partition);
@@ -165,7 +177,7 @@ public final class PartitionCompaction {
         return IntStream.range(0, open.partitions())
                         .mapToLong(this::freeableBytes)
                         .sum()
-                > room(false);
+                > room(/* isFull= */ false);
     }
 
     /** A partition with a file that was not opened in this run, so that nobody knows its shape; -1 if none. */
@@ -200,6 +212,7 @@ public final class PartitionCompaction {
         } finally {
             open.endMerge(partition);
         }
+        // Opens the file again if the task has closed or replaced it, so that its shape is known.
         files.existing(partition);
     }
 

@@ -26,6 +26,10 @@ import org.jspecify.annotations.Nullable;
  * <p>The other work on the files is divided among its parts: {@link PartitionWriter} commits changes, {@link
  * PartitionCompaction} merges and copies, {@link PartitionQuarantine} deals with damage, and {@link KnownFiles} answers
  * questions that need no open file.
+ *
+ * <p>An <em>extent</em> identifies one committed version of a file. A file is <em>damaged</em> if it fails in the same
+ * way after it was reopened. After other repeated failures, such as a lack of file descriptors, it is only
+ * <em>unavailable</em>, and is kept.
  */
 public final class PartitionFiles {
     /** How many times a query starts again because another thread has closed its file. */
@@ -129,6 +133,8 @@ public final class PartitionFiles {
                 }
                 return answer;
             } catch (StoreBrokenException broken) {
+                // Another thread has closed the file during the query. That says nothing about the file, so it does not
+                // count as an attempt.
                 if (open.get(partition) != file
                         && StoreFailure.of(broken) == StoreFailure.UNAVAILABLE
                         && reopenings++ < MAX_REOPENINGS) {
@@ -175,6 +181,7 @@ public final class PartitionFiles {
         synchronized (open.lock(partition)) {
             file = known.has(partition) ? openNow(partition) : null;
         }
+        // Closing other files takes their locks, which could deadlock if the caller holds this one.
         if (!Thread.holdsLock(open.lock(partition))) {
             open.closeSurplus(partition);
         }
@@ -243,8 +250,10 @@ public final class PartitionFiles {
     }
 
     /**
-     * The file is at an older state. The rest of it is used, unless that may have values whose tombstones were purged
-     * since: other owners would take these back. If there are none, the rest is all that is left.
+     * Handles a file that opens at an older version than the valid one. Normally the older version is used, and the
+     * partition is marked incomplete. But if tombstones were ever purged here, it may hold deleted values, which would
+     * spread to the other owners again; it is then treated as damaged. Without other owners it is used all the same,
+     * because it is all that is left.
      */
     private void lostEnd(int partition, Path path, RunFile file, RecordFile.Extent validExtent) {
         String what = "the file " + path + " has lost its end: it has " + file.extent() + ", and should have at least "

@@ -24,8 +24,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The partition's loop sets states and drops. The log's thread resolves drops. The checkpoint's thread removes what
  * it has written.
+ *
+ * <p>A <em>quarantine</em> is a drop that keeps the data for an operator: its lower layers stay until the checkpoint
+ * has written them to the file and moved that aside. A <em>stamp</em> is the sequence number that a layer gives to each
+ * change.
  */
 public final class PartitionMemtable {
+    /** The progress of a drop: from PENDING either to REFUSED, or to DURABLE and then READY. */
     private enum Stage {
         /** The log has not answered yet. */
         PENDING,
@@ -43,6 +48,7 @@ public final class PartitionMemtable {
         /** The purged fence that came with the drop, and goes if the drop is undone. */
         private final long purgedFence;
 
+        /** The layer that was on top before; null once it is forgotten. */
         private @Nullable Layer below;
         /** The states up to this stamp belong to the same log record. If the drop is undone, so are they. */
         private long sameRecord;
@@ -132,12 +138,13 @@ public final class PartitionMemtable {
      */
     synchronized void set(
             Key key, MemtableEntry entry, Layer seen, int revision, Supplier<@Nullable StateHeader> replaced) {
+        // The replaced state is the file's only if no drop is involved and no flush was changing the file.
         boolean isOfFile = top == seen && !seen.hidesFile() && KnownFiles.isSettled(revision);
         top.states.put(RecordKeys.of(key), entry, revision, isOfFile ? replaced : () -> null);
         countBytes();
     }
 
-    /** See {@link RecentStates#freeze}. */
+    /** Returns the layer's present states for a flush, unaffected by later writes. {@link #thaw} must follow. */
     synchronized RecentStates.Frozen freeze(Layer layer) {
         return layer.states.freeze();
     }
@@ -158,7 +165,7 @@ public final class PartitionMemtable {
 
     /** Removes the states of {@code layer} that were set up to that stamp. */
     void remove(Layer layer, long stamp) {
-        for (PackedMap.Entry entry : layer.states.byToken().entries(0)) {
+        for (PackedMap.Entry entry : layer.states.byToken().entries(/* maxBytes= */ 0)) {
             synchronized (this) {
                 layer.states.remove(entry.key(), stamp);
                 countBytes();
@@ -168,14 +175,14 @@ public final class PartitionMemtable {
 
     /** Hides everything from readers, and resets the purged fence to 0. */
     synchronized Drop drop() {
-        return hide(false, 0);
+        return hide(/* quarantines= */ false, /* purgedFence= */ 0);
     }
 
     /**
      * Hides everything from readers, to be quarantined. Raises the purged fence to {@code purgedFence} if it was lower.
      */
     synchronized Drop quarantine(long purgedFence) {
-        return hide(true, Math.max(purgedFence, top.purgedFence()));
+        return hide(/* quarantines= */ true, Math.max(purgedFence, top.purgedFence()));
     }
 
     private Drop hide(boolean quarantines, long purgedFence) {
@@ -190,6 +197,8 @@ public final class PartitionMemtable {
         if (durable && !drop.quarantines) {
             forgetBelow(drop);
         }
+        // Removes refused drops from the top, and moves the writes of later log records into the layer below. A refused
+        // drop under another drop stays until that one is undone too.
         while (top.drop != null && top.drop.stage == Stage.REFUSED && top.drop.below != null) {
             Layer refused = top;
             Layer below = top.drop.below;

@@ -78,6 +78,7 @@ public final class PartitionQuarantine {
     private void replaceClosed(int partition, RecordFile.@Nullable Extent validExtent, StoreBrokenException broken) {
         Path path = context.partitionFile(partition);
         Path copy = StoreCopy.of(path.resolveSibling(path.getFileName() + ".whole"));
+        // The version of the copy with the intact records. If it stays null, the partition is left without a file.
         RecordFile.Extent whole = null;
         if (validExtent != null) {
             // The damaged file keeps its name meanwhile, and checkpoints note it as before. So a start after a crash
@@ -86,6 +87,7 @@ public final class PartitionQuarantine {
         }
         try {
             Quarantine quarantine = context.directory().quarantine();
+            // With a copy, a hard link is preferred to a move, so that the partition has a file at every moment.
             Path kept = whole == null ? quarantine.move(path) : quarantine.link(path);
             onDamage.accept(broken.getMessage() + " (the file is kept as " + kept + ")");
             if (whole != null) {

@@ -17,6 +17,9 @@ import java.util.function.IntFunction;
 /**
  * Changes the partition files, and deletes them. Each change is committed and fsynced as a whole, or the file is closed
  * without it.
+ *
+ * <p>The <em>mark</em> is the file {@code checkpoint}. It names the version of each file that a start after a crash
+ * opens, and the commit log has what came later.
  */
 public final class PartitionWriter {
     private static final int MARK_ATTEMPTS = 20;
@@ -55,6 +58,7 @@ public final class PartitionWriter {
             RunFile file = files.openNow(partition);
             closeOnFailure(partition, () -> known.revise(partition, revision -> file.flush(changes.apply(revision))));
         }
+        // Closing other files takes their locks, which could deadlock if the caller holds this one.
         if (!Thread.holdsLock(open.lock(partition))) {
             open.closeSurplus(partition);
         }
@@ -112,7 +116,7 @@ public final class PartitionWriter {
         }
     }
 
-    /** A lack of space or of file descriptors may pass in a moment. */
+    /** Retries for about two seconds after a lack of space or of file descriptors, which may pass. */
     private void writeMark() {
         for (int attempt = 1; ; attempt++) {
             try {

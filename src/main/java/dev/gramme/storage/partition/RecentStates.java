@@ -24,11 +24,14 @@ import org.jspecify.annotations.Nullable;
  * <p>A flush must know the state that each change replaces, to update the Merkle leaves and the sizes of buckets. To
  * save it that read, the entry by name notes which state the file had when the key entered the layer. The note is valid
  * as long as the file stays at the same {@linkplain KnownFiles#revision revision}.
+ *
+ * <p>A parameter {@code record} is a key encoded by {@link RecordKeys}. A <em>stamp</em> is the sequence number that
+ * {@link #byToken} gives to each put.
  */
 final class RecentStates {
     /** The revision, and the digest, visibility and size of the replaced state. */
     private static final int NOTE_BYTES = 15;
-    /** No settled revision is odd. */
+    /** Marks a note as unknown. It never matches, because a revision is odd only while the file is changing. */
     private static final int NO_REVISION = 1;
 
     private static final Visibility[] VISIBILITIES = Visibility.values();
@@ -148,6 +151,7 @@ final class RecentStates {
     final class Frozen {
         private final long stamp = byToken.stamp();
         private final boolean isEmpty = byToken.isEmpty();
+        /** The frozen states of the keys that were written again since the freeze. */
         private final PackedMap overwritten = new PackedMap(memory);
 
         long stamp() {
@@ -162,6 +166,7 @@ final class RecentStates {
             return !isEmpty;
         }
 
+        /** Saves the key's frozen state. Call this before the key is overwritten. */
         private void preserve(byte[] record) {
             byte[] entry = byToken.getUpTo(stamp, record, PackedMap.WHOLE);
             if (entry != null) {
@@ -174,7 +179,7 @@ final class RecentStates {
             return new Changes() {
                 @Override
                 public Iterator<byte[]> byToken() {
-                    return map(byToken.entries(0), PackedMap.Entry::key);
+                    return map(byToken.entries(/* maxBytes= */ 0), PackedMap.Entry::key);
                 }
 
                 @Override

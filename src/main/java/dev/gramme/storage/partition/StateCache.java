@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Recently used states also stay decoded, but only weakly reachable. So a hot key is decoded once between two
  * garbage collections, and no collection has to copy it.
+ *
+ * <p>A lookup tries {@link #last}, then the {@link #decoded} states, and then the encoded {@link #entries}.
  */
 final class StateCache {
     /** @param digest 0 if the key has no state, neither in memory nor in its partition's file */
@@ -63,6 +65,7 @@ final class StateCache {
         return lastContained != null;
     }
 
+    /** Returns null if the key is not cached. A key that is cached as absent has the digest 0. */
     @Nullable
     Decoded get(int partition, Key key) {
         if (!recall(key)) {
@@ -76,6 +79,7 @@ final class StateCache {
         return last;
     }
 
+    /** Returns the state's digest, without computing it if this very object was used last. */
     @SuppressWarnings("ReferenceEquality")
     long digestOf(VersionSet state) {
         return last != null && last.state == state && last.digest != 0 ? last.digest : StateDigest.of(state);
@@ -103,7 +107,7 @@ final class StateCache {
         return Math.floorMod(key.token().low(), DECODED_SLOTS);
     }
 
-    /** The key has neither a record in its partition's file nor a state in memory. */
+    /** Notes that the key has no state in the file or the memtable. Only {@link #last} remembers that. */
     void setAbsent(Key key) {
         last = new Decoded(key, VersionSet.EMPTY, 0);
     }

@@ -30,6 +30,10 @@ import org.jspecify.annotations.Nullable;
  * <p>A read of one key looks in the loop's cache, then in the partition's memtable, and last in the partition's file.
  * Only the partition's loop may make such a read, because the cache has no lock. Scans, listings and the disk reads of
  * other threads bypass the cache, and go through the {@link LayeredReader}.
+ *
+ * <p>A memtable <em>hides the file</em> from the moment when its partition is dropped until a checkpoint has removed
+ * the file. A digest of 0 means that the key has no state. <em>Fences</em> are the numbers that order a partition's
+ * purges of tombstones.
  */
 public final class StateStore implements ReplicaStore {
 
@@ -151,6 +155,7 @@ public final class StateStore implements ReplicaStore {
         byte[] record = RecordKeys.of(key);
         MemtableEntry newest = top.states().get(record, PackedMap.WHOLE);
         if (newest == null && files.isSurelyAbsent(partition, record)) {
+            // A removal entry, which caches the key's absence.
             newest = MemtableEntry.of(null);
         }
         return newest != null && cache.putEncoded(partition, key, newest);
@@ -174,6 +179,7 @@ public final class StateStore implements ReplicaStore {
     @Override
     public @Nullable Fetched fetch(int partition, int generation, Key key, int maxBytes) {
         MemtableEntry entry = reader.entry(partition, key, maxBytes);
+        // The reader returns only the header of a stored state that is larger than maxBytes.
         if (!entry.isRemoval() && entry.bytes().length == MemtableEntry.HEADER_BYTES) {
             return null;
         }
@@ -231,6 +237,7 @@ public final class StateStore implements ReplicaStore {
                 Long stored = files.query(partition, file -> file.digest(record));
                 return stored == null ? 0 : stored;
             }
+            // As in read(): a miss counts only if the top layer is still the same.
             if (newest != null || top == memtable.top()) {
                 return newest == null ? 0 : newest.digest();
             }

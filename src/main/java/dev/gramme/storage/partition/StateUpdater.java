@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The changes of one partition must come one after the other, from its loop or from the replay of the log. Only
  * {@link #resolve} is also called by the log's thread.
+ *
+ * <p>A <em>purge</em> removes tombstones permanently. It raises the partition's <em>purged fence</em>, the number by
+ * which the node refuses older data that could bring the keys back.
  */
 public final class StateUpdater {
     private static final System.Logger LOG = System.getLogger(StateStore.class.getName());
@@ -59,6 +62,7 @@ public final class StateUpdater {
     public void set(Mutation.SetState set, MemtableEntry entry, @Nullable Drop drop) {
         int partition = set.partition();
         Key key = set.key();
+        // The tree first: it reads the digest of the state that is being replaced.
         trees.beforeChange(partition, key, entry.digest());
         if (drop == null) {
             setInMemtable(partition, key, entry);
@@ -88,7 +92,7 @@ public final class StateUpdater {
         for (KeyDigest purged : keys) {
             if (isUnchanged(partition, purged)) {
                 Key key = purged.key();
-                trees.beforeChange(partition, key, 0);
+                trees.beforeChange(partition, key, /* after= */ 0);
                 setInMemtable(partition, key, MemtableEntry.of(null));
                 caches.of(partition).remove(partition, key);
             }

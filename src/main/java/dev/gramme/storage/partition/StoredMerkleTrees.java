@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * each, so 18 MB.
  *
  * <p>Only the partition's loop uses its tree.
+ *
+ * <p>A digest of 0 stands for an absent key. A memtable <em>hides the file</em> after its partition was dropped, and a
+ * file's <em>revision</em> changes with each flush.
  */
 public final class StoredMerkleTrees implements MerkleTrees {
     public static final int MAX_LOADED = 512;
@@ -87,6 +90,7 @@ public final class StoredMerkleTrees implements MerkleTrees {
             revision = files.known().revision(partition);
             tree = top.hidesFile() ? withoutFile(top) : withFile(partition, top, revision);
         } while (revision != files.known().revision(partition));
+        // If the file has vanished or the top layer was replaced meanwhile, the tree stays unloaded: see isReady().
         if (tree != null && top == memtables[partition].top()) {
             makeRoom(partition);
             loaded[partition] = new Loaded(keep(tree), losses, undoneDrops);
@@ -105,6 +109,7 @@ public final class StoredMerkleTrees implements MerkleTrees {
                         != null;
     }
 
+    /** Copies a tree into a pooled one, which is reused after {@link #unload}. */
     private MerkleTree keep(MerkleTree built) {
         MerkleTree kept = spare.poll();
         while (kept == null) {

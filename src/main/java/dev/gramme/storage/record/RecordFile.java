@@ -317,6 +317,7 @@ public final class RecordFile {
      * @param version null for all versions
      */
     void keepPagesOf(@Nullable Extent version) {
+        // MVStore counts the versions to keep backwards from the next commit.
         long since = version == null ? Integer.MAX_VALUE : extent().version() + 1 - version.version();
         store.setVersionsToKeep(Math.toIntExact(since));
     }

@@ -29,6 +29,7 @@ final class BlockRun implements Run {
 
     private final RunSummary summary;
     private final FilterCache cache;
+    /** By filter, its handle in the cache; 0 if it was never loaded. Each filter covers one range of tokens. */
     private final AtomicLongArray filterHandles;
 
     /** @param filterHandles of those first filters that are in the cache already */
@@ -110,7 +111,7 @@ final class BlockRun implements Run {
     }
 
     private Block blockOf(byte[] key) {
-        return nextBlock(pages(key, true), key, block -> block.covers(key));
+        return nextBlock(pages(key, /* backwards= */ true), key, block -> block.covers(key));
     }
 
     /** @param from null for all pages */
@@ -121,6 +122,7 @@ final class BlockRun implements Run {
     private Block nextBlock(Cursor<byte[], byte[]> pages, byte[] key, Predicate<Block> isExpected) {
         return store.checked(() -> {
             byte[] start = pages.hasNext() ? pages.next() : END_OF_BLOCKS;
+            // The first byte of a key is its section. A block of another section means that the wanted one is missing.
             Block block = start[0] == key[0] ? new Block(start, pages.getValue()) : null;
             if (block == null || !isExpected.test(block)) {
                 throw lacks(key);
@@ -151,6 +153,7 @@ final class BlockRun implements Run {
         public @Nullable RunEntry next() {
             RunEntry next = entries.next();
             byte[] end = block.end();
+            // If the following block begins with another first byte, this was the last block of the section.
             if (next != null || end[0] != block.start()[0]) {
                 return next;
             }

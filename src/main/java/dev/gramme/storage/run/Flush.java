@@ -28,6 +28,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A run stores the Merkle leaves and the sizes of buckets as differences from what the file already has ({@link
  * Sums}). So a change that is flushed again after a replay of the log adds nothing to them.
+ *
+ * <p>A parameter {@code record} is a key encoded by {@link RecordKeys}, and a <em>header</em> is the digest and
+ * visibility of a state. A digest of 0 means that there is no state. The methods that make a section's entry return
+ * null if the run needs none.
  */
 final class Flush {
     private static final int WHOLE = Integer.MAX_VALUE;
@@ -38,7 +42,9 @@ final class Flush {
 
     private final long[] leaves = new long[MerkleTree.LEAVES];
     private final SortedMap<byte[], long[]> buckets = new TreeMap<>(Arrays::compareUnsigned);
+    /** The change in the size of the live states, by which merges estimate how much of the file is obsolete. */
     private long addedWeight;
+
     private boolean hasPurgeTimes;
     private boolean hasItems;
 
@@ -60,6 +66,9 @@ final class Flush {
     /** @throws CancellationException if the changes were discarded meanwhile */
     void run() {
         RunWriter run = new RunWriter(file);
+        // The sections, in their order. STATES has every key by token, but only the header of a key with a sort key,
+        // whose state follows in RECORDS. NAMES lists the other keys by name. These passes also collect the sums and
+        // the flags for the later sections.
         run.addAll(entries(
                 changes.byToken(),
                 (record, header) -> RecordKeys.hasSortKey(record) ? header(record, header) : state(record)));
@@ -95,6 +104,7 @@ final class Flush {
         return EntryCursor.of(records, record -> {
             MemtableEntry header = changes.get(record, MemtableEntry.HEADER_BYTES);
             RunEntry made = header == null ? null : entry.apply(record, header);
+            // A removal marker is left out if no older run can have the key.
             return made != null && made.isRemoval() && !Merge.mayHide(made, before.runs()) ? null : made;
         });
     }
@@ -118,6 +128,10 @@ final class Flush {
                 : RunEntry.plain(key, Arrays.copyOf(change.bytes(), MemtableEntry.HEADER_BYTES));
     }
 
+    /**
+     * Makes the entry that holds a key's state. It also stores the state's large values, and updates all sums by the
+     * difference from the replaced state, so it must be called exactly once per key.
+     */
     private RunEntry state(byte[] record) {
         byte[] key = Section.keyOfState(record);
         StateHeader known = changes.replaced(record);
@@ -186,6 +200,7 @@ final class Flush {
                 : RunEntry.plain(key, new byte[] {(byte) change.visibility().ordinal()});
     }
 
+    /** Whether the file is known to have the key with the same visibility already. */
     private boolean keepsVisibility(byte[] record, MemtableEntry change) {
         StateHeader replaced = changes.replaced(record);
         return replaced != null && replaced.digest() != 0 && replaced.visibility() == change.visibility();

@@ -57,6 +57,10 @@ public final class IntactStates {
         }
     }
 
+    /**
+     * Looks the key up in the newer runs whose walk has skipped a part, because they may have a later entry. The lookup
+     * throws if the key lies in the damage itself.
+     */
     private RunEntry newest(RunEntry readable) {
         for (ReadableEntries newer : sources.subList(0, merged.source())) {
             if (newer.hasSkipped

@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The MVStore file of one partition. Readers use {@linkplain #snapshot snapshots}. One flush and one merge may write at
  * the same time, if the {@link Guard} lets them commit in turn. After a failure of either, the file must be abandoned.
+ *
+ * <p>The file holds immutable sorted <em>runs</em>, and a {@link Manifest} that names the valid ones. A flush adds a
+ * run, and a merge replaces several by one.
  */
 public final class RunFile {
     /** Surrounds each commit. */
@@ -39,15 +42,19 @@ public final class RunFile {
     private final int partitions;
     private final FilterCache filters;
     private final Guard guard;
+    /** The B-tree of a file from an earlier release, which counts as the oldest run; null in other files. */
     private final @Nullable OldTree oldTree;
+
     private final AtomicLong lastRunId;
     /** The removal markers that scans have passed since all runs were last merged. */
     private final LongAdder passedRemovals = new LongAdder();
 
     private volatile Snapshot current;
+    /** True until the first commit, which removes the runs and values that an interrupted flush or merge has left. */
     private boolean mayHaveOrphans = true;
 
     private RunFile(RecordFile store, int partitions, FilterCache filters, Guard guard) {
+        // A copy has negative versions until it is finished.
         if (store.extent().version() < 0) {
             throw new IllegalStateException("it has lost its end, and is at a version from before it was complete");
         }
@@ -150,6 +157,7 @@ public final class RunFile {
     /** The contents after the last commit. The caller must close it. */
     public Snapshot snapshot() {
         Snapshot snapshot = current;
+        // This fails only if a commit has just replaced and released the snapshot.
         while (!snapshot.retain()) {
             snapshot = current;
         }
@@ -225,6 +233,7 @@ public final class RunFile {
             manifest.write(store);
             store.commit();
             current = new Snapshot(store, manifest, oldTree, passedRemovals);
+            // Releases this file's own reference. Readers may still hold theirs.
             before.close();
         });
     }

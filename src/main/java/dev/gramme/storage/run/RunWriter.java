@@ -34,8 +34,11 @@ final class RunWriter {
     private final LongStream.Builder filterHandles = LongStream.builder();
     private int filters;
 
+    /** The earliest deadline in each group of {@link Deadlines}, so that searches can skip the run. */
     private final Map<Integer, Long> earliest = new HashMap<>();
+    /** One bit for each {@link Section} that has entries. */
     private int sections;
+
     private long weight;
 
     RunWriter(RunFile file) {
@@ -60,6 +63,7 @@ final class RunWriter {
             throw new IllegalArgumentException("the key " + RecordFormat.fingerprint(entry.key()) + " is out of order");
         }
         int shared = Arrays.mismatch(lastKey, entry.key());
+        // The first byte of a key is its section, so this entry begins a new one.
         if (shared == 0) {
             endBlock(section.start());
             compression.forgetFailures();

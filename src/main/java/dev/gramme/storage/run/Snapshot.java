@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * number of threads may read it at once, without a lock. Reads throw a {@link StoreBrokenException} at damage.
  *
  * <p>A parameter {@code record} is one of the {@link RecordKeys}.
+ *
+ * <p>A parameter {@code key} or {@code from} is the key of a run's entry, which begins with its {@link Section}. A
+ * <em>sorted record</em> is a key with a sort key.
  */
 public final class Snapshot implements AutoCloseable {
     private final RecordFile store;

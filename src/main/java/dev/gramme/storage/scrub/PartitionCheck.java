@@ -89,12 +89,13 @@ final class PartitionCheck implements ScrubTask {
                 }
             }
         } catch (NoSuchFileException missing) {
-            return quarantine(0, -1, "the file " + path + " is missing", missing);
+            return quarantine(/* bytesRead= */ 0, /* offset= */ -1, "the file " + path + " is missing", missing);
         } catch (IOException failure) {
             throw new UncheckedIOException(path + " could not be opened for the scrub", failure);
         }
     }
 
+    /** @param offset where in the file the damage is; -1 if that is not known */
     private ScrubSlice quarantine(long bytesRead, long offset, String what, Exception cause) {
         String where = offset < 0 ? "" : " (found by the scrub at byte " + offset + ")";
         files.quarantine().replaceDamaged(partition, new StoreBrokenException(what + where, cause));
@@ -108,7 +109,7 @@ final class PartitionCheck implements ScrubTask {
                     + ", and should have at least " + validExtent);
         }
         if (file == null) {
-            return ScrubSlice.sound(0, bytes.bytesRead(), false);
+            return ScrubSlice.sound(/* records= */ 0, bytes.bytesRead(), /* more= */ false);
         }
         try (Snapshot snapshot = file.snapshot()) {
             return read(snapshot, bytes);
@@ -119,7 +120,7 @@ final class PartitionCheck implements ScrubTask {
         long end = bytes.bytesRead() + SLICE_BYTES;
         long records = firstLeaf < MerkleTree.LEAVES ? readRecords(file, bytes, end) : 0;
         if (firstLeaf < MerkleTree.LEAVES) {
-            return ScrubSlice.sound(records, bytes.bytesRead(), true);
+            return ScrubSlice.sound(records, bytes.bytesRead(), /* more= */ true);
         }
         String mismatch = indexCheck.read(file, bytes, end);
         if (mismatch != null) {

@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * Reads everything on the disk to find damage, in a thread of its own. The regular scrub reads one part after another,
  * evenly spread so that each is read once per interval, and resumes after a restart. An operator can also request all
  * parts at once.
+ *
+ * <p>A <em>part</em> is one partition's file, the hints, the log, or the metadata files. It is read in short
+ * <em>slices</em>, with pauses between them.
  */
 public final class Scrub implements Runnable {
     private static final System.Logger LOG = System.getLogger(Scrub.class.getName());
@@ -49,7 +52,10 @@ public final class Scrub implements Runnable {
     /** The same for the regular scrub, since its first part. */
     private boolean isRegularWhole = true;
 
-    /** Only this scrub's thread changes it. */
+    /**
+     * The progress: the next part, when the previous one was read, and when all were last read without a failure. Only
+     * this scrub's thread changes it.
+     */
     private volatile ScrubMark mark;
     /** The mark that the file has. Only this scrub's thread uses it. */
     private ScrubMark saved;
@@ -174,6 +180,7 @@ public final class Scrub implements Runnable {
         if (!stopping) {
             long now = System.currentTimeMillis();
             int next = (mark.next() + 1) % parts;
+            // Part 0 begins a new pass. A pass counts as complete only if none of its parts failed.
             isRegularWhole = isRead && (mark.next() == 0 || isRegularWhole);
             mark = new ScrubMark(next, now, next == 0 && isRegularWhole ? now : mark.completeMillis());
         }
