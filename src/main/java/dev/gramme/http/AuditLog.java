@@ -45,7 +45,9 @@ public class AuditLog implements MeterBinder {
     private static final int MAX_REMEMBERED_BODY_BYTES = 1_000;
 
     private final Routes routes = new Routes();
+    /** Limits the lines about refused requests of all unauthenticated senders together. */
     private final RefusalBudget ofStrangers = new RefusalBudget(System.nanoTime());
+
     private final ArrayDeque<AuditEntries.Entry> latest = new ArrayDeque<>();
     private final RestoreLines restoreLines = new RestoreLines();
     private final LongAdder refusedCredentials = new LongAdder();
@@ -85,6 +87,7 @@ public class AuditLog implements MeterBinder {
     public void logRefusal(RoutingContext http, int status, String why) {
         Client client = Client.of(http);
         count(status, client != null);
+        // Negative if this refusal gets no line; otherwise the number of those that got none since the last line.
         long leftOut = (client == null ? ofStrangers : client.refusals()).take(System.nanoTime());
         if (leftOut >= 0) {
             JsonObject line = line(http, status).put("why", bounded(why));

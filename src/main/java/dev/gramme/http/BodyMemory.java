@@ -54,7 +54,7 @@ public final class BodyMemory {
 
     /** Begins a request, whose share must be released in the end. */
     public Share open() {
-        return new Share(writes, null);
+        return new Share(writes, /* first= */ null);
     }
 
     Share open(RoutingContext http) {
@@ -63,7 +63,7 @@ public final class BodyMemory {
         return share;
     }
 
-    /** Whether a body of this size could never be countedBytes in full. */
+    /** Whether a body of this size is larger than the writers' whole budget. */
     boolean isBeyondLimit(long size) {
         return size > writes.maxBytes();
     }
@@ -109,9 +109,12 @@ public final class BodyMemory {
     public final class Share implements Reservation {
         private final MemoryPool pool;
 
-        /** The share with which the request began. */
+        /**
+         * The share with which the request began, possibly this one. It stands for the request in {@link #oversized}.
+         */
         private final Share first;
 
+        /** The request's second share; null until it is asked for. It is released together with this one. */
         private @Nullable Share ofAnswer;
 
         /** The sum of the request's reservations. */
@@ -120,7 +123,10 @@ public final class BodyMemory {
         /** The amount that the pool is charged for them: see {@link #countOf}. */
         private long countedBytes;
 
+        /** The part of {@link #neededBytes} that {@link #takeBody} has reserved. */
         private long bodyBytes;
+
+        /** The sum of all that {@link #takeItem} has granted. */
         private long itemBytes;
 
         /** Whether the pool has granted this share something, which entitles it to overdraw. */
@@ -158,7 +164,12 @@ public final class BodyMemory {
             return ofAnswer == null ? pool : ofAnswer.pool;
         }
 
-        /** @throws ProblemException if the answer to a read is large, and too many wait for their clients already */
+        /**
+         * Refuses a large answer while the answers that clients have not read yet exceed the pool's budget. A request
+         * that has passed this check once always passes.
+         *
+         * @throws ProblemException if the answer is refused
+         */
         public void requireRoomToSend(Reply answer) {
             if (answer.size() > SMALL_BYTES && !maySend && pool.isFlooded()) {
                 throw exhausted();
@@ -176,6 +187,11 @@ public final class BodyMemory {
             return take(size, hasCounted);
         }
 
+        /**
+         * Reserves {@code size} more bytes, or returns false and reserves nothing. The pool is charged only for the
+         * growth of {@link #countOf}. A request that needs more than the pool grants to one share must also become the
+         * node's oversized request, and from then on gets whatever it asks for.
+         */
         private boolean take(long size, boolean mayOverdraw) {
             long total = neededBytes + size;
             long more = countOf(total) - countedBytes;
@@ -197,7 +213,10 @@ public final class BodyMemory {
             return true;
         }
 
-        /** Rounds up, so that a parser's many small steps seldom need the pool's lock. */
+        /**
+         * Returns the pool's charge for reservations of {@code total} bytes: nothing if they are small, and never more
+         * than it grants to one share. It rounds up, so that a parser's many small steps seldom need the pool's lock.
+         */
         private long countOf(long total) {
             return total <= SMALL_BYTES
                     ? 0
@@ -210,8 +229,9 @@ public final class BodyMemory {
         }
 
         /**
-         * Takes memory for one of several items, of which the later ones can wait for the client's next request. So it
-         * also returns false if the earlier ones have used up the share.
+         * Takes memory for one of several items of an answer, of which the later ones can wait for the client's next
+         * request. Only the first item may exceed what the pool grants to one share; for later ones this returns false
+         * instead.
          */
         public synchronized boolean takeItem(long size) {
             boolean fits = (itemBytes == 0 || itemBytes + size <= pool.maxShareBytes()) && take(size);
@@ -219,7 +239,10 @@ public final class BodyMemory {
             return fits;
         }
 
-        /** Takes what is still missing for a body of this size. It never overdraws, because its client may be slow. */
+        /**
+         * Reserves memory for the body, whose total size so far is {@code size}. It never overdraws the pool, because a
+         * slow client would keep that exemption from all others.
+         */
         synchronized boolean takeBody(long size) {
             boolean fits = size <= bodyBytes || take(size - bodyBytes, /* mayOverdraw= */ false);
             bodyBytes = fits ? Math.max(bodyBytes, size) : bodyBytes;
@@ -228,7 +251,7 @@ public final class BodyMemory {
 
         @Override
         public Reservation part(long fullBytes) {
-            return new ReservedPart(this, null, fullBytes);
+            return new ReservedPart(this, /* parent= */ null, fullBytes);
         }
 
         synchronized void giveBack(long size) {
@@ -240,7 +263,10 @@ public final class BodyMemory {
             }
         }
 
-        /** Frees the right to overdraw or be oversized while this request waits. It must hold nothing large. */
+        /**
+         * Lets another request overdraw the pool or be oversized. A request calls this before a long wait, when it
+         * holds nothing large.
+         */
         public synchronized void yieldExemptions() {
             if (hasCounted) {
                 pool.ended(this);

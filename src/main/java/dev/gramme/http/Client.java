@@ -37,7 +37,9 @@ public final class Client {
 
     private final List<Grant> grants;
     private final AtomicInteger inFlight = new AtomicInteger();
+    /** For both limits, 0 means unlimited, and the token bucket is then null. */
     private final long requestsPerSecond;
+
     private final long bytesPerSecond;
     private final @Nullable TokenBucket requests;
     private final @Nullable TokenBucket bytes;
@@ -66,7 +68,7 @@ public final class Client {
         return new Client("token of " + subject, "the token of " + subject, grants, nowNanos);
     }
 
-    /** The highest limit; 0 if one of the grants has none. */
+    /** Returns the most generous limit among the grants; 0, which means unlimited, if one of them has no limit. */
     private long highest(ToLongFunction<Grant> limit) {
         return grants.stream().mapToLong(limit).anyMatch(each -> each == 0)
                 ? 0
@@ -78,7 +80,7 @@ public final class Client {
         return name;
     }
 
-    /** Its lines in the audit log about refused requests. */
+    /** Limits the lines that this client's refused requests add to the audit log. */
     RefusalBudget refusals() {
         return refusals;
     }
@@ -92,7 +94,7 @@ public final class Client {
         return http.get(CLIENT);
     }
 
-    /** Notes that this client sent the request. */
+    /** Attaches this client to the request, for {@link #of}. */
     public void sent(RoutingContext http) {
         http.put(CLIENT, this);
     }
@@ -121,7 +123,10 @@ public final class Client {
         return false;
     }
 
-    /** For the bucket of a table, the table's name decides, as it does in DynamoDB's API. */
+    /**
+     * Returns the name by which grants refer to a bucket: for the bucket of a DynamoDB table, the table's name, and
+     * otherwise its own.
+     */
     private String nameInGrants(String bucket) {
         return TableBuckets.tableOf(
                 bucket,
@@ -167,6 +172,7 @@ public final class Client {
         return may(right, bucket) || !prefixes(needed(right, bucket), bucket).isEmpty();
     }
 
+    /** Returns the key prefixes to which grants limit this permission in the bucket. */
     private List<String> prefixes(Right right, String bucket) {
         return grants.stream()
                 .flatMap(grant -> grant.prefixes(right, nameInGrants(bucket)).stream())
@@ -202,9 +208,10 @@ public final class Client {
     }
 
     /**
-     * Begins a request. {@link #end} must follow.
+     * Admits a request. {@link #end} must follow exactly once, unless this throws. The request's bytes are charged only
+     * at its end, so they delay the client's later requests.
      *
-     * @throws ProblemException if the client has used up what it may use
+     * @throws ProblemException (429) if the client is over a rate limit, or has too many requests in flight
      */
     public void begin(long nowNanos) {
         long waitNanos = Math.max(

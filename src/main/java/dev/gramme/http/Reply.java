@@ -31,9 +31,14 @@ public final class Reply {
 
     private final int status;
     private final Ending ending;
+    /** Names and values, alternating. */
     private final List<String> headers = new ArrayList<>(16);
+
     private @Nullable Chunks body;
+    /** Sends a large body, and counts its memory until the client has taken it; null for a small body. */
     private @Nullable UnsentAnswer unsent;
+
+    /** Null unless the response stays open after this body: see {@link #continuedBy}. */
     private @Nullable Runnable continuation;
 
     private Reply(int status, Ending ending) {
@@ -54,6 +59,7 @@ public final class Reply {
                 .header(HttpHeaders.CACHE_CONTROL, "no-cache");
     }
 
+    /** Adds a header. Like the other setters, it changes this reply and returns it. */
     public Reply header(String name, String value) {
         headers.add(name);
         headers.add(value);
@@ -123,7 +129,7 @@ public final class Reply {
         appendTo(response);
     }
 
-    /** Writes the body of an answer whose head is written. */
+    /** Writes the body to a response whose head is written. Afterwards this reply no longer has a body. */
     public void appendTo(HttpServerResponse response) {
         Runnable next = continuation;
         Future<Void> sent = send(response, next == null);

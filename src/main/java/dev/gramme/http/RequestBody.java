@@ -30,9 +30,14 @@ public final class RequestBody {
     private final long deadlineNanos;
     private final ProblemKind tooLarge;
     private final UniEmitter<? super Bytes> emitter;
+    /** The first chunk. A body that has no other is copied only once, at its end. */
     private @Nullable Buffer first;
+
+    /** All chunks so far, in the first {@link #size} bytes; null until there is a second chunk. */
     private byte @Nullable [] joined;
+
     private int size;
+    /** Whether the emitter has its result. Later events are ignored. */
     private boolean done;
 
     private RequestBody(
@@ -48,6 +53,7 @@ public final class RequestBody {
     /**
      * Reads the body. Call this once, on the request's event loop, before any byte of the body was handled.
      *
+     * @param maxMillis the time for the whole body. There is no timer: it is checked whenever a chunk arrives
      * @param tooLarge the problem for a body of more than {@code maxBytes}
      */
     public static Uni<Bytes> read(RoutingContext http, int maxBytes, int maxMillis, ProblemKind tooLarge) {
@@ -88,7 +94,7 @@ public final class RequestBody {
                 ? Uni.createFrom().item(conversion)
                 : Uni.createFrom()
                         .completionStage(() -> http.vertx()
-                                .executeBlocking(conversion::get, false)
+                                .executeBlocking(conversion::get, /* ordered= */ false)
                                 .toCompletionStage());
     }
 
@@ -184,6 +190,7 @@ public final class RequestBody {
                 request.connection().close();
             }
         });
+        // The request has its answer already, so a broken connection is of no interest.
         request.exceptionHandler(ignored -> discarded[0] = 0);
         request.resume();
     }

@@ -32,7 +32,9 @@ import org.jspecify.annotations.Nullable;
 public class RequestRunner {
     private static final String DYNAMODB_METERS = "gramme.dynamodb-meters";
 
+    /** By the ordinal of the {@link MeasuredOperation}. */
     private final OperationMeters[] meters;
+
     private final Map<String, OperationMeters> dynamoDbMeters = new ConcurrentHashMap<>();
     private final MeterRegistry registry;
     private final RequestSpans spans;
@@ -82,7 +84,8 @@ public class RequestRunner {
     public Uni<Reply> run(MeasuredOperation operation, RoutingContext http, Supplier<Uni<Reply>> work) {
         BodyMemory.Share share = bodyMemory.open(http);
         long announced = RequestBody.announcedBytes(http.request());
-        // The operation refuses a body beyond the limit, or counts it as it arrives.
+        // Reserves the announced size up front, so that a request without room is refused before its body is read. A
+        // body above the whole budget is left to the operation, which refuses it or counts it as it arrives.
         boolean hasRoom = bodyMemory.isBeyondLimit(announced) || share.takeBody(announced);
         return measure(operation, http, () -> {
                     if (!hasRoom) {
@@ -93,6 +96,7 @@ public class RequestRunner {
                 })
                 .onTermination()
                 .invoke((reply, failure, isCancelled) -> {
+                    // A large answer releases the share itself, once the connection has copied it.
                     if (reply == null || !reply.holdsMemory()) {
                         share.release();
                     }
@@ -104,9 +108,10 @@ public class RequestRunner {
         return run(operation, http, () -> Uni.createFrom().item(() -> Reply.json(200, json.get())));
     }
 
+    /** Hands the request's memory over to a large answer, so that it stays counted while the answer is sent. */
     private void countUntilSent(Reply reply, BodyMemory.Share share, RoutingContext http) {
         if (reply.size() > BodyMemory.SMALL_BYTES) {
-            // Only the answer to a read can be withheld.
+            // Only the answer to a read may be replaced by a 503. A write has already taken effect.
             if (http.request().method() == HttpMethod.GET) {
                 share.forReads().requireRoomToSend(reply);
             }
@@ -114,6 +119,10 @@ public class RequestRunner {
         }
     }
 
+    /**
+     * Applies the client's rate limits, runs the work, and turns a failure into an answer. Each path calls
+     * {@link #count} exactly once.
+     */
     private Uni<Reply> measure(MeasuredOperation operation, RoutingContext http, Supplier<Uni<Reply>> work) {
         RequestTrace trace = RequestTrace.begin(System.nanoTime());
         String uri = KeyPathFilter.uri(http);
@@ -135,13 +144,16 @@ public class RequestRunner {
             return Uni.createFrom().item(ended(operation, trace, http, client, failed(http, e, uri)));
         }
         return replies.onCancellation()
-                .invoke(() -> count(operation, trace, http, client, null))
+                .invoke(() -> count(operation, trace, http, client, /* reply= */ null))
                 .onItemOrFailure()
                 .transform((reply, failure) ->
                         ended(operation, trace, http, client, failure == null ? reply : failed(http, failure, uri)));
     }
 
-    /** Logs a missing permission that only the resource could detect, as for the prefix of a listing. */
+    /**
+     * Turns a failure into an answer. It also logs a missing permission that the access filter could not detect, as for
+     * the prefix of a listing.
+     */
     private Reply failed(RoutingContext http, Throwable failure, String uri) {
         if (failure instanceof ProblemException refusal && refusal.problem().kind() == ProblemKind.RIGHT_MISSING) {
             auditLog.logRefusal(
@@ -150,7 +162,12 @@ public class RequestRunner {
         return ProblemReply.of(failure, uri);
     }
 
-    /** Counts a request that is answered, or whose client has closed its connection before the answer. */
+    /**
+     * Records the end of a request in the metrics, the trace and the client's rate limits.
+     *
+     * @param client null unless {@link Client#begin} has succeeded for this request
+     * @param reply null if the client has closed its connection before the answer
+     */
     private void count(
             MeasuredOperation operation,
             RequestTrace trace,

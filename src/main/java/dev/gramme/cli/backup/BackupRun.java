@@ -38,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  * ({@link SnapshotClient}), so that no transaction is half in the backup. If a snapshot fails, it is taken again.
  */
 final class BackupRun {
+    /** The pause before partitions that could not be read completely are read again. */
     private static final long SECOND_TRY_MILLIS = 2_000;
     /** Enough attempts to wait until a snapshot that a killed backup has left on the nodes expires. */
     private static final int MAX_SNAPSHOT_ATTEMPTS = 8;
@@ -47,7 +48,9 @@ final class BackupRun {
 
     private final RestClient restClient;
     private final Archive archive;
+    /** Whether to back up only the partitions of one node ({@code --node}). */
     private final boolean nodeAlone;
+
     private final int concurrency;
     private final Instant began = Instant.now();
     private final long beganNanos = System.nanoTime();
@@ -58,9 +61,15 @@ final class BackupRun {
     /** The sizes of the new files, by their names. */
     private final Map<String, Long> created = new TreeMap<>();
 
+    /** The partitions to back up. */
     private final BitSet wanted = new BitSet();
+
+    /** The members that answered the last {@link #askMembers}. */
     private List<BackupSource> sources;
+
+    /** The cluster's name, ring and buckets, as one member has reported them. */
     private BackupOverview overview;
+
     private boolean hasAllMembers;
 
     /** @param incomplete the partitions that may lack records */
@@ -90,6 +99,7 @@ final class BackupRun {
             System.err.println("gramme: warning: the file system of " + archive + " can't fsync directories."
                     + " If its machine loses power in the next minute, back up again");
         }
+        // The partitions whose owners changed during the read, and those that no owner delivered.
         BitSet incomplete = backup.moved();
         incomplete.or(backup.missing(wanted));
         Manifest manifest = new Manifest(
@@ -141,6 +151,7 @@ final class BackupRun {
         if (!again.isEmpty()) {
             // Perhaps the ring changed, or a node was restarting: try once more, with the current members.
             Thread.sleep(SECOND_TRY_MILLIS);
+            // If everything is read again, it no longer matters which members were missing the first time.
             if (again.equals(wanted)) {
                 unanswered.clear();
             }
@@ -150,6 +161,9 @@ final class BackupRun {
         return backup;
     }
 
+    /**
+     * Reads the partitions that {@code backup} does not have completely yet. Returns those that are still incomplete.
+     */
     private BitSet read(ParallelBackup backup) throws IOException, InterruptedException {
         BitSet again = backup.run(wanted, sources, hasAllMembers, concurrency, () -> line.show(backup.progress()));
         created.putAll(backup.newFiles());
@@ -158,7 +172,10 @@ final class BackupRun {
 
     /**
      * Copies from a snapshot. Nodes need memory for as long as they keep one, so if much may have to be copied, an
-     * ordinary copy comes first. Then only the changes since are read from the snapshot.
+     * ordinary copy comes first. Its result is not used directly: it saves summaries of its files in {@code previous},
+     * through which the read of the snapshot finds these files and fetches only the changes since.
+     *
+     * @param isFirst whether the archive has no backup yet
      */
     private ParallelBackup copySnapshot(PreviousBackup previous, boolean isFirst, Location.Lock lock)
             throws IOException, InterruptedException {
@@ -173,9 +190,12 @@ final class BackupRun {
             sources = askMembers();
             overview = sources.getFirst().overview();
             ParallelBackup backup = new ParallelBackup(archive, overview.partitions(), previous, fetched);
+            // Empty as long as all is well.
             String failure;
             try (SnapshotClient snapshot = new SnapshotClient(sources)) {
                 failure = snapshot.take();
+                // For the next attempt: if the snapshot was taken but fails later, the read may have been too long for
+                // it.
                 needsOrdinaryCopy = failure.isEmpty();
                 if (failure.isEmpty()) {
                     read(backup);
@@ -185,6 +205,7 @@ final class BackupRun {
             if (failure.isEmpty()) {
                 return backup;
             }
+            // Keeps the whole files that the next attempt can build on.
             deleteCreatedExcept(previous.summarised().stream(), lock);
             if (attempt == MAX_SNAPSHOT_ATTEMPTS) {
                 throw new IOException(
@@ -219,6 +240,7 @@ final class BackupRun {
     }
 
     private BackupManifest content(ParallelBackup backup, boolean isConsistent, boolean isIncomplete) {
+        // Without a snapshot, a transaction that ran during the backup may be in it only in part.
         boolean duringTransactions = !isConsistent
                 && overview.buckets().stream().anyMatch(bucket -> "strong".equals(bucket.consistency()))
                 && sources.stream().anyMatch(source -> source.hasSeenTransactionSince(beganNanos));
@@ -245,7 +267,10 @@ final class BackupRun {
                 files);
     }
 
-    /** Deletes the files that this run has written and no longer needs, for example after a failed snapshot. */
+    /**
+     * Deletes the files that this run has written and no longer needs, for example after a failed snapshot. It throws
+     * instead if the archive's lock has been lost.
+     */
     private void deleteCreatedExcept(Stream<String> needed, Location.Lock lock)
             throws IOException, InterruptedException {
         Set<String> superseded = new HashSet<>(created.keySet());

@@ -58,13 +58,17 @@ final class BackupSource {
 
     private final RecentRoots recentRoots;
     private final LongSupplier nanoClock;
-    /** Not a monitor, because a virtual thread that waits in one occupies its carrier thread. */
+    /**
+     * Guards the next three fields. Not a monitor, because a virtual thread that waits in one occupies its carrier
+     * thread.
+     */
     private final ReentrantLock checkingHints = new ReentrantLock();
 
+    /** Whether the node has reported hints. Once it has, it is not asked again, and this stays true. */
     private boolean hasHints;
     /** When the node was last asked whether it stores hints. */
     private long hintsCheckedNanos;
-    /** Whether it answered then. */
+    /** Whether it answered then. If not, it is assumed to have hints. */
     private boolean hintsKnown = true;
 
     private volatile @Nullable Silence silence;
@@ -129,11 +133,15 @@ final class BackupSource {
         return node;
     }
 
-    /** From now on, strong keys come only from the snapshot. */
+    /**
+     * Makes this source part of a consistent backup. From now on it returns the keys of strong buckets only from the
+     * node's snapshot, and leaves them out if the node has none. Other keys are returned either way.
+     */
     void use(SnapshotAttempt taken) {
         snapshot = taken;
     }
 
+    /** Whether the backup is a consistent one, and this node has succeeded in taking its snapshot. */
     boolean hasSnapshot() {
         return snapshot instanceof SnapshotAttempt taken && taken.participants().contains(id());
     }
@@ -146,7 +154,10 @@ final class BackupSource {
         return node.get("/v1/backup", BackupOverview.class);
     }
 
-    /** Whether the node has seen a transaction since then. If it is silent, the other owners have seen it too. */
+    /**
+     * Whether the node has seen a partly written transaction since then. A node that does not answer counts as false,
+     * because the other owners of the keys have seen the same transactions.
+     */
     boolean hasSeenTransactionSince(long sinceNanos) {
         try {
             Long millis = askOverview().millisSinceTransaction();
@@ -182,9 +193,11 @@ final class BackupSource {
     }
 
     /**
-     * Returns the root of the partition's Merkle tree as it was a few seconds ago, or as it is now. This takes a few
-     * requests for all partitions together. Use it only if no member has hints, because hints must be read before the
-     * root.
+     * Returns the root of the partition's Merkle tree, which may be a few seconds old. It is cheaper than
+     * {@link #root}, because one request fetches the roots of all partitions.
+     *
+     * <p>Use it only if no member has hints. A hint that was delivered after the root was taken, but before the hints
+     * were read, would be in neither.
      */
     long recentRoot(int partition, int partitions) throws UnavailableException {
         PartitionRoot recent = recentRoots.take(partition);
@@ -196,12 +209,16 @@ final class BackupSource {
     }
 
     /**
-     * Asks for the root of the partition's Merkle tree. For a node of an older version, it is computed from the digests
-     * of all records.
+     * Asks for the current root of the partition's Merkle tree. If the node sends none, because it runs an older
+     * version or does not know the root at the moment, it is computed from the digests of all records.
+     *
+     * @param partitions the number of partitions in the ring
      */
     long root(int partition, int partitions) throws UnavailableException {
+        // The flag says whether the node's version supports this request.
         if (overview.roots()) {
             PageClient.Answer answer = fetch(PageRequest.of(partition, "root"));
+            // Called for its fences. The root itself is in a header.
             page(partition, answer);
             String root = answer.header(ROOT);
             if (root.matches("[0-9a-f]{1,16}")) {
@@ -240,7 +257,7 @@ final class BackupSource {
                 hasSnapshot() ? PageRequest.ofSnapshot(partition, leaves) : PageRequest.ofStates(partition, leaves));
     }
 
-    /** Reads the hints for keys of the partition. */
+    /** Reads the hints for keys of the partition. A consistent backup leaves out those for strong keys. */
     BackupPage hints(int partition) throws UnavailableException {
         BackupPage page = page(partition, fetch(PageRequest.of(partition, "hints")));
         return snapshot == null
@@ -260,12 +277,15 @@ final class BackupSource {
 
     /** Iterates over records, and fetches the next page when it is needed. */
     final class Cursor {
+        /** The request for the first page. Those for later pages are derived from it. */
         private final PageRequest first;
+
         private List<Message.KeyState> records = List.of();
         private int taken;
         /** The position of the next page: empty for the first one, and null after the last one. */
         private @Nullable String next = "";
 
+        /** The key that was returned last, to check the order. */
         private @Nullable Key last;
 
         private Cursor(PageRequest first) {
@@ -280,6 +300,7 @@ final class BackupSource {
                 }
                 PageClient.Answer answer = fetch(first.next(next));
                 BackupPage page = page(first.partition(), answer);
+                // A node without a snapshot must not contribute strong keys to a consistent backup.
                 records = snapshot == null || hasSnapshot()
                         ? page.records()
                         : SnapshotAttempt.withoutStrongKeys(page.records());
@@ -303,6 +324,7 @@ final class BackupSource {
         }
     }
 
+    /** Reads the three fences of an answer. A missing header counts as 0, which is older than any purge. */
     private static PageFences fencesIn(HttpHeaders answer) {
         return new PageFences(
                 answer.firstValueAsLong("Gramme-Stamp").orElse(0),
@@ -314,6 +336,7 @@ final class BackupSource {
         fences.merge(partition, ofAnswer, PageFences::with);
     }
 
+    /** Decodes an answer, and adds its fences to those of the partition. */
     private BackupPage page(int partition, PageClient.Answer answer) throws UnavailableException {
         noteFences(partition, fencesIn(answer.headers()));
         try {
@@ -323,6 +346,11 @@ final class BackupSource {
         }
     }
 
+    /**
+     * Returns the node's answer, which has the status 200. A 5xx status or a missing answer is retried, up to
+     * {@link #TRIES} in all. A 429 is waited out without using up a try, and any other status fails at once. If the
+     * last try gets no answer, all requests fail without being sent for the next {@link #SILENCE_NANOS}.
+     */
     private PageClient.Answer fetch(PageRequest request) throws UnavailableException {
         Silence before = silence;
         if (before != null && nanoClock.getAsLong() - before.sinceNanos() < SILENCE_NANOS) {

@@ -77,7 +77,11 @@ final class PageClient {
         this.supportsBatches = supportsBatches;
     }
 
-    /** @throws dev.gramme.cli.RestClient.RequestFailedException if the node does not answer */
+    /**
+     * Returns the answer, whatever its status. A request whose answer may be large is sent by itself.
+     *
+     * @throws dev.gramme.cli.RestClient.RequestFailedException if the node does not answer
+     */
     Answer ask(PageRequest request) {
         if (!supportsBatches || !request.isSmall()) {
             return new Answer(get(request.path()));
@@ -119,7 +123,8 @@ final class PageClient {
             List<Answer> answers = sent.size() == 1
                     ? List.of(new Answer(get(sent.getFirst().request.path())))
                     : answers(get(path.toString()), sent.size());
-            // The node may have left out the last ones. Those are sent again.
+            // Only the holder of the lock removes from the queue, so its first entries are still those that were sent.
+            // The node may have left out the last answers. Their requests stay in the queue, and are sent again.
             answers.forEach(answer -> queue.remove().answer = answer);
         } catch (RestClient.RequestFailedException e) {
             sent.forEach(each -> queue.remove().failure = e);

@@ -38,6 +38,7 @@ final class ParallelBackup {
     private final PreviousBackup previous;
     private final LongAdder fetched;
     private final long startNanos = System.nanoTime();
+    /** The partitions that some owner has delivered, empty ones included. Each result is that of {@link #reads}. */
     private final SortedMap<Integer, PartitionBackup.Result> results = new TreeMap<>();
     /** The best read of each partition so far, whether or not it has a result. */
     private final SortedMap<Integer, PartitionBackup> reads = new TreeMap<>();
@@ -75,6 +76,7 @@ final class ParallelBackup {
             unfinished(requested).stream().forEach(waiting::add);
         }
         Semaphore copies = new Semaphore(concurrency);
+        // The flag pages() says whether a node accepts batched requests.
         boolean together = members.stream().allMatch(member -> member.overview().pages());
         int threads = together ? Math.max(concurrency, COMPARED_AT_ONCE) : concurrency;
         Workers.run(threads, Thread.ofVirtual(), () -> work(waiting, members, allMembers, copies), show);
@@ -89,6 +91,7 @@ final class ParallelBackup {
         return unfinished(requested);
     }
 
+    /** Returns the partitions that have no result, or one that may lack the records of an owner. */
     private synchronized BitSet unfinished(BitSet requested) {
         BitSet unfinished = missing(requested);
         unfinished.or(partitionsWhere(read -> read.isMoved() || read.ownerMissing()));
@@ -110,6 +113,7 @@ final class ParallelBackup {
         return partitionsWhere(PartitionBackup::isMoved);
     }
 
+    /** Considers only the partitions that have a result. */
     private BitSet partitionsWhere(Predicate<PartitionBackup> condition) {
         BitSet found = new BitSet();
         reads.forEach((number, read) -> found.set(number, results.containsKey(number) && condition.test(read)));
@@ -129,6 +133,7 @@ final class ParallelBackup {
             } catch (RuntimeException | Error e) {
                 failure.compareAndSet(null, new IOException(e.toString(), e));
             } finally {
+                // Only after a failure is recorded, so that the next holder of the permit begins no useless copy.
                 partition.releasePermit();
             }
         }

@@ -39,11 +39,14 @@ final class ParallelRestore {
     private final @Nullable RestoreProgress progress;
     private final KeptKeys kept;
     private final Duration giveUp;
+    /** For each file, its fence, which measures its age, and whether the nodes store it or only read it back. */
     private final Function<BackupManifest.File, RestoreOptions> options;
+
     private final LongAdder records = new LongAdder();
     private final LongAdder bytes = new LongAdder();
     private final long startNanos = System.nanoTime();
     private final AtomicReference<@Nullable String> failure = new AtomicReference<>();
+    /** The records in the files that an interrupted run has sent already. */
     private long recordsBefore;
 
     /** @param progress null to send all files, and to save no progress */
@@ -76,6 +79,7 @@ final class ParallelRestore {
                 .toList();
     }
 
+    /** Returns a client for the members that accept the file; empty if it is too old for all of them. */
     private Optional<RestClient> receivers(BackupManifest.File file) {
         return target.receivers().accepting(options.apply(file).fence(), file.partition(), manifest.partitions());
     }
@@ -118,11 +122,16 @@ final class ParallelRestore {
 
     private void send(BackupManifest.File file) throws IOException {
         backup.read(file, (page, read) -> route(file, page, read));
+        // The writes of committed transactions that had not reached their keys when the backup was made. Each gets its
+        // own page, because together they may be too large for one.
         for (Message.KeyState completed : plan.completions(file.partition(), manifest.partitions())) {
-            send(file, new BackupPage(true, List.of(completed), true).encode());
+            send(file, new BackupPage(/* states= */ true, List.of(completed), /* complete= */ true).encode());
         }
     }
 
+    /**
+     * Sends the records of a page that the plan keeps. If it changes none, the bytes {@code read} are sent as they are.
+     */
     private void route(BackupManifest.File file, BackupPage page, byte[] read) throws IOException {
         List<Message.KeyState> routed = plan.route(page.records(), manifest.partitions());
         if (!routed.isEmpty()) {

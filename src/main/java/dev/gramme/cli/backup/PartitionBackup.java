@@ -39,8 +39,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class PartitionBackup {
     /**
-     * How often to read a partition while one node has purged tombstones that another still has
-     * ({@link PageFences#isTorn}). If that persists, an owner may be running on an older copy of its disk.
+     * How often to read a partition while the read is <em>torn</em>: one node had purged tombstones that another still
+     * had ({@link PageFences#isTorn}). If that persists, an owner may be running on an older copy of its disk.
      */
     static final int MAX_ATTEMPTS = 3;
 
@@ -58,7 +58,10 @@ final class PartitionBackup {
     private boolean ownerMissing;
     private boolean moved;
     private Permit permit = Permit.NONE;
-    /** The owners that have not failed, in groups of which only one must be read. */
+    /**
+     * The owners that have not failed, in groups of which only one must be read. {@link #fetch} removes failed owners
+     * from these very lists, so that {@link #contributors} leaves them out.
+     */
     private List<List<BackupSource>> groups = List.of();
 
     /**
@@ -115,7 +118,10 @@ final class PartitionBackup {
         return created;
     }
 
-    /** Returns the fence for the manifest, which tells a restore how old the records are compared with purges. */
+    /**
+     * Returns the fence for the manifest: a number that tells a restore how old the records are compared with purges of
+     * tombstones. It may be higher, which keeps the backup restorable for longer, if every member delivered all it had.
+     */
     private long fence() {
         return fences().fence(allMembers && !hintsMissing && !ownerMissing);
     }
@@ -140,9 +146,9 @@ final class PartitionBackup {
     }
 
     /**
-     * Call {@link #releasePermit} afterwards.
+     * Backs up the partition. Call {@link #releasePermit} afterwards, also after an exception.
      *
-     * @return null if no owner answers, or if the whole backup has failed
+     * @return null if no owner could be read, or if the whole backup has failed
      */
     @Nullable
     Result run() throws IOException {
@@ -154,7 +160,10 @@ final class PartitionBackup {
         return result;
     }
 
-    /** Lets another partition be copied. If this one failed, {@code hasFailed} must say so before. */
+    /**
+     * Lets another partition be copied. If this one has failed, make {@code hasFailed} return true first. Otherwise the
+     * partition that gets the permit would begin a useless copy.
+     */
     void releasePermit() {
         if (permit == Permit.HELD) {
             copies.release();
@@ -162,7 +171,8 @@ final class PartitionBackup {
     }
 
     /**
-     * Reads the partition. If the copy has to wait for a permit, which may take minutes, it starts over after the wait.
+     * Reads the partition. If the copy has to wait for a permit, it starts over afterwards, because the wait may take
+     * minutes and the hints and roots are outdated by then.
      */
     private @Nullable Result read() throws IOException {
         Result result = attempt();
@@ -178,11 +188,17 @@ final class PartitionBackup {
         return result;
     }
 
-    /** @return null also if the copy has to wait */
+    /**
+     * Carries out the steps in the class comment once, without waiting for a permit.
+     *
+     * @return null if a permit is needed and none is free, in which case {@link #permit} is {@code AWAITED}; otherwise
+     *     null means that no owner could be read, or that the whole backup has failed
+     */
     private @Nullable Result attempt() throws IOException {
         members.forEach(member -> member.beginAttempt(partition));
         boolean mayBeHinted = members.stream().anyMatch(BackupSource::mayHaveHints);
         SortedMap<Key, VersionSet> hints = mayBeHinted ? hints() : new TreeMap<>();
+        // Cached roots will do only without hints: with them, the roots must be read after the hints.
         Map<Long, List<BackupSource>> byRoot = owners(/* recent= */ !mayBeHinted);
         if (byRoot.size() > 1 && !mayBeHinted) {
             // Perhaps the owners differ only because a write came between their answers.
@@ -203,6 +219,7 @@ final class PartitionBackup {
         }
         PartitionChanges changes =
                 PartitionChanges.find(partition, partitions, previous, byRoot.values(), hints.keySet());
+        // Null changes mean that the whole partition must be fetched.
         if ((changes == null || changes.isLarge()) && permit == Permit.NONE) {
             permit = copies.tryAcquire() ? Permit.HELD : Permit.AWAITED;
         }
@@ -253,11 +270,13 @@ final class PartitionBackup {
         return sources.stream().map(BackupSource::id).toList();
     }
 
+    /** Notes a failed owner whose records no other owner is known to have. */
     private void missing(UnavailableException owner) {
         ownerMissing = true;
         failed(owner, "");
     }
 
+    /** Adds a warning about a failed owner, ending with {@code then}. */
     private void failed(UnavailableException owner, String then) {
         moved |= owner.isNotOwner();
         warnings.add("partition " + partition + ": " + owner.getMessage() + then);
@@ -285,8 +304,14 @@ final class PartitionBackup {
         return hints;
     }
 
-    /** Returns the files that hold exactly what the owners do; null if there are none. */
+    /**
+     * Looks for existing files that hold exactly what the owners do: those in the last manifest, or else the
+     * partition's last whole file, which an interrupted backup may have written.
+     *
+     * @return null if there are none, so that records must be fetched
+     */
     private @Nullable Result existing(long root, List<String> owners) {
+        // The root of an empty partition, which needs no file.
         if (root == 0) {
             return new Result(null);
         }
@@ -300,11 +325,15 @@ final class PartitionBackup {
         }
         BackupFile.Facts whole = previous.summary(partition);
         return whole != null && whole.root() == root && previous.isUnchanged(whole.entry(partition))
-                ? result(whole.entry(partition), owners, null)
+                ? result(whole.entry(partition), owners, /* changes= */ null)
                 : null;
     }
 
-    /** Returns a result that refers to a whole file. */
+    /**
+     * Returns a result that consists of a whole file, and perhaps a file of changes on top of it.
+     *
+     * @param from the owners whose records these files hold
+     */
     private Result result(BackupManifest.File last, List<String> from, BackupManifest.@Nullable Changes changes) {
         return new Result(new BackupManifest.File(
                 partition,
@@ -319,19 +348,23 @@ final class PartitionBackup {
     }
 
     /**
-     * Merges the records of owners that differ. If an owner fails halfway, the next one with the same root is read.
+     * Reads the first owner of each group, and writes their merged records to a new file. If an owner fails halfway,
+     * the file is begun again without that owner.
      *
      * @param byRoot the owners in groups that hold the same; those that fail are removed
      * @param changes the only leaves to read; null for the whole partition
+     * @return null if all owners have failed
      */
     private @Nullable Result fetch(
             Collection<List<BackupSource>> byRoot, SortedMap<Key, VersionSet> hints, @Nullable PartitionChanges changes)
             throws IOException {
+        // An empty set stands for all leaves.
         BitSet wanted = changes == null ? new BitSet() : changes.leaves();
         while (!byRoot.isEmpty()) {
             List<BackupSource> owners = byRoot.stream().map(List::getFirst).toList();
             OwnersMerge merge = new OwnersMerge(owners, partition, wanted);
             try (BackupFileWriter writer = new BackupFileWriter(archive, partition, partitions, wanted)) {
+                // The merge consumes its map of hints, and another round of this loop needs them again.
                 merge.write(new TreeMap<>(hints), writer);
                 if (changes == null && writer.isEmpty()) {
                     return new Result(null);
@@ -359,6 +392,6 @@ final class PartitionBackup {
         } catch (IOException failure) {
             warnings.add("can't write a summary, so the next backup will copy whole partitions: " + failure);
         }
-        return result(file.entry(partition), from, null);
+        return result(file.entry(partition), from, /* changes= */ null);
     }
 }

@@ -48,10 +48,11 @@ final class PreviousBackup {
     private final Map<Integer, String> summarised = new ConcurrentHashMap<>();
     /** When the last backup ended. A file that was modified later is verified before it is reused. */
     private final Instant written;
-    /** The hours since the epoch, which decide whose files are verified (see {@link #TURNS}). */
+    /** The hours since the epoch, which decide which partitions' files are verified (see {@link #TURNS}). */
     private final long turn;
 
     private final boolean verifiesAll;
+    /** Whether this is the first backup of the current hour. */
     private final boolean isNewTurn;
 
     /**
@@ -98,6 +99,7 @@ final class PreviousBackup {
         }
     }
 
+    /** Stores the summary of a whole file that this process has just written. */
     void save(int partition, BackupFile.Facts whole) throws IOException {
         intact.add(whole.name());
         summarised.put(partition, whole.name());
@@ -132,6 +134,10 @@ final class PreviousBackup {
                 && (changes == null || isUnchanged(changes.file(), changes.bytes(), changes.sha256(), isItsTurn));
     }
 
+    /**
+     * Whether the file exists with this size and content. The checksum needs a read of the whole file, so it is skipped
+     * if the file is older than {@link #written} and it is not the file's turn.
+     */
     private boolean isUnchanged(String name, long bytes, String sha256, boolean isItsTurn) {
         if (intact.contains(name)) {
             return true;

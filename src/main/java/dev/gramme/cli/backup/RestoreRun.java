@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  */
 final class RestoreRun {
-    /** How many restored values must be missing before the cluster counts as a different one. */
+    /** {@link #hasEarlierRecords} gives up after this many keys that the cluster does not know. */
     private static final int MAX_UNKNOWN = 3;
 
     /**
@@ -89,11 +89,14 @@ final class RestoreRun {
         if (!plan.differences().isEmpty()) {
             return fail(describeDifferences());
         }
+        // The mark is a key in the target cluster that records the time of the first restore from this source. If it
+        // exists, a bucket with the new name was created by an earlier run of this restore, which may continue.
         FirstRestoreMark mark = target.firstRestoreOf(sourceName());
         if (plan.isNameTaken() && mark.find() == null) {
             return fail(choice.newName() + " exists already, so nothing was restored. Give --as a new name");
         }
         RestoreProgress progress = loadProgress();
+        // Also null if this is the first restore, which the call then records.
         Instant firstRestore = isInPlace ? null : mark.findOrRecord();
         ToLongFunction<BackupManifest.File> fences = fences(firstRestore);
         ParallelRestore writes = new ParallelRestore(
@@ -104,6 +107,7 @@ final class RestoreRun {
                 kept,
                 settings.giveUp(),
                 file -> new RestoreOptions(fences.applyAsLong(file), !isInPlace, /* isCheck= */ false));
+        // Step 2: the partitions whose files are older than a purge of tombstones.
         List<Integer> outdated = writes.outdated();
         if (!outdated.isEmpty()) {
             return fail(describeOutdated(outdated, firstRestore, progress.files() > 0));
@@ -128,6 +132,7 @@ final class RestoreRun {
         if (!isCopy) {
             return manifest.cluster();
         }
+        // The detours map each bucket of the backup to its new name, which is empty for all but the copied one.
         String newBucket = String.join("", plan.detours().values());
         return manifest.cluster() + ", " + manifest.name() + ", " + choice.part() + " as " + newBucket;
     }
@@ -166,7 +171,8 @@ final class RestoreRun {
     }
 
     /**
-     * Lets the nodes read the records back, and checks that the plan still holds. Returns the error message, or null.
+     * Lets the nodes read the records back. Then it plans again, to check that each bucket would still go where it was
+     * sent: a table gets another bucket each time that it is created. Returns the error message, or null.
      */
     private @Nullable String readBack(ToLongFunction<BackupManifest.File> fences) throws InterruptedException {
         String failure = null;
@@ -190,6 +196,7 @@ final class RestoreRun {
     }
 
     private void report(Output output, RestoreResult.Kept keptKeys) {
+        // Keys at which the cluster kept its value although the backup's is newer.
         long older = keptKeys.reasons().getOrDefault("older", 0L);
         if (older > 0) {
             System.err.println("gramme: warning: " + Units.count(older, "key")
@@ -247,9 +254,13 @@ final class RestoreRun {
                 unknown++;
             }
         }
+        // No probed key was found. If there was none to probe, the saved progress is trusted.
         return unknown == 0;
     }
 
+    /**
+     * Returns the first client key with a live value that the plan restores from this file, under its restored name.
+     */
     private @Nullable Key firstKeyWithValue(BackupManifest.File file, long nowMillis) throws IOException {
         List<Key> found = new ArrayList<>();
         backup.read(
@@ -276,7 +287,8 @@ final class RestoreRun {
 
     /**
      * Returns the fence of each file: the measure of its age that nodes compare with their purges of tombstones
-     * ({@link PurgeFences}).
+     * ({@link PurgeFences}). They refuse a file whose fence is too low, and never one with {@code HIGHEST}. The
+     * manifest calls a fence {@code stamp}.
      *
      * @param firstRestore when the target first received a backup of the same cluster; null if never
      */

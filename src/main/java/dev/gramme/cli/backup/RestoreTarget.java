@@ -50,11 +50,19 @@ final class RestoreTarget implements RestorePlan.Target {
     /** @param error empty if the request has succeeded */
     record Answer(Bytes body, String error) {}
 
+    /** Sends a request to any of the members. */
     private final RestClient nodes;
+
     private final BackupOverview overview;
+    /** A separate client for each of these members, for questions that all of them must answer. */
     private final List<RestClient> eachNode = new ArrayList<>();
+
+    /** Counts the requests, so that each begins with the next member in turn. */
     private final AtomicLong turn = new AtomicLong();
+
+    /** The buckets with properties of their own, as they were at the start. {@link #set} does not update this. */
     private final SortedMap<String, BucketProperties> buckets;
+
     private final Receivers receivers;
 
     private RestoreTarget(RestClient nodes, BackupOverview overview) {
@@ -115,12 +123,15 @@ final class RestoreTarget implements RestorePlan.Target {
         return receivers;
     }
 
-    /** Returns the mark that holds when this cluster first received a backup of the given one. */
+    /** Returns the key in this cluster that records when it first received a backup of the cluster {@code source}. */
     FirstRestoreMark firstRestoreOf(String source) {
         return new FirstRestoreMark(nodes, source);
     }
 
-    /** Whether all owners of some strong key may run an older version, which merges it instead of agreeing on it. */
+    /**
+     * Whether there are enough members with an older version to be all N owners of some key. These would merge a
+     * restored strong key like any other, instead of agreeing on its value.
+     */
     boolean mayMergeStrongKeys() {
         return receivers.olderMembers() >= Math.min(replicas(), eachNode.size());
     }
@@ -135,7 +146,10 @@ final class RestoreTarget implements RestorePlan.Target {
         return buckets;
     }
 
-    /** The bucket of a deleted table keeps its records, but has no definition. */
+    /**
+     * A deleted table leaves a bucket that still has sort keys enabled ({@code records}), but no table definition. The
+     * result is empty if the bucket's properties can't be read.
+     */
     @Override
     public Optional<Boolean> isDeletedTable(String bucket) {
         try {
@@ -170,7 +184,7 @@ final class RestoreTarget implements RestorePlan.Target {
                     .build();
             if (each.changes() != null && !each.changes().equals("none")) {
                 bucket = bucket.withStream(new ChangeStream(
-                        each.changes().equals("history"), Objects.requireNonNullElse(each.shards(), 1), 0));
+                        each.changes().equals("history"), Objects.requireNonNullElse(each.shards(), 1), /* id= */ 0));
             }
             String table = each.table();
             byName.put(each.bucket(), table == null ? bucket : bucket.with(new TableDefinition(table, false)));
@@ -179,9 +193,11 @@ final class RestoreTarget implements RestorePlan.Target {
     }
 
     /**
-     * Sends only the properties that change, so that it undoes no concurrent change of the others.
+     * Gives a bucket these properties. It sends only those that change, so that it undoes no concurrent change of the
+     * others.
      *
-     * @param isDeclared whether a bucket without properties of its own gets all of them, except for default quorums
+     * @param isDeclared whether these properties were chosen for the bucket, and are not just defaults. If the bucket
+     *     has none of its own here yet, it then also gets those that equal the defaults, and its chosen quorums
      */
     void set(BucketProperties bucket, boolean isDeclared, Duration giveUp) throws InterruptedException {
         BucketChange change = changeTo(bucket, isDeclared);
@@ -200,8 +216,10 @@ final class RestoreTarget implements RestorePlan.Target {
     }
 
     /**
-     * A null field is left as it is. Newer fields with default values are always null, because older nodes do not know
-     * them.
+     * Builds the request for {@link #set}, in which a null field leaves a property as it is. The conflict policy and
+     * the time to live are sent if they differ, and quorums only for a bucket without properties of its own. Resolving
+     * to the latest value, sort keys and indexes are only ever added. Newer fields stay null where they have their
+     * default values, because older nodes do not know them.
      */
     private BucketChange changeTo(BucketProperties bucket, boolean isDeclared) {
         BucketProperties before =
@@ -237,7 +255,8 @@ final class RestoreTarget implements RestorePlan.Target {
     }
 
     /**
-     * Sends a page until a node has stored it, or has read it back.
+     * Sends a page of records until a node has stored it, or for {@code options.isCheck()} has read it back. The node
+     * refuses the page if its fence, a measure of its age, is older than the last purge of tombstones.
      */
     Answer send(RestClient to, byte[] page, RestoreOptions options, Duration giveUp) throws InterruptedException {
         String path = "/v1/restore?stamp=" + (options.fence() == PurgeFences.HIGHEST ? "any" : options.fence())
@@ -283,7 +302,8 @@ final class RestoreTarget implements RestorePlan.Target {
     /**
      * Waits until no node stores hints for others. Then all restored records have reached all their owners.
      *
-     * @return null, or a message if hints are still waiting
+     * @param giveUp how long to wait while the number of hints does not fall
+     * @return null, or a message if hints are still waiting or a member does not answer
      */
     @Nullable
     String awaitHints(Duration giveUp, ProgressLine line) throws InterruptedException {

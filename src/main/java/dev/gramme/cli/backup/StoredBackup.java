@@ -118,6 +118,8 @@ public final class StoredBackup {
         BackupContents contents =
                 new BackupContents(RestoreTarget.properties(buckets()).values());
         readAll("partitions checked", contents::add);
+        // A transaction that was in flight during the backup may have written only some of its keys. These can be
+        // checked only in a second pass, once all transaction records are known.
         if (contents.transactions().hasUnfinished()) {
             readAll(
                     "partitions searched for unfinished transactions",
@@ -197,6 +199,7 @@ public final class StoredBackup {
         BackupFile.Pages unchanged = (page, bytes) -> without(replaced, page, bytes, pages);
         LeafTotals older = read(file.partition(), file.file(), file.records(), file.sha256(), unchanged);
         LeafTotals newer = read(file.partition(), changes.file(), changes.records(), changes.sha256(), pages);
+        // The two files together must give the Merkle root that the manifest has recorded.
         if (!changes.root().equals(Long.toHexString(older.rootWith(replaced, newer)))) {
             throw new IOException(
                     archive.location().describe(Manifest.DATA + changes.file()) + " does not belong to " + file.file());
@@ -214,6 +217,7 @@ public final class StoredBackup {
         return facts.leaves();
     }
 
+    /** Passes a page on to {@code pages}, without its records in the {@code replaced} leaves of the Merkle tree. */
     private void without(BitSet replaced, BackupPage page, byte[] bytes, BackupFile.Pages pages) throws IOException {
         List<Message.KeyState> kept = page.records().stream()
                 .filter(each -> !replaced.get(MerkleTree.leafOf(each.key().token(), manifest.partitions())))
@@ -221,7 +225,7 @@ public final class StoredBackup {
         if (kept.size() == page.records().size()) {
             pages.page(page, bytes);
         } else {
-            BackupPage rest = new BackupPage(true, kept, page.complete());
+            BackupPage rest = new BackupPage(/* states= */ true, kept, page.complete());
             pages.page(rest, rest.encode());
         }
     }

@@ -97,6 +97,8 @@ final class Import {
         try {
             boolean isGoingOn = true;
             for (ImportRecord record = records.next(); record != null && isGoingOn; record = records.next()) {
+                // Records that an interrupted run has finished are not written again, but still count for finding
+                // repeated keys.
                 if (record.number() > progress.done()) {
                     RecordWrite write = newWrite.apply(record);
                     if (write.isExpired()) {
@@ -109,6 +111,7 @@ final class Import {
                 }
             }
         } catch (IOException e) {
+            // The queue is not stopped, so the records before this one are still written.
             failure.compareAndSet(null, String.valueOf(e.getMessage()));
         } catch (InterruptedException | RuntimeException | Error e) {
             // Without this, an import that has run out of memory would look complete.
@@ -124,6 +127,7 @@ final class Import {
         try {
             answers = batches.send(batch.stream().map(entry -> entry.write).toList());
         } catch (RestClient.RequestFailedException e) {
+            // An empty answer has the status 0, which leads to a retry.
             answers = Collections.nCopies(batch.size(), MissingNode.getInstance());
             noAnswer = String.valueOf(e.getMessage());
         }
@@ -170,12 +174,13 @@ final class Import {
         ImportRecord record = entry.write.record();
         String message = "record " + record.number() + " (line " + record.line() + ") was refused: " + problem;
         int status = RecordWrite.status(answer);
-        // All other refusals would affect every record.
+        // Only a refusal that is due to this record's key or value may be skipped. Any other would affect every record.
         boolean isBadRecord = status == OperationBatches.TOO_LARGE
                 || status == URI_TOO_LONG
                 || BAD_VALUE
                         .matcher(answer.path("problem").path("type").asText())
                         .matches();
+        // Skipping succeeds only with --skip-bad-rows.
         if (isBadRecord && records.skip(message)) {
             progress.skipped(record.number());
             queue.done(entry);

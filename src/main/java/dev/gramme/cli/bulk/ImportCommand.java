@@ -74,7 +74,7 @@ public final class ImportCommand extends ClientCommand {
     private static final int MAX_CONCURRENCY = 8_192;
     private static final int IDENTITY_BYTES = 12;
     private static final int MAX_SKIPPED_SHOWN = 10;
-    /** Some of the first records may have been skipped, or deleted long ago. */
+    /** The size of {@link #firstKeys}. One would not do, because it may have been skipped, or deleted long ago. */
     private static final int MAX_FIRST_KEYS = 10;
 
     @Parameters(
@@ -146,11 +146,17 @@ public final class ImportCommand extends ClientCommand {
             description = "Start with the first record, even if an interrupted import could be continued.")
     private boolean restart;
 
-    /** The first keys of the file. Before an import resumes, it checks that the cluster knows one of them. */
+    /**
+     * The first keys of the file, which {@link #count} collects. Before an import resumes, it checks that the cluster
+     * knows one of them.
+     */
     private final List<FullName> firstKeys = new ArrayList<>();
 
     private String bucket = "";
+    /** Null unless the import is into a DynamoDB table ({@code --table}). */
     private @Nullable Table table;
+
+    /** A file is read twice, but the bucket properties in an export are applied only the first time. */
     private boolean hasSeenProperties;
 
     @Override
@@ -160,6 +166,7 @@ public final class ImportCommand extends ClientCommand {
                 "--concurrency must be from 1 to " + MAX_CONCURRENCY + ", and --give-up at least 0");
         String conflict = formatFlags.conflict(importTarget.isTable());
         require(conflict == null, String.valueOf(conflict));
+        // Not null only for the folder of a whole DynamoDB export.
         Address export = importTarget.isTable() ? MigrationFlags.exportAt(file, locations) : null;
         require(export != null || !migration.verifies(), "--verify needs --table and the folder of a whole export");
         require(
@@ -188,6 +195,7 @@ public final class ImportCommand extends ClientCommand {
         restClient.addresses();
         Input input = Input.of(file, locations);
         SortKeyChecks checks = new SortKeyChecks(restClient, bucket, formatFlags.sortAs);
+        // The count must come before resume(), which needs the first keys.
         Long total = input.isStream() ? null : count(input, checks);
         ImportProgress progress = input.isStream() ? new ImportProgress("", restClient.urls()) : resume(input);
         try (Text text = Text.open(input, formatFlags.charset())) {
@@ -219,7 +227,12 @@ public final class ImportCommand extends ClientCommand {
         }
     }
 
-    /** @param tell receives a sentence if it is not obvious how the text is read */
+    /**
+     * Returns a reader for the records. If the text is the output of {@code gramme export}, the first call also gives
+     * an empty bucket the exported bucket's properties.
+     *
+     * @param tell receives a sentence if it is not obvious how the text is read
+     */
     private RecordReader read(Text text, Input input, SortKeyChecks checks, Omissions omissions, Consumer<String> tell)
             throws IOException {
         if (table != null) {
@@ -315,8 +328,9 @@ public final class ImportCommand extends ClientCommand {
      * writable.
      */
     private ImportProgress resume(Input input) throws IOException {
-        // An interrupted import without --overwrite may have kept other values, so one with --overwrite must not resume
-        // it. All other imports resume any earlier one, because starting over could write equal siblings.
+        // Saved progress is used if its identity begins with this import's. So with the extra digit, an import with
+        // --overwrite does not resume one without, which may have kept other values. All other imports resume any
+        // earlier one, because starting over could write equal siblings.
         String overwrites = forExports() == OtherValues.REPLACED ? "0" : "";
         ImportProgress progress = new ImportProgress(identity(input) + overwrites, restClient.urls());
         List<Path> places = progressFile == null
@@ -331,6 +345,7 @@ public final class ImportCommand extends ClientCommand {
                     + "). If the import is interrupted, it has to start over. Choose another file with"
                     + " --progress-file");
         }
+        // The progress may be from a cluster that has been emptied since. A key that can't be probed counts as known.
         if (progress.done() > 0
                 && !firstKeys.isEmpty()
                 && firstKeys.stream().noneMatch(key -> BucketProbe.knowsKey(restClient, bucket, key, true))) {
@@ -351,6 +366,10 @@ public final class ImportCommand extends ClientCommand {
         return overwrite ? OtherValues.REPLACED : OtherValues.KEPT;
     }
 
+    /**
+     * Returns the filter that recognizes keys without a value, which can be written without a condition. It is used
+     * only for a large or unknown number of records, and only if no earlier run has finished any.
+     */
     private NewKeys newKeys(ImportProgress progress, @Nullable Long total) {
         boolean isWorthwhile = total == null || total >= NewKeys.WORTHWHILE_RECORDS;
         return isWorthwhile && progress.done() == 0 && !keepSiblings ? NewKeys.in(bucket, restClient) : NewKeys.none();
@@ -378,6 +397,7 @@ public final class ImportCommand extends ClientCommand {
         return total;
     }
 
+    /** Returns null at the end, and also at a record that can't be read. Throws errors that concern the whole input. */
     private static @Nullable ImportRecord next(ValidRecords records) throws IOException {
         try {
             return records.next();

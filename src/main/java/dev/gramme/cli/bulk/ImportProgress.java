@@ -33,14 +33,19 @@ final class ImportProgress {
     private final String identity;
     /** The addresses of the nodes that this run asks. */
     private final List<String> nodes;
-    /** Finished records beyond {@link #done}, skipped ones included. */
+    /** The numbers of the finished records beyond {@link #done}, skipped ones included. Records count from 1. */
     private final TreeSet<Long> doneAhead = new TreeSet<>();
 
+    /** Those of {@link #doneAhead} that were skipped: refused, expired, or not written because of other values. */
     private final Set<Long> skippedAhead = new HashSet<>();
+
     private final RepeatedKeys repeated = new RepeatedKeys();
     private final long startNanos = System.nanoTime();
+    /** Null if the progress is not saved, because the input is a stream or no file is writable. */
     private @Nullable Path file;
+
     private String importId = newImportId();
+    /** The records that earlier runs have written, which do not count for the rate. */
     private long acknowledgedAtStart;
     /** All records up to this number are finished: acknowledged or skipped. */
     private long done;
@@ -51,6 +56,7 @@ final class ImportProgress {
     /** The part of {@link #skipped} that earlier runs left out. */
     private long skippedBefore;
 
+    /** Acknowledged records whose keys had the same values already. */
     private long foundEqual;
     /** Records that were not written because their keys have other values. */
     private long keptOthers;
@@ -61,7 +67,7 @@ final class ImportProgress {
     private boolean saveFailed;
 
     /**
-     * @param identity hexadecimal digits; saved progress is used only if its identity begins with them
+     * @param identity a hexadecimal hash of the input and the bucket; saved progress must have one that begins with it
      * @param nodes the addresses of the nodes to ask
      */
     ImportProgress(String identity, List<String> nodes) {
@@ -88,7 +94,7 @@ final class ImportProgress {
     /**
      * Loads the progress of an earlier run, and saves the progress from now on in the first writable file.
      *
-     * @param files candidates; each holds one line with the identity, the number of records done, the run, the number
+     * @param files candidates; each holds one line with the identity, the number of records done, the id, the number
      *     of records skipped, and the nodes
      * @param restart whether to ignore the progress of earlier runs
      * @return the error if no file is writable, else null
@@ -122,6 +128,7 @@ final class ImportProgress {
             throw new IOException(candidate
                     + " is not the progress file of an import. Remove it, or choose another file with --progress-file");
         }
+        // Ignores the progress of another import, and a line in the short format, which has no import id.
         if (restart || !fields[0].startsWith(identity) || fields.length < 4) {
             return;
         }
@@ -129,6 +136,7 @@ final class ImportProgress {
         String savedImportId = fields[2];
         String savedSkipped = fields[3];
         String savedNodes = fields.length > 4 ? fields[4] : null;
+        // Without a node in common, this may be another cluster, which lacks the records that are already done.
         if (savedNodes != null
                 && Collections.disjoint(nodes, List.of(savedNodes.split(",")))
                 && !savedDone.equals("0")) {
@@ -156,7 +164,10 @@ final class ImportProgress {
         return HexFormat.of().toHexDigits(UUID.randomUUID().getMostSignificantBits());
     }
 
-    /** Returns the name of this import. One that resumes keeps its name. */
+    /**
+     * Returns the id that is part of this import's idempotency keys. A resumed import keeps it, so that nodes recognize
+     * the writes that it repeats.
+     */
     synchronized String importId() {
         return importId;
     }
@@ -170,10 +181,10 @@ final class ImportProgress {
         return done - skipped + doneAhead.size() - skippedAhead.size();
     }
 
-    /** Counts a record that is not in the bucket afterwards. */
+    /** Finishes a record that was not written. */
     synchronized void skipped(long number) {
         skippedAhead.add(number);
-        acknowledged(number, false);
+        acknowledged(number, /* wasEqual= */ false);
     }
 
     /** Returns the number of records that earlier runs of this import left out. */
@@ -197,6 +208,7 @@ final class ImportProgress {
         skipped(number);
     }
 
+    /** Finishes a record whose write has ended, and counts it by its result. */
     synchronized void done(RecordWrite write) {
         long number = write.record().number();
         if (write.keptOthers()) {
@@ -210,6 +222,10 @@ final class ImportProgress {
         }
     }
 
+    /**
+     * Marks a record as finished, advances {@link #done} up to the next unfinished one, and saves now and then. Skipped
+     * records pass through here too, after they have been added to {@link #skippedAhead}.
+     */
     synchronized void acknowledged(long number, boolean wasEqual) {
         foundEqual += wasEqual ? 1 : 0;
         doneAhead.add(number);

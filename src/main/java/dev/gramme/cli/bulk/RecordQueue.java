@@ -45,10 +45,14 @@ final class RecordQueue {
     static final class Entry {
         final RecordWrite write;
         private final FullName name;
+        /** The earliest time at which its next operation may be sent. */
         private long dueNanos;
+
+        /** When retries end. It is set when the record is first taken, and holds for all its operations together. */
         private long giveUpNanos = NEVER;
+
         private long backoffNanos = FIRST_BACKOFF_NANOS;
-        /** The next record with the same name. */
+        /** The next record with the same key and sort key. It becomes {@link #waiting} only when this one is done. */
         private @Nullable Entry follower;
 
         private Entry(RecordWrite write) {
@@ -62,6 +66,7 @@ final class RecordQueue {
     /** All times are relative to this. */
     private final long startNanos = System.nanoTime();
 
+    /** The records in flight that have an operation to send. Those that a worker holds are not here, nor followers. */
     private final PriorityQueue<Entry> waiting =
             new PriorityQueue<>(Comparator.comparingLong((Entry entry) -> entry.dueNanos)
                     .thenComparingLong(entry -> entry.write.record().number()));
@@ -73,7 +78,9 @@ final class RecordQueue {
     /** The current limit of {@link #inFlight}; see {@link #adapt}. */
     private int allowed;
 
+    /** Whether the reader is blocked in {@link #add}. */
     private boolean isWaitingForRoom;
+
     private boolean isAtEnd;
     private volatile boolean isStopped;
 
@@ -90,6 +97,7 @@ final class RecordQueue {
     /** Adds the next record as soon as there is room. Returns false if the queue was stopped. */
     synchronized boolean add(RecordWrite write) throws InterruptedException {
         int size = write.record().bytes();
+        // An empty queue takes any record, however large.
         while (inFlight > 0 && (inFlight >= allowed || bytesInFlight + size > MAX_BYTES_IN_FLIGHT) && !isStopped) {
             isWaitingForRoom = true;
             notifyAll(); // A batch need not wait for more.
@@ -114,7 +122,12 @@ final class RecordQueue {
         notifyAll();
     }
 
-    /** Waits for records that can be sent together. Returns none if all are written, or if the queue was stopped. */
+    /**
+     * Waits for records that can be sent together. Returns none if all are written, or if the queue was stopped.
+     *
+     * <p>For each entry, the worker must then call exactly one of {@link #sendNext}, {@link #retry} and {@link #done},
+     * or stop the queue. Otherwise the record stays in flight, and the import never ends.
+     */
     synchronized List<Entry> take() throws InterruptedException {
         while (true) {
             long now = now();
@@ -122,6 +135,7 @@ final class RecordQueue {
                 return List.of();
             }
             Entry first = waiting.peek();
+            // Waiting for more records is useless if the reader can't add any, or if there are enough for a batch.
             boolean isComplete = isAtEnd || isWaitingForRoom || waiting.size() >= operations();
             long readyNanos = first == null ? NEVER : first.dueNanos + (isComplete ? 0 : GATHERING_NANOS);
             if (readyNanos <= now) {
@@ -157,6 +171,7 @@ final class RecordQueue {
         return batch;
     }
 
+    /** Queues the entry for a worker. Nothing is sent here. */
     private void send(Entry entry, long dueNanos) {
         entry.dueNanos = dueNanos;
         waiting.add(entry);
@@ -181,6 +196,7 @@ final class RecordQueue {
         return true;
     }
 
+    /** Ends a record's flight, whether it was written or skipped, and lets the next one with its name begin. */
     synchronized void done(Entry entry) {
         inFlight--;
         bytesInFlight -= entry.write.record().bytes();
@@ -189,7 +205,8 @@ final class RecordQueue {
         } else {
             send(entry.follower, now());
         }
-        // Waking the reader for every single record would cost too much.
+        // Waking the reader for every single record would cost too much, so it waits until an eighth of the limit is
+        // free. When none is left in flight, the workers may have to end.
         if (inFlight == 0 || (isWaitingForRoom && inFlight <= allowed - allowed / 8)) {
             notifyAll();
         }

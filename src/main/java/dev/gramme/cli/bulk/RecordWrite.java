@@ -72,11 +72,14 @@ final class RecordWrite {
 
     private boolean isReading;
     private boolean isAnyWritten;
-    /** Whether the first put has met another client's value, so that a second one needs a new idempotency key. */
+    /**
+     * Whether the first put, made without a condition because the key seemed new, has become a sibling of another
+     * client's value. The put that replaces both needs a new idempotency key, or it would be taken for a retry.
+     */
     private boolean isSecondWrite;
     /** Whether an operation was retried. An equal value at the key may then be this write's own. */
     private boolean isRepeated;
-    /** The causal context from the get; null until the key has been read. */
+    /** The causal context from the get; null until the key has been read, and empty if the get returned none. */
     private @Nullable String context;
 
     private boolean foundEqual;
@@ -201,7 +204,8 @@ final class RecordWrite {
             return Step.FAILED;
         }
         if (isUnconditional && !isAnyWritten && otherValues == OtherValues.REPLACED && answer.has("siblingCount")) {
-            // Another client has written the key since the import began.
+            // The key seemed new, but another client has written it since the import began, and now it has siblings.
+            // Reads the key, to replace them all.
             isUnconditional = false;
             isReading = true;
             isSecondWrite = true;
@@ -214,19 +218,23 @@ final class RecordWrite {
         return unwritten.isEmpty() ? Step.DONE : Step.NEXT;
     }
 
+    /** Takes the answer to the get: steps 2 and 3 of the class comment. */
     private Step read(JsonNode answer) {
         isReading = false;
         PresentValues present = PresentValues.of(answer);
         if (record.isExported()
                 ? present.areExactly(record.values(), unwritten)
                 : present.isJust(record.values().getFirst())) {
+            // After a retry, the equal value may be this write's own, so it does not count as already up to date.
             foundEqual = !isRepeated;
             return Step.DONE;
         }
+        // Puts with the context of this get, unless there are values that must be kept.
         if (otherValues != OtherValues.KEPT || present.values().isEmpty()) {
             context = answer.path("context").asText("");
             return Step.NEXT;
         }
+        // The key's values are to be kept, unless they are just the first of this record's siblings.
         int written = present.values().size();
         if (written < unwritten.size() && present.areExactly(record.values(), unwritten.subList(0, written))) {
             // An earlier import wrote these and was interrupted.

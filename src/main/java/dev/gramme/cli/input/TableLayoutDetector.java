@@ -89,6 +89,7 @@ final class TableLayoutDetector {
         }
         Matcher separator = SEPARATOR_LINE.matcher(text.head());
         boolean separatorNamed = separator.lookingAt();
+        // Throughout this class, "above" is the number of lines before the table, which its header does not include.
         int above = separatorNamed ? 1 : 0;
         Character given = options.delimiter();
         if (given == null && separatorNamed) {
@@ -107,6 +108,7 @@ final class TableLayoutDetector {
      * @param above 1 if a {@link #SEPARATOR_LINE} comes before the table, and otherwise 0
      */
     private InputLayout keyValueLayout(InputFormat inputFormat, char delimiter, int above) throws IOException {
+        // The rows with all their cells. In "rows", the sort key is removed, which leaves the key and the value.
         List<Row> whole = rows(text, delimiter, options.quotes(), above);
         List<Row> rows = whole;
         SortColumn sort = options.sortColumn() == null ? null : sortColumn(options.sortColumn(), rows, above);
@@ -124,6 +126,7 @@ final class TableLayoutDetector {
                         + " --key-field");
             }
         }
+        // The names of the columns: the last header line that has "key" or "value", if there is one.
         List<String> names = whole.stream()
                 .filter(row -> row.line() <= skipped
                         && row.cells().size() > 1
@@ -140,6 +143,9 @@ final class TableLayoutDetector {
                 describe(rows, delimiter, skipped));
     }
 
+    /**
+     * Returns the number of lines to skip: by --header, or up to the line that names the sort column, or by detection.
+     */
     private long linesAboveRecords(List<Row> rows, @Nullable SortColumn sort, int above) throws IOException {
         if (options.header() != null) {
             return above + options.header();
@@ -192,6 +198,11 @@ final class TableLayoutDetector {
         return null;
     }
 
+    /**
+     * Returns the delimiter that gives most rows the expected number of columns; the format's usual one if none does.
+     *
+     * @throws IOException if another delimiter fits almost as many rows
+     */
     private char delimiter(InputFormat inputFormat, long above) throws IOException {
         char usual = inputFormat == InputFormat.TSV ? '\t' : ',';
         char best = usual;
@@ -218,7 +229,10 @@ final class TableLayoutDetector {
         return best;
     }
 
-    /** A stray quote in a table with tabs must not let the commas in its text pass for the delimiter. */
+    /**
+     * Counts the rows that have the expected number of columns. Tabs may be tried without quoting too, because a stray
+     * quote in a table with tabs must not let the commas in its text pass for the delimiter.
+     */
     private long countRecords(char delimiter, long above) {
         long count = countRecords(delimiter, options.quotes(), above);
         boolean mayBeUnquoted = delimiter == '\t'
@@ -257,6 +271,7 @@ final class TableLayoutDetector {
      * the user.
      */
     private long header(List<Row> rows, long above) throws IOException {
+        // The first row with two columns, which is either the header or the first record.
         int first = 0;
         while (first < rows.size() && !rows.get(first).isRecord()) {
             first++;

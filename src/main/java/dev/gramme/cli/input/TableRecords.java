@@ -66,7 +66,11 @@ final class TableRecords implements RecordReader {
         }
     }
 
-    /** Concatenated files repeat the header, perhaps with a byte-order mark or with the columns in another order. */
+    /**
+     * Refuses a row that consists of the header's names. Concatenated files repeat the header, perhaps with a
+     * byte-order mark. In the same order it is just a bad record, which may be skipped; in another order it stops the
+     * import.
+     */
     private void refuseHeader(List<@Nullable String> cells) throws IOException {
         List<String> names = layout.names();
         if (names.size() < 2 || cells.size() != names.size()) {

@@ -27,7 +27,9 @@ final class S3Lock implements Location.Lock {
     private final String key;
     private final String holder = UUID.randomUUID().toString();
     private long writes;
+    /** The ETag of this holder's last write, which is the condition for its next one. */
     private String tag = "";
+
     private @Nullable RepeatingTask renewals;
 
     private S3Lock(S3Bucket bucket, String key) {

@@ -29,8 +29,12 @@ final class Migration {
     private static final int MAX_SHOWN = 10;
 
     private final ProgressLine line = new ProgressLine();
+    /** The records that the current pass has finished, including those that it skipped at the beginning. */
     private long done;
+
+    /** The keys of the export that were found in the table. */
     private long present;
+
     private long missing;
     private long different;
     private long extra;
@@ -47,6 +51,7 @@ final class Migration {
 
     MigrationResult apply(SavedPosition saved, boolean restarts) throws IOException, InterruptedException {
         ImportPosition.Export next = export.description();
+        // Null if no export has been applied to the table yet.
         ImportPosition last = saved.read();
         String objection = last == null
                 ? ImportPosition.objectionToFirst(next, client.count(1, count -> {}) == 0)
@@ -63,6 +68,7 @@ final class Migration {
         saved.write(start);
         pass("imported", start.recordsDone(), changes -> {
             Workers.forEach(batches(changes), "batches written", client::write);
+            // pass() adds this chunk to done only afterwards.
             saved.write(new ImportPosition(next, done + changes.size()));
         });
         return result();
@@ -74,6 +80,7 @@ final class Migration {
                 0,
                 changes ->
                         Workers.forEach(batches(changes), "batches read", batch -> compare(batch, client.read(batch))));
+        // A full export has no start time. All items of the table that it does not name are extra.
         if (export.description().from() == null) {
             extra = Math.max(
                     0,
@@ -83,6 +90,7 @@ final class Migration {
         return result();
     }
 
+    /** Reads the export in chunks, beginning after {@code from} records, and shows the progress. */
     private void pass(String verb, long from, TableExport.Chunks work) throws IOException, InterruptedException {
         long beganNanos = System.nanoTime();
         long total = export.description().records();

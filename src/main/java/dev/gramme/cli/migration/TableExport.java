@@ -52,7 +52,7 @@ final class TableExport {
     }
 
     private final Location folder;
-    /** Has the data files of all incremental exports. */
+    /** The folder above the export's, in which DynamoDB keeps the data files of all incremental exports together. */
     private final Location parent;
 
     private final ImportPosition.Export description;
@@ -145,6 +145,7 @@ final class TableExport {
     private void read(JsonNode file, Table table, long skipped, Chunks chunks)
             throws IOException, InterruptedException {
         String name = "data/" + file.path("dataFileS3Key").asText().replaceFirst(".*/", "");
+        // A full export has no start time. An incremental one may have its data files in the parent folder.
         Location place = description.from() == null || folder.find(name) != null ? folder : parent;
         long records = 0;
         try (DigestInputStream stored = new DigestInputStream(place.open(name), Hashes.digest("MD5"));
@@ -163,6 +164,7 @@ final class TableExport {
                     bytes = 0;
                 }
             }
+            // Reads any remaining bytes, so that the MD5 covers the whole file.
             stored.transferTo(OutputStream.nullOutputStream());
             if (records != recordsOf(file)
                     || !contains(

@@ -42,8 +42,8 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>{@link CrossOriginGuard} stops writes from the web pages of other sites.
  *   <li>{@link Routes} says which permission the path and the method need.
- *   <li>Unless the cluster is open, the request's secret, token or certificate identifies a {@link Client}, which must
- *       have that permission.
+ *   <li>Unless the cluster is <i>open</i>, which means that it has no access keys, the request's secret, token or
+ *       certificate identifies a {@link Client}, which must have that permission.
  *   <li>For an administrative change, a majority of the members must also confirm that this node's keys are current.
  * </ol>
  */
@@ -65,6 +65,7 @@ public class AccessFilter {
     private final CrossOriginGuard crossOriginGuard = new CrossOriginGuard(ConfigProvider.getConfig()
             .getOptionalValue("quarkus.http.cors.enabled", Boolean.class)
             .orElse(false));
+    /** An index of the access keys, which is rebuilt when they have changed; null before its first use. */
     private volatile @Nullable Clients clients;
 
     public AccessFilter(
@@ -84,6 +85,10 @@ public class AccessFilter {
         http.put(ALLOWED_ORIGIN, true);
     }
 
+    /**
+     * The filter itself. Each path through it ends by passing the request on with {@code http.next()} or by refusing
+     * it, possibly later.
+     */
     private void check(RoutingContext http) {
         AccessKeyTable table;
         try {
@@ -102,8 +107,9 @@ public class AccessFilter {
     }
 
     /**
-     * Before the node knows the keys, it answers only what needs none. Other requests must not pass, whatever they ask:
-     * their bodies may end after the start, and then they would be carried out.
+     * Until the node has loaded the access keys, it passes only requests that need none. Others must not be left to
+     * their resources to refuse: the node may be ready by the time that their bodies end, and would then carry them out
+     * unchecked.
      */
     private void checkAtStart(RoutingContext http, NotReadyException starting) {
         Routes.Route route = routes.of(http.normalizedPath());
@@ -117,11 +123,13 @@ public class AccessFilter {
     }
 
     private void check(RoutingContext http, AccessKeyTable table) {
+        // The bucket and key of a request under /v1/kv/ or /v1/explain/; null for other paths.
         KeyPath keyPath = KeyPathFilter.find(http);
         if ((keyPath != null && table.isOpen()) || isForDynamoDb(http)) {
             http.next();
             return;
         }
+        // The route is null for an unknown path, and the need also for an unknown method.
         Routes.@Nullable Route route = keyPath == null ? routes.of(http.normalizedPath()) : routeOf(keyPath);
         Need need = route == null ? null : route.need(http.request().method().name());
         if (need == Need.NOTHING) {
@@ -204,8 +212,9 @@ public class AccessFilter {
     }
 
     /**
-     * Lets a change pass that needs the {@code admin} permission, if most members agree about its key: the key may have
-     * been removed while this node was away. The same is checked again when the request's body has arrived.
+     * Passes an administrative change on once this node has compared its access keys with a majority of the members,
+     * and the client still has its permission: its key may have been removed while this node was away. The same check
+     * is stored with the request, and {@link AdminBody} repeats it when the body has arrived.
      */
     private void checkWithMembers(
             RoutingContext http, Routes.@Nullable Route route, @Nullable Need need, @Nullable KeyPath keyPath) {
@@ -309,6 +318,7 @@ public class AccessFilter {
         return token == null ? null : known.of(token.holder(), wallMillis);
     }
 
+    /** Refuses an unauthenticated request. The answer is delayed if there is a flood of them. */
     private void refuseUnknown(RoutingContext http, ProblemException why) {
         refusalThrottle.inTurn(http, () -> {
             if (why.problem().kind() == ProblemKind.NO_VALID_KEY) {
@@ -334,6 +344,7 @@ public class AccessFilter {
             Routes.@Nullable Route route,
             @Nullable Need need,
             @Nullable KeyPath keyPath) {
+        // A route that is not listed in Routes is open only to administrators.
         if (route == null || need == null) {
             if (!client.may(Right.ADMIN, null)) {
                 throw ProblemKind.NO_SUCH_RESOURCE.exception(
@@ -341,9 +352,11 @@ public class AccessFilter {
             }
             return;
         }
+        // Any valid key will do.
         if (need.right == null) {
             return;
         }
+        // A null bucket asks for the permission in all buckets, and an empty name for all keys of the bucket.
         String segment = keyPath == null ? route.bucket(http.normalizedPath()) : null;
         String bucket = keyPath != null ? keyPath.bucket() : segment == null ? null : KeyPath.decodeBucketName(segment);
         Bytes name = keyPath == null || keyPath.name() == null ? Bytes.EMPTY : keyPath.name();
@@ -354,6 +367,7 @@ public class AccessFilter {
     }
 
     private static void require(Client client, Right right, Need need, @Nullable String bucket, Bytes name) {
+        // For a request about many keys, such as a listing, the resource checks later which keys are allowed.
         if (need.isForSome() && bucket != null) {
             client.requireForSome(right, bucket);
         } else {
@@ -363,7 +377,8 @@ public class AccessFilter {
 
     /**
      * Whether the answer to a write reveals something about the stored values, so that it needs the read permission
-     * too. That holds for conditional writes, renewals and bulk deletes, which report a count.
+     * too. That holds for renewals (a PATCH without a body), for bulk deletes (a DELETE without a key), which report a
+     * count, and for conditional writes.
      */
     private static boolean tellsWhatIsStored(RoutingContext http) {
         MultiMap headers = http.request().headers();

@@ -75,7 +75,9 @@ final class Clients {
     private final AccessKeyTable table;
     private final Map<Bytes, Entry> bySecret = new HashMap<>();
     private final Map<Dot, Client> byKey = new HashMap<>();
+    /** The access keys that may sign requests of DynamoDB's API, by name. */
     private final Map<String, AccessKey> signing = new HashMap<>();
+
     private final Map<Holder, HolderEntry> byHolder = new ConcurrentHashMap<>();
 
     /** @param before the clients of the previous table, whose rate limits carry over */
@@ -93,7 +95,8 @@ final class Clients {
             key.secrets().values().forEach(secret -> bySecret.put(secret.hash(), new Entry(key, secret, client)));
         }
         if (before != null) {
-            // They are compared with the new table at their next request.
+            // The time 0 marks them as expired, so each is compared with the new table at its next request. If its
+            // grants are the same, it keeps its Client, and with it the state of its rate limits.
             before.byHolder.forEach((holder, entry) -> byHolder.put(holder, new HolderEntry(entry.client(), 0)));
         }
     }

@@ -62,7 +62,7 @@ class BatchOperations implements Operations {
     /**
      * One item of a batch.
      *
-     * @param bytes of the item that it writes
+     * @param bytes the size of the item that it writes; 0 for a read
      * @param record takes the result into the answer, and says whether there was room for it
      * @param postpone puts the item among the unprocessed ones
      */
@@ -77,6 +77,7 @@ class BatchOperations implements Operations {
                     return;
                 }
                 postpone.run();
+                // Null means that the part has succeeded, but the answer has no room for its result.
                 Refusal refusal = failure == null ? null : Replies.refusalOf(failure);
                 execution.isFull |= refusal == null || refusal.kind() == Refusal.Kind.THROTTLING;
                 if (refusal != null) {
@@ -86,7 +87,10 @@ class BatchOperations implements Operations {
         }
     }
 
-    /** Carries out the parts of a batch, as many at a time as the size of their items allows. */
+    /**
+     * Carries out the parts of a batch in rounds. The parts of a round run concurrently, and their results are entered
+     * one by one when all have ended, so neither this state nor the answer needs a lock.
+     */
     private static final class Execution {
         private final Deque<Part<?>> left;
         private final IntSupplier atOnce;
@@ -103,7 +107,11 @@ class BatchOperations implements Operations {
         }
 
         /**
-         * Fails if there was a refusal and no part has succeeded, or if a part is invalid, which no retry would cure.
+         * Runs rounds until no part is left, the batch {@link #isFull}, or something has failed and the patience is
+         * used up. The remaining parts become unprocessed.
+         *
+         * <p>The whole batch fails if there was a refusal and no part has succeeded, or if a part is invalid, which no
+         * retry would cure.
          */
         Uni<?> run() {
             return Uni.createFrom()
@@ -124,6 +132,9 @@ class BatchOperations implements Operations {
                     });
         }
 
+        /**
+         * Runs at least one part, and up to {@link #atOnce} while their items together fit the size limit of one item.
+         */
         private Uni<List<Runnable>> round() {
             List<Uni<Runnable>> round = new ArrayList<>();
             long bytes = 0;
@@ -153,6 +164,10 @@ class BatchOperations implements Operations {
         return Map.of("BatchGetItem", this::get, "BatchWriteItem", this::write);
     }
 
+    /**
+     * Returns the parameter RequestItems by table name or ARN. The two operations differ here only to word their errors
+     * as AWS does. Violated constraints are collected in the input, and thrown by {@link #checkCount}.
+     */
     private static Map<String, Input.Member> requestItems(Call call) {
         boolean isWrite = call.operation().equals("BatchWriteItem");
         Input.Member given = call.input().terse().get("RequestItems");
@@ -190,6 +205,7 @@ class BatchOperations implements Operations {
         List<Part<?>> parts = new ArrayList<>();
         List<Capacity> capacities = new ArrayList<>();
         AtomicLong bytes = new AtomicLong();
+        // The sizes are unknown in advance, so the window allows few reads at first, and more if the items are small.
         ReadWindow window = new ReadWindow();
         Reservation inFlight = call.memoryForReads().part(ReadWindow.MAX_BYTES);
         keysByTable.forEach((name, keys) -> {
@@ -206,7 +222,7 @@ class BatchOperations implements Operations {
             Predicate<Found> record = item -> {
                 boolean fits = bytes.addAndGet(item.bytes) <= MAX_ANSWER_BYTES;
                 if (fits) {
-                    capacity.read(null, item.bytes, isConsistent);
+                    capacity.read(/* index= */ null, item.bytes, isConsistent);
                     Optional.ofNullable(item.json).ifPresent(found::add);
                 }
                 return fits;
@@ -305,7 +321,7 @@ class BatchOperations implements Operations {
 
     private Uni<ItemResult> write(
             Call call, StoredTable stored, Supplier<Item> item, boolean isDelete, boolean wantsCapacity) {
-        ItemWrite.Shown shown = new ItemWrite.Shown(ItemWrite.Returned.NONE, false, wantsCapacity);
+        ItemWrite.Shown shown = new ItemWrite.Shown(ItemWrite.Returned.NONE, /* onFailure= */ false, wantsCapacity);
         return Uni.createFrom()
                 .deferred(() -> items.write(
                         stored, new ItemWrite(stored.table(), item.get(), isDelete, null, null, shown), call));
@@ -324,6 +340,7 @@ class BatchOperations implements Operations {
                 Item item = itemOf(request);
                 bytes += item.itemBytes();
                 boolean isKept = bytes <= Item.MAX_BYTES;
+                // This finds only identical items. Equal keys are found later, when the table's key schema is known.
                 checkNew(!isKept || seen.add(Map.entry(Call.nameIn(table.getKey()), item)));
                 all.computeIfAbsent(table.getKey(), first -> new ArrayList<>())
                         .add(isKept ? () -> item : () -> itemOf(request));

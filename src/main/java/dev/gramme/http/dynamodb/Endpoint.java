@@ -116,6 +116,7 @@ public class Endpoint {
     }
 
     private Uni<Reply> readAndAnswer(RoutingContext http) {
+        // If the API is off, the body is read only to be refused.
         int maxBytes = isOn ? RequestJson.MAX_BYTES : 1 << 20;
         return Uni.createFrom()
                 .deferred(() -> RequestBody.read(http, maxBytes, limits.bodyMillis(), ProblemKind.BODY_TOO_LARGE))
@@ -142,13 +143,16 @@ public class Endpoint {
         }
         if (Client.of(http) != null) {
             // On the console's route, AccessFilter has authenticated the client, and RequestRunner counts its request.
-            return begin(http, body, Client.of(http), null);
+            return begin(http, body, Client.of(http), /* signature= */ null);
         }
         Signature signature = Signature.parse(http.request().getHeader(HttpHeaders.AUTHORIZATION));
+        // An open cluster has no access keys. It ignores the signature, except for the region in it.
         Client client = keys.table().isOpen() ? null : signer(http.request(), signature, body);
         if (client == null) {
-            return begin(http, body, null, signature);
+            return begin(http, body, /* client= */ null, signature);
         }
+        // The client was unknown when RequestRunner began, because the signature covers the body. So its rate limits
+        // are applied here.
         client.sent(http);
         client.begin(System.nanoTime());
         return begin(http, body, client, signature)
@@ -175,12 +179,13 @@ public class Endpoint {
         return signer.client();
     }
 
+    /** Calls {@link #carryOut}, on a worker thread if the body is too large to be parsed on the event loop. */
     private Uni<Reply> begin(RoutingContext http, Bytes body, @Nullable Client client, @Nullable Signature signature) {
         return RequestBody.convert(() -> carryOut(http, body, client, signature), body.size(), http)
                 .chain(reply -> reply);
     }
 
-    /** Checks the request. Its reads and writes begin with the subscription. */
+    /** Parses and validates the request at once. Its reads and writes begin when the result is subscribed to. */
     private Uni<Reply> carryOut(
             RoutingContext http, Bytes body, @Nullable Client client, @Nullable Signature signature) {
         HttpServerRequest request = http.request();
@@ -193,6 +198,7 @@ public class Endpoint {
         }
         JsonNode json = RequestJson.parse(name, body, BodyMemory.of(http)::require);
         RequestTypes.check(name, json);
+        // The id that an SDK sends with all attempts of one call. Without it, the request gets a new key.
         String invocation = Call.invocationOf(request);
         Bytes idempotencyKey = invocation == null ? idempotencyKeys.of(null) : idempotencyKeyOf(invocation, name, body);
         String region = signature == null ? DEFAULT_REGION : signature.region();

@@ -41,7 +41,7 @@ import java.util.stream.Stream;
 @Singleton
 class ItemStore {
 
-    /** A write that was carried out never fails for lack of memory for so short an answer. */
+    /** The answer to a write needs no reservation up to this size, so it can't fail after the write was applied. */
     private static final int UNCOUNTED_BYTES = 64 << 10;
 
     private final RequestCoordinator coordinator;
@@ -104,6 +104,8 @@ class ItemStore {
     /** Carries out a client's write. A client without the read permission learns only whether it has failed. */
     Uni<ItemResult> write(StoredTable stored, ItemWrite write, Call call) {
         BodyMemory.Share memory = call.memory();
+        // Whether memory for the item was reserved at a read. That happens only if the write has a get step; otherwise
+        // the returned attributes are reserved afterwards.
         AtomicBoolean isCounted = new AtomicBoolean();
         ItemCall attempt = new ItemCall(stored.keyOf(write.item()), write, call.idempotencyKey(), call.mayBeRetry());
         Uni<ItemResult> done = write(stored, attempt, memory, read -> {
@@ -113,7 +115,7 @@ class ItemStore {
                     }
                 })
                 .invoke(result -> {
-                    // Twice, because it is copied into the whole answer. A retry gets it from the key, if it can.
+                    // Twice, because the attributes are copied into the whole answer.
                     long bytes = isCounted.get() ? 0 : 2L * result.attributes().size();
                     if (bytes > UNCOUNTED_BYTES && !memory.takeItem(bytes)) {
                         throw new Refusal(

@@ -43,12 +43,19 @@ final class Page {
     private final @Nullable TableIndex index;
     private final Walk walk;
     private final Capacity capacity;
+    /** Whether the request needs attributes that the index lacks, which DynamoDB charges as reads of the table. */
     private final boolean fetchesItems;
+
     private final ArrayNode items = JsonNodeFactory.instance.arrayNode();
     private boolean isOutOfMemory;
+    /** The items that have passed the filter. */
     private int count;
+
+    /** The items that were examined, whether or not they passed the filter. */
     private int scanned;
+
     private long bytes;
+    /** The key of the last item that was examined, which becomes the LastEvaluatedKey. */
     private Item last = Item.EMPTY;
 
     Page(Call call, PageParameters asked, Table table, @Nullable TableIndex index, Walk walk) {
@@ -71,6 +78,10 @@ final class Page {
         return names;
     }
 
+    /**
+     * Takes steps of the walk until the page is full or the walk is over. A lack of memory fails the request only if no
+     * item has been examined yet; otherwise it ends the page.
+     */
     Uni<ObjectNode> read() {
         return BodyMemory.during(
                         call.memoryForReads(),
@@ -119,7 +130,7 @@ final class Page {
         bytes += inIndex.itemBytes();
         last = item.only(keyNames);
         if (fetchesItems) {
-            capacity.read(null, item.itemBytes(), asked.isConsistent());
+            capacity.read(/* index= */ null, item.itemBytes(), asked.isConsistent());
         }
     }
 

@@ -62,7 +62,7 @@ class PageOperations implements Operations {
     private Uni<ObjectNode> query(Call call) {
         String name = call.tableName();
         boolean backwards = !call.input().get("ScanIndexForward").flag(true);
-        PageParameters asked = PageParameters.of(call.input(), true);
+        PageParameters asked = PageParameters.of(call.input(), /* isQuery= */ true);
         StoredTable stored = tables.require(call, name);
         TableIndex index = asked.indexIn(stored.table());
         KeySchema key = index == null ? stored.table().key() : index.key();
@@ -89,6 +89,8 @@ class PageOperations implements Operations {
         TableIndex index = asked.indexIn(table);
         List<Walk> walks = new ArrayList<>();
         for (KeyCondition condition : conditions) {
+            // Permissions may be limited to some partition keys. A global index spans all of them, so it needs the
+            // permission for the whole table (null).
             call.require(Right.READ, table.name(), index != null && index.isGlobal() ? null : condition.hash());
             Item start = walks.isEmpty() ? asked.start() : null;
             walks.add(
@@ -106,7 +108,11 @@ class PageOperations implements Operations {
         return page.read().map(answer -> isOnlyItem ? answer.without("LastEvaluatedKey") : answer);
     }
 
-    /** Walks the items that a condition selects in an index. */
+    /**
+     * Walks the items that a condition selects in an index. Index entries are written asynchronously, so a consistent
+     * query does not use them: it reads all items of the partition key from the table, and sorts them as the index
+     * would.
+     */
     private Walk entries(
             StoredTable stored,
             TableIndex index,
@@ -119,6 +125,7 @@ class PageOperations implements Operations {
                 ? all
                 : all.behind(
                         Objects.requireNonNull(stored.entryOf(start, index)).fullName());
+        // The same partition key, without the bounds on the sort key.
         KeyCondition whole = new KeyCondition(condition.hashes(), List.of(), null, condition.whole());
         return isConsistent
                 ? new SortingWalk(
@@ -175,6 +182,7 @@ class PageOperations implements Operations {
         return ListPosition.first(range, Page.MAX_STEP, true, RequestOptions.DEFAULT, stored.partitions());
     }
 
+    /** Reads the page if the index has been built in all partitions, and otherwise fails. It does not wait for that. */
     private Uni<ObjectNode> whenBuilt(StoredTable stored, TableIndex index, Page page) {
         return builds.partitionsDone(stored.bucket().bucket(), stored.inBucket(index))
                 .chain(done -> {
@@ -189,7 +197,7 @@ class PageOperations implements Operations {
         String name = call.tableName();
         int segments = (int) call.input().get("TotalSegments").number(1, MAX_SEGMENTS, 1);
         int segment = (int) call.input().get("Segment").number(0, MAX_SEGMENTS - 1, 0);
-        PageParameters asked = PageParameters.of(call.input(), false);
+        PageParameters asked = PageParameters.of(call.input(), /* isQuery= */ false);
         checkSegment(call.input(), segment, segments);
         return scan(call, tables.require(call, name), asked, segment, segments);
     }

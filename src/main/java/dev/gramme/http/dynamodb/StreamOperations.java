@@ -70,7 +70,10 @@ class StreamOperations implements Operations {
                 "GetRecords", this::records);
     }
 
-    /** Clients take a missing stream for its end, so a node that finds none first catches up with the others. */
+    /**
+     * Finds the stream with this ARN. Clients take a missing stream for one that has ended, so a node that finds none
+     * first catches up with the other members.
+     */
     private Uni<TableStream> require(Call call, String arn) {
         Matcher parts = partsOf(arn);
         String name = parts.group(2);
@@ -124,6 +127,7 @@ class StreamOperations implements Operations {
         List<TableStream> streams = tables.streams(TableBuckets.prefix(name)).stream()
                 .filter(stream -> stream.table().name().equals(name))
                 .toList();
+        // A table without streams gives an empty list, but a missing table is an error.
         if (streams.isEmpty()) {
             tables.require(call, name);
         }
@@ -158,7 +162,7 @@ class StreamOperations implements Operations {
                     ObjectNode description = description(found, ends);
                     ArrayNode shards = description.putArray("Shards");
                     List<String> ids = found.shardIds();
-                    // The only filter asks for the children of a shard.
+                    // The only ShardFilter asks for the children of a shard. Shards never split, so it matches none.
                     for (int number = 0; number < ids.size() && !input.has("ShardFilter"); number++) {
                         if (shards.size() == limit) {
                             description.put("LastEvaluatedShardId", ids.get(number - 1));
@@ -178,7 +182,10 @@ class StreamOperations implements Operations {
         return given.length(28, 65).text();
     }
 
-    /** Finds the positions behind the shards that are closed. */
+    /**
+     * Returns the position after the last event of each closed shard. When a stream is disabled, each shard closes once
+     * its last events are published, and the stream is DISABLING until all have.
+     */
     private Uni<List<Position>> ends(TableStream found) {
         if (!found.hasEnded()) {
             return Uni.createFrom().item(List.of());
@@ -248,8 +255,8 @@ class StreamOperations implements Operations {
     }
 
     /**
-     * Returns the position behind a sequence number. A shard's StartingSequenceNumber may be lower than that of its
-     * first record, and then names no record to skip.
+     * Returns the position after the record at {@code at}. A shard's StartingSequenceNumber may be lower than that of
+     * its first record. It then names no record to skip, and is returned as it is.
      */
     private Uni<Position> after(Position at, Reservation memory) {
         Uni<Position> next = checked(new Position(at.shard(), at.page(), at.index() + 1, at.stamp()), memory);
@@ -260,7 +267,8 @@ class StreamOperations implements Operations {
 
     /** Fails if the stream no longer has the position. */
     private Uni<Position> checked(Position position, Reservation memory) {
-        return changes.read(new ChangeStreams.Query(position, 1, 0, false, memory))
+        // Reads at most one event, without waiting.
+        return changes.read(new ChangeStreams.Query(position, 1, 0, /* wantsValues= */ false, memory))
                 .invoke(StreamOperations::found)
                 .replaceWith(position);
     }
@@ -292,7 +300,7 @@ class StreamOperations implements Operations {
                 throw Refusal.invalid("Invalid ShardIterator");
             }
             Reservation memory = call.memory().forStream();
-            return changes.read(new ChangeStreams.Query(from, limit, WAIT_MILLIS, false, memory))
+            return changes.read(new ChangeStreams.Query(from, limit, WAIT_MILLIS, /* wantsValues= */ false, memory))
                     .map(StreamOperations::found)
                     .invoke(found -> BodyMemory.require(memory, weight(found)))
                     .map(found -> page(parts[0], stream.table(), found));
@@ -360,6 +368,7 @@ class StreamOperations implements Operations {
         return record;
     }
 
+    /** Adds the item, unless it is null, and returns its size. */
     private static int show(ObjectNode into, String name, @Nullable Item item) {
         if (item == null) {
             return 0;

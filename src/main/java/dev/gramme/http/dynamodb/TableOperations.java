@@ -87,7 +87,7 @@ class TableOperations implements Operations {
                 TableParameters.DEFINITIONS,
                 TableParameters.definitions(
                         input.get(TableParameters.DEFINITIONS).required()));
-        description.set(TableParameters.KEY_SCHEMA, TableParameters.keySchema(input, false));
+        description.set(TableParameters.KEY_SCHEMA, TableParameters.keySchema(input, /* isOfGlobalIndex= */ false));
         for (String kind : List.of(Table.LOCAL_INDEXES, Table.GLOBAL_INDEXES)) {
             if (input.has(kind)) {
                 description
@@ -126,6 +126,7 @@ class TableOperations implements Operations {
         return BigDecimal.valueOf(System.currentTimeMillis(), 3);
     }
 
+    /** Returns a copy of the table's description with this status, and with all sizes 0. */
     private static ObjectNode shown(Table table, String status) {
         ObjectNode shown = table.definition()
                 .withObjectProperty(Table.DESCRIPTION)
@@ -148,6 +149,10 @@ class TableOperations implements Operations {
                 .map(shown -> Replies.object().set(Table.DESCRIPTION, shown));
     }
 
+    /**
+     * Returns the full description: with the table's size if the client may read it, with its stream, and with the
+     * status CREATING for each global index that is still being built.
+     */
     private Uni<ObjectNode> withBuilds(Call call, StoredTable stored, String status) {
         String bucket = stored.bucket().bucket();
         BucketPage.BucketSize size =
@@ -191,6 +196,7 @@ class TableOperations implements Operations {
         String after = call.input().get("ExclusiveStartTableName").name().text();
         long limit = call.input().get("Limit").number(1, MAX_LISTED, MAX_LISTED);
         call.input().check();
+        // Appending \0 gives the first name that sorts after the given one.
         List<String> names = tables.all().tailMap(after + '\0').keySet().stream()
                 .filter(call::maySee)
                 .toList();
@@ -205,6 +211,8 @@ class TableOperations implements Operations {
         TableUpdate update = new TableUpdate(call.input());
         declared.checkEncryption(call.input());
         call.require(Right.ADMIN, name, null);
+        // An update that enables a stream needs all members, both before the change and after it, so that all have
+        // heard of the stream when the client gets its answer.
         Uni<?> updated = StreamSettings.viewIn(call.input()).isEmpty()
                 ? tables.update(call, name, Tables.notFound(name), update::applyTo)
                 : tables.requireAllMembers()
@@ -215,6 +223,10 @@ class TableOperations implements Operations {
                 .map(shown -> Replies.object().set(CHANGED, shown));
     }
 
+    /**
+     * Applies an update that enables a stream. The previous stream must have published all its records first, because a
+     * key keeps the unsent changes of only one stream.
+     */
     private Uni<?> beginStream(Call call, String name, TableUpdate update) {
         BucketProperties checked = tables.requireByName(name).bucket();
         return changes.isReadyForNextStream(checked)

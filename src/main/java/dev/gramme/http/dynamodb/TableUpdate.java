@@ -27,12 +27,14 @@ final class TableUpdate {
     private static final List<String> ACTIONS = List.of("Create", "Update", "Delete");
 
     private final Input input;
+    /** The AttributeDefinitions of the request. */
     private final ArrayNode definitions;
+
     private final ObjectNode throughput;
     private final List<Input> indexUpdates;
     private final String streamView;
 
-    /** @throws Refusal if no table could take them */
+    /** @throws Refusal if the parameters are invalid for any table */
     TableUpdate(Input input) {
         this.input = input;
         this.definitions = TableParameters.definitions(input.get(TableParameters.DEFINITIONS));
@@ -82,7 +84,7 @@ final class TableUpdate {
                         "Only one global secondary index update per index is allowed simultaneously. Index: " + name);
             }
             if (update.has("Create")) {
-                TableRules.checkNewIndex(TableParameters.index(asked, true, ""), definitions);
+                TableRules.checkNewIndex(TableParameters.index(asked, /* isGlobal= */ true, ""), definitions);
             }
             if (update.has("Update")
                     && Stream.of(
@@ -100,9 +102,10 @@ final class TableUpdate {
         }
     }
 
+    /** Reads the parameters only to collect their violations in the input. The results are discarded. */
     private static void readIndexUpdate(Input update) {
         if (update.has("Create")) {
-            TableParameters.index(update.get("Create").object(), true, "");
+            TableParameters.index(update.get("Create").object(), /* isGlobal= */ true, /* tableArn= */ "");
         }
         for (String action : List.of("Update", "Delete")) {
             if (update.has(action)) {
@@ -148,6 +151,10 @@ final class TableUpdate {
         }
     }
 
+    /**
+     * A switch to on-demand resets the units of the table and its global indexes. Otherwise given units are set, and as
+     * at AWS, it is an error if they change nothing and no index is updated either.
+     */
     private void changeCapacity(ObjectNode description) {
         setBillingMode(input, description);
         if (input.has(MODE) && TableRules.isOnDemand(description)) {
@@ -243,7 +250,10 @@ final class TableUpdate {
         }
     }
 
-    /** The type of an attribute stays while a key has it. */
+    /**
+     * Keeps one definition for each attribute that a key of the table or of an index uses, and drops the others. The
+     * present definition wins over one in the request.
+     */
     private void keepUsedDefinitions(ObjectNode description) {
         Set<String> unlisted = TableRules.usedAttributes(description);
         List<JsonNode> all = Stream.concat(

@@ -62,6 +62,10 @@ class Tables {
         this.auditLog = auditLog;
     }
 
+    /**
+     * Returns the table as this node knows it, or null. Each creation of a table name gets a new bucket, so several
+     * buckets may have the name's prefix.
+     */
     @Nullable
     StoredTable find(String name) {
         for (BucketProperties bucket : TableBuckets.inUse(TableBuckets.prefix(name), buckets.catalogue())
@@ -126,6 +130,7 @@ class Tables {
         return streams(prefix, any -> true);
     }
 
+    /** Returns a table's current or ended stream by the label in its ARN; null if this node knows none. */
     @Nullable
     TableStream stream(String name, String label) {
         return streams(
@@ -157,7 +162,10 @@ class Tables {
         return streams;
     }
 
-    /** Waits until this node knows the tables that a majority of the members know. */
+    /**
+     * Waits until this node knows the tables that a majority of the members know. The comparison of access keys does
+     * that, because it exchanges the bucket properties too.
+     */
     Uni<?> catchUp() {
         return keys.compare(/* toAll= */ false).invoke(compared -> {
             if (!compared.isMajority()) {
@@ -180,6 +188,7 @@ class Tables {
         }
     }
 
+    /** Returns the table that a bucket holds; null if it holds none, a deleted one, or one that can't be parsed. */
     private @Nullable StoredTable in(@Nullable BucketProperties bucket) {
         TableDefinition definition = bucket == null ? null : bucket.table();
         if (bucket == null || definition == null || definition.isDeleted()) {
@@ -220,7 +229,10 @@ class Tables {
                 });
     }
 
-    /** A member that has not heard of a table's new stream would take writes that the stream never shows. */
+    /**
+     * Fails unless all members answer. That is needed to begin a stream, because a member that has not heard of it
+     * would take writes that the stream never shows.
+     */
     Uni<?> requireAllMembers() {
         return keys.compare(/* toAll= */ true).invoke(compared -> {
             if (!compared.others().isEmpty()) {
@@ -238,7 +250,7 @@ class Tables {
             if (present == null) {
                 String name = TableBuckets.next(
                         table.name(), table.isAlwaysWritable(), buckets.all(), System.currentTimeMillis());
-                return TableBuckets.properties(name, table, true, buckets.replicas());
+                return TableBuckets.properties(name, table, /* isEmpty= */ true, buckets.replicas());
             }
             if (!idOf(present.table()).equals(idOf(table))) {
                 throw new Refusal(Refusal.Kind.IN_USE, "Table already exists: " + table.name());
@@ -274,7 +286,7 @@ class Tables {
                     change.accept(definition, before.table());
                     TableRules.checkDefinition(definition);
                     return TableBuckets.properties(
-                            before.bucket().bucket(), Table.of(definition), false, buckets.replicas());
+                            before.bucket().bucket(), Table.of(definition), /* isEmpty= */ false, buckets.replicas());
                 }));
     }
 
@@ -290,11 +302,17 @@ class Tables {
                         return null;
                     }
                     check.accept(present.table());
+                    // A retired bucket is that of a deleted table.
                     return present.bucket().retired();
                 })
                 .map(agreed -> Optional.ofNullable(in(agreed.before())).map(StoredTable::table));
     }
 
+    /**
+     * Changes a table by compare-and-set among the nodes. {@code change} is given the table's bucket, or null if there
+     * is no such table, and returns the new properties, or null to change nothing. It runs again if another change
+     * comes between, so it must have no side effects.
+     */
     private Uni<TableAgreement.Agreed> agree(String name, TableAgreement.Change change) {
         return TableChanges.agree(buckets, keys, TableBuckets.prefix(name), change)
                 .onFailure(IllegalArgumentException.class)

@@ -59,7 +59,7 @@ class TransactOperations implements Operations {
     /**
      * A write or a check, as the client has asked for it.
      *
-     * @param wording gives the reason of its failure another name, if it needs one
+     * @param wording translates the cancellation reason if this part fails; PartiQL names some reasons differently
      */
     record Part(StoredTable stored, WriteParameters asked, boolean isCheck, UnaryOperator<Refusal> wording) {}
 
@@ -83,8 +83,9 @@ class TransactOperations implements Operations {
         return Map.of("TransactWriteItems", this::write, "TransactGetItems", this::get);
     }
 
+    /** Validates the top level of a request, and returns the elements of the list named {@code parameter}. */
     static List<Input> parts(Call call, String parameter) {
-        // Their violations are reported together with those of the list.
+        // These three only collect violations, which check() reports together with those of the list.
         Capacity.Wanted.of(call.input());
         WriteParameters.wantsMetrics(call.input());
         call.input().get("ClientRequestToken").length(1, MAX_TOKEN_CHARACTERS);
@@ -98,7 +99,7 @@ class TransactOperations implements Operations {
         return parts;
     }
 
-    /** Returns a part of the request as a call of its own. */
+    /** Returns a part of the request as a call of its own, so that the parsers of single operations can read it. */
     private static Call alone(Call call, String operation, Input part) {
         return new Call(
                 operation,
@@ -129,7 +130,11 @@ class TransactOperations implements Operations {
                 call.input().get("TransactItems").json());
     }
 
-    /** @param request must be the same in each retry */
+    /**
+     * Runs the parts as one writing transaction.
+     *
+     * @param request the JSON from which the digest is computed; it must be the same in each retry
+     */
     Uni<ObjectNode> write(Call call, List<Part> parts, JsonNode request) {
         Capacity.Wanted wanted = Capacity.Wanted.of(call.input());
         boolean wantsMetrics = WriteParameters.wantsMetrics(call.input());
@@ -145,7 +150,7 @@ class TransactOperations implements Operations {
                 .mapToLong(write -> write.call.write().item().itemBytes())
                 .sum());
         List<Transaction.Operation> operations = writes.stream()
-                .map(write -> new Transaction.Operation(write.call.command(), !write.isCheck))
+                .map(write -> new Transaction.Operation(write.call.command(), /* writes= */ !write.isCheck))
                 .toList();
         Bytes digest = digestOf(request);
         return run(name, digest, operations).map(decided -> {
@@ -229,6 +234,10 @@ class TransactOperations implements Operations {
         return out;
     }
 
+    /**
+     * Returns why a part has cancelled the transaction; empty if it is not at fault. A client that may not read the
+     * item gets no details.
+     */
     private static Optional<Refusal> reason(Call call, Write write, PutOutcome outcome) {
         try {
             write.call.resultOf(outcome);
@@ -252,6 +261,8 @@ class TransactOperations implements Operations {
             ItemResult result = write.call.resultOf(decided.outcomes().get(i));
             items.noteEntries(write.stored, result);
             Capacity capacity = capacities.computeIfAbsent(table.name(), first -> new Capacity(table, wanted));
+            // A retry of a committed transaction is charged as reads. A check is charged for the table only, which is
+            // the first of the units. A client that may not read is shown what follows from its request alone.
             if (decided.isRepeated()) {
                 capacity.readInsteadOf(call.mayRead(table, item) ? result : ItemResult.ofRequest(write.call.write()));
                 continue;
@@ -292,6 +303,7 @@ class TransactOperations implements Operations {
         List<Transaction.Operation> operations = reads.stream()
                 .map(read -> Transaction.Operation.get(read.stored().keyOf(read.key())))
                 .toList();
+        // A reading transaction gets a new name and no digest, so a retry simply reads again.
         return run(Transaction.hash(idempotencyKeys.of(null)), Bytes.EMPTY, operations)
                 .map(decided -> answerReads(call, reads, decided, wanted));
     }
@@ -300,6 +312,7 @@ class TransactOperations implements Operations {
             Call call, List<ItemRead> reads, Transaction.Decided decided, Capacity.Wanted wanted) {
         ObjectNode answer = Replies.object();
         Map<String, Capacity> capacities = new LinkedHashMap<>();
+        // Reads are operations like writes, so each has the outcome Written, which carries the value.
         List<Bytes> found = decided.outcomes().stream()
                 .map(each -> Objects.requireNonNull(((PutOutcome.Written) each).asRead())
                         .latestValue())
@@ -315,7 +328,7 @@ class TransactOperations implements Operations {
             checkSize(bytes);
             capacities
                     .computeIfAbsent(table.name(), first -> new Capacity(table, wanted))
-                    .read(null, itemBytes, true);
+                    .read(/* index= */ null, itemBytes, /* isConsistent= */ true);
             ObjectNode response = answer.withArrayProperty("Responses").addObject();
             if (item != null) {
                 read.shown(item).ifPresent(shown -> response.set("Item", call.shown(shown)));

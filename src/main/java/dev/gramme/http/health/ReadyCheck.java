@@ -98,6 +98,7 @@ public class ReadyCheck implements HealthCheck {
                 .build();
     }
 
+    /** Whether the waits after the start are over. Once true, it stays true, whatever happens to other nodes. */
     private boolean isServing(boolean reachesQuorums, ClusterView view, QuorumAvailability quorums) {
         if (!serving
                 && (node.uptimeNanos() >= MAX_WAIT_NANOS
@@ -107,12 +108,19 @@ public class ReadyCheck implements HealthCheck {
         return serving;
     }
 
-    /** Strict requests wait until a majority of the members has confirmed the ring. Dead ones are not waited for. */
+    /**
+     * Whether a majority of the members has yet to confirm this node's ring, which strict requests need. If half of the
+     * members or more are down or suspect, that can't happen soon, and is not waited for.
+     */
     private static boolean isConfirmingRing(ClusterView view, QuorumAvailability quorums) {
         int absent = quorums.down().size() + quorums.suspects().size();
         return !view.isCurrent() && 2 * absent < view.ring().members().size();
     }
 
+    /**
+     * Asks the members for reports of their load, and blocks for up to {@link #MAX_WAIT_FOR_REPORTS}. A node that has
+     * started without a saved ring waits for a new cluster to form, and any other for its hints.
+     */
     private boolean isCatchingUp(ClusterView view) {
         SortedMap<NodeId, Optional<NodeLoad>> reports = load.ask()
                 .ifNoItem()
@@ -123,7 +131,10 @@ public class ReadyCheck implements HealthCheck {
         return node.isFirstRun() ? isNewClusterIncomplete(view, reports) : isTakingHints(view, reports);
     }
 
-    /** A report does not say for whom the hints are, but those for this node are the ones that become fewer now. */
+    /**
+     * Whether other members are still delivering hints to this node. A report does not say which node its hints are
+     * for, so this assumes that they are for this node as long as their number keeps falling.
+     */
     private synchronized boolean isTakingHints(ClusterView view, SortedMap<NodeId, Optional<NodeLoad>> reports) {
         long hints = reports.entrySet().stream()
                 .filter(report -> !report.getKey().equals(node.id()))
@@ -132,7 +143,8 @@ public class ReadyCheck implements HealthCheck {
         long nowNanos = node.uptimeNanos();
         if (reports.entrySet().stream()
                 .anyMatch(report -> report.getValue().isEmpty() && view.isReadable(report.getKey()))) {
-            // Its connection may not be open yet. But members with an older version never report.
+            // A member is up but has not reported, so the sum is incomplete. Its connection may not be open yet, but it
+            // may also run an older version that never reports. So it is waited for only briefly.
             return nowNanos < MAX_WAIT_FOR_REPORTS.toNanos() || (hints > 0 && nowNanos < MAX_WAIT_FOR_HINTS_NANOS);
         }
         if (hints < fewestHints) {
@@ -143,9 +155,11 @@ public class ReadyCheck implements HealthCheck {
     }
 
     /**
-     * Whether this is a new cluster whose members still compare their empty copies. A bucket becomes strong only when
-     * all of them have finished. A node that has run before does not wait for that, nor does one that rebuilds its disk
-     * among complete members.
+     * Whether this is a new cluster in which another member is silent or <i>incomplete</i>: it has not finished
+     * comparing its empty partitions with the other owners. A bucket can become strong only when all have finished.
+     *
+     * <p>A node that has lost its disk also starts without a saved ring, but need not wait. It is told apart by finding
+     * some members complete and none incomplete.
      */
     private boolean isNewClusterIncomplete(ClusterView view, SortedMap<NodeId, Optional<NodeLoad>> reports) {
         int complete = 0;

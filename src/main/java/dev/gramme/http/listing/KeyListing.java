@@ -35,7 +35,10 @@ public final class KeyListing {
     private ListPosition position;
     private long valueBytes;
     private int partitionsRead;
+    /** How many partitions the next step asks. */
     private int atOnce = 1;
+
+    /** Whether the page must end here, because an entry did not fit or a partition has failed. */
     private boolean isCut;
 
     /** @param position where to begin */
@@ -66,6 +69,7 @@ public final class KeyListing {
         int count = Math.min(atOnce, position.end() - first);
         long leftMillis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
         List<Uni<ListOutcome>> asked = new ArrayList<>(count);
+        // The later partitions are read in advance and may not be needed, so their values share a limited reservation.
         Reservation ahead = memory.part(ReadWindow.MAX_BYTES);
         for (int partition = first; partition < first + count; partition++) {
             asked.add(coordinator.list(new ListCommand.Keys(
@@ -90,7 +94,11 @@ public final class KeyListing {
                 || (partitionsRead > 0 && System.nanoTime() - untilNanos > 0);
     }
 
-    /** Takes the partitions' pages in order, up to the first one that was cut. */
+    /**
+     * Takes the partitions' pages in order, and stops at the first partition that has more to list. The later pages are
+     * dropped, because the position can only advance without gaps. If all were complete, it estimates how many
+     * partitions the next step needs to fill the page.
+     */
     private void take(int first, List<ListOutcome> outcomes) {
         for (int i = 0; i < outcomes.size() && !isOver(); i++) {
             int partition = first + i;
@@ -120,7 +128,10 @@ public final class KeyListing {
         atOnce = (int) Math.max(1, Math.min(MAX_PARTITIONS_AT_ONCE, wanted));
     }
 
-    /** Estimates how many more partitions hold {@code left}, if they are like those read so far. */
+    /**
+     * Estimates how many more partitions hold {@code left} entries or bytes, if those read so far held {@code found}.
+     * With less than one per partition that is no basis, and the number just grows fourfold.
+     */
     private long partitionsFor(long left, long found) {
         return found < partitionsRead ? 4L * atOnce : left * partitionsRead / found;
     }
@@ -142,6 +153,7 @@ public final class KeyListing {
             entries.add(entry);
             valueBytes += bytes;
         }
+        // Null if the partition has no more keys in the range.
         FullName last = page.last();
         position = last == null ? position.at(partition + 1) : position.behind(partition, last);
         return last == null;

@@ -46,10 +46,12 @@ public record ListPosition(
         return other == partition ? next : range;
     }
 
+    /** Returns the position after the name {@code last} in the partition {@code listed}. */
     public ListPosition behind(int listed, FullName last) {
         return at(listed, end, range.behind(last));
     }
 
+    /** Returns the position at the beginning of a partition. */
     ListPosition at(int first) {
         return at(first, end, range);
     }

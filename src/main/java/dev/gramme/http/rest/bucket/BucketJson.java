@@ -61,6 +61,7 @@ public final class BucketJson {
         }
     }
 
+    /** Returns those of "r" and "w" that were set for the bucket, and so do not follow the defaults. */
     private static List<String> chosenQuorums(BucketProperties properties) {
         return Stream.of(Property.R, Property.W)
                 .filter(properties::isChosen)
@@ -85,7 +86,9 @@ public final class BucketJson {
         return named;
     }
 
-    /** The current properties with the changes from the body. */
+    /**
+     * Returns the current properties with the changes from the body. It removes the ignored fields from {@code change}.
+     */
     BucketProperties changed(BucketProperties current, ObjectNode change) {
         ObjectNode all = (ObjectNode) Json.tree(show(current));
         change.remove(IGNORED);
@@ -130,7 +133,7 @@ public final class BucketJson {
             throw JsonBody.invalid(
                     "the shards of a stream are fixed: set changes to none, and then create a new stream");
         }
-        return kind.equals("none") ? null : new ChangeStream(kind.equals("history"), shards, 0);
+        return kind.equals("none") ? null : new ChangeStream(kind.equals("history"), shards, /* id= */ 0);
     }
 
     private static boolean isLocal(@Nullable String quorum) {

@@ -96,10 +96,12 @@ public class BucketResource {
     }
 
     private Uni<BucketProperties> set(BucketProperties current, ObjectNode change) {
+        // N can't be set here, so a body that has it is probably an earlier answer that the client sends back.
         if (change.has("n")) {
             bucketJson.dropRepeatedDefaults(current, change);
         }
         BucketProperties wanted = bucketJson.changed(current, change);
+        // The properties that the request sets explicitly, even if to their present values.
         Set<Property> named = BucketJson.named(change);
         if (TableBuckets.isReserved(current.bucket())) {
             return setOfTable(current, wanted, change, named);
@@ -126,7 +128,8 @@ public class BucketResource {
         } else {
             stored = buckets.set(wanted, named);
         }
-        // The client's next request, with a sort key or an index, may go to another member.
+        // After a change of sort keys or indexes, tells the other members before answering, because the client's next
+        // request may use them at another member.
         return stored.call(set ->
                 set.hasRecords() != current.hasRecords() || !set.indexes().equals(current.indexes())
                         ? strongBuckets.announceToMembers()
@@ -134,8 +137,10 @@ public class BucketResource {
     }
 
     /**
-     * The properties of a table's bucket follow from its definition. A request may repeat them, or restore the table. A
-     * backup may also have items of a deleted table, for which the bucket must allow records.
+     * Handles a PUT for the bucket of a DynamoDB table, whose properties follow from the table's definition. Only three
+     * kinds of request are allowed: one that restores the table from a backup, one that repeats the present properties,
+     * and one that enables sort keys ({@code records}) in a bucket without a table, which a backup needs for the items
+     * of a deleted table.
      */
     private Uni<BucketProperties> setOfTable(
             BucketProperties current, BucketProperties wanted, ObjectNode change, Set<Property> named) {

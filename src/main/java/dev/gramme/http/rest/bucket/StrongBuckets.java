@@ -58,6 +58,14 @@ public final class StrongBuckets {
                 () -> Uni.createFrom().voidItem());
     }
 
+    /**
+     * Checks that all members answer, sets the properties, and checks that all members have them.
+     *
+     * @param named the properties that the request sets explicitly
+     * @param change completes "a bucket can ..." in an error message
+     * @param result completes "the bucket ... now" in an error message
+     * @param check runs before the change, and may refuse it
+     */
     private Uni<BucketProperties> setOnAllMembers(
             BucketProperties wanted,
             Set<BucketProperties.Property> named,
@@ -123,6 +131,7 @@ public final class StrongBuckets {
         return accessKeys.compare(/* toAll= */ true).map(KeyComparison::others);
     }
 
+    /** Returns a listing of the whole bucket with one key per page. It asks all owners, so that no value is missed. */
     private ListPosition everyKeyOf(String bucket) {
         RequestOptions allOwners = RequestOptions.STRICT.withR(RequestOptions.ALL_OWNERS);
         return ListPosition.first(

@@ -151,6 +151,10 @@ final class BackupPages {
         }
     }
 
+    /**
+     * Encodes a page. Its headers carry the fences, numbers from which a restore can tell whether tombstones were
+     * purged after the page was read.
+     */
     private static Reply reply(BackupReply answer, BackupSection part) {
         Reply reply = Reply.of(200, Reply.Ending.OK)
                 .body(
@@ -164,6 +168,7 @@ final class BackupPages {
         if (answer.root() != null) {
             reply.header(BackupResource.ROOT, Long.toHexString(answer.root()));
         }
+        // Hints have only one page. There, "incomplete" means that some are missing.
         if (!answer.page().complete() && part != BackupSection.HINTS) {
             reply.header(
                     BackupResource.NEXT,

@@ -75,7 +75,7 @@ public class RingChangeResource {
     public Uni<Reply> leave(@Context RoutingContext http) {
         return run(http, RingRequest.Leave.class, body -> {
             NodeId leaving = body.node() == null ? node.id() : known("node", body.node());
-            return stage(new ClusterCommand.Stage(StagedChange.Kind.LEAVE, leaving, 0, null));
+            return stage(new ClusterCommand.Stage(StagedChange.Kind.LEAVE, leaving, /* weight= */ 0, null));
         });
     }
 
@@ -85,7 +85,7 @@ public class RingChangeResource {
         return run(http, RingRequest.Replace.class, body -> {
             NodeId old = known("old", body.old());
             NodeId successor = known("new", body.successor());
-            return stage(new ClusterCommand.Stage(StagedChange.Kind.REPLACE, old, 0, successor));
+            return stage(new ClusterCommand.Stage(StagedChange.Kind.REPLACE, old, /* weight= */ 0, successor));
         });
     }
 
@@ -101,7 +101,7 @@ public class RingChangeResource {
                                 + " confirm with \"force\": true. A node that is alive can leave with"
                                 + " /v1/cluster/leave");
             }
-            return stage(new ClusterCommand.Stage(StagedChange.Kind.REMOVE, removed, 0, null));
+            return stage(new ClusterCommand.Stage(StagedChange.Kind.REMOVE, removed, /* weight= */ 0, null));
         });
     }
 
@@ -140,7 +140,10 @@ public class RingChangeResource {
         });
     }
 
-    /** Only a single node can have such values. Another node may stage its change, but only it can commit that. */
+    /**
+     * Refuses an N above 1 while this node accepts values that are too large to replicate. The commit checks it again,
+     * because the change may have been staged at another node.
+     */
     private void checkValueLimit(int replicas) {
         if (replicas > 1 && limits.allowsUncopyableValues()) {
             throw ProblemKind.RING_REFUSED.failed("N can't be raised while " + node.id() + " accepts values of "
@@ -189,6 +192,7 @@ public class RingChangeResource {
         if (plan.refusal().isEmpty()) {
             return Uni.createFrom().item(RingJson.reply(plan));
         }
+        // Staging NONE withdraws the change. The client gets the plan's refusal.
         return ring.administer(new ClusterCommand.Stage(StagedChange.Kind.NONE, change.node(), 0, null))
                 .map(withdrawn -> RingJson.reply(plan));
     }

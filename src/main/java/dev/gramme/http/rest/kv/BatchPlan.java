@@ -125,7 +125,12 @@ final class BatchPlan {
         return missingRights;
     }
 
-    /** @throws ProblemException if the records of one key are too large to be stored together */
+    /**
+     * Returns one group for each key. The exception is records, which are the entries with sort keys under one key:
+     * those that the batch writes share a group, so that they are stored together.
+     *
+     * @throws ProblemException if the records of one key are too large to be stored together
+     */
     List<Group> groups() {
         List<Group> groups = new ArrayList<>(steps.size());
         Map<Key, List<List<Step>>> recordsByKey = new LinkedHashMap<>();

@@ -48,7 +48,7 @@ final class BatchRun {
     /** The heap that an operation takes until the batch ends, with its options and an answer without a value. */
     private static final int OPERATION_BYTES = 2 << 10;
 
-    /** So many need no reservation, so that clients which send single requests as batches are served under any load. */
+    /** This many operations need no reservation, so that small batches are served under any load. */
     private static final int UNCOUNTED_OPERATIONS = 32;
 
     /** The limit for the values in an answer, before they become JSON. */
@@ -70,9 +70,16 @@ final class BatchRun {
     private final Chunks[] answers;
     private final AtomicLong answerBytes = new AtomicLong();
     private final AtomicLong jsonBytes = new AtomicLong();
+    /** Allows few keys in flight at first, and more once the answers have turned out to be small. */
     private final ReadWindow window = new ReadWindow();
+
+    /** Whether an operation has found no memory. All later gets then fail without a read. */
     private volatile boolean isOutOfMemory;
+
+    /** The keys with operations in flight. Guarded by {@code this}, like {@link #window} and {@link #isBeginning}. */
     private int inFlight;
+
+    /** Whether {@link #beginMore} is running. Operations that end at once would otherwise make it recurse deeply. */
     private boolean isBeginning;
 
     /**
@@ -149,6 +156,10 @@ final class BatchRun {
         inFlight -= keys;
     }
 
+    /**
+     * Runs a group: the operations of one key, or those of several records (sort keys) under the same key. The puts of
+     * such records are held back until all are ready, and then sent in one call.
+     */
     private Uni<Void> runTogether(Group group) {
         if (group.keys() == 1) {
             return run(group.stepsByKey().getFirst(), batchWrites);
@@ -174,6 +185,10 @@ final class BatchRun {
                         .ignoreAsUni();
     }
 
+    /**
+     * Runs one operation and stores its answer. It never fails: an error becomes the operation's answer. The
+     * reservation {@code scratch} holds the memory that is needed only until the answer is encoded.
+     */
     private Uni<Void> run(Step step, KvWrites writes) {
         BatchOperation operation = step.operation();
         return BodyMemory.during(
@@ -200,7 +215,10 @@ final class BatchRun {
         window.ended(reply == null ? 0 : reply.size());
     }
 
-    /** Encodes the answer to a get, and keeps its memory reserved until the batch ends. */
+    /**
+     * Encodes the answer to a get. Its JSON stays reserved until the batch ends, while the value that was read and the
+     * encoder's copies, which are charged to {@code scratch}, are released now.
+     */
     private Chunks encodeAndReserve(BatchOperation get, Reply reply, Reservation scratch) {
         BodyMemory.require(scratch, BatchAnswer.weight(reply));
         Chunks json = json(get, reply);

@@ -95,8 +95,10 @@ public final class BulkDeleteRequests {
         KeyRange range = path.isRange()
                 ? records(query, bucket, path.keyOfRecords(buckets))
                 : new KeyRange(bucket, prefix(query, limits.keyBytes()), Bytes.EMPTY).in(buckets.properties(bucket));
+        // The read permission is needed too, because the status reveals how many keys were deleted.
         Client.check(http, bucket, range.prefix(), Right.WRITE, Right.READ);
         Bytes idempotencyKey = idempotencyKeys.of(http.request().getHeader(IdempotencyKeys.HEADER));
+        // The delete must find every acknowledged write, so it reads enough owners to overlap with the write quorum.
         int r = buckets.properties(bucket).ownersToMeetWrites(ring.view());
         return deletes.begin(IdempotencyKeys.nameFor(bucket, idempotencyKey), range, r)
                 .map(answer -> reply(http, answer, bucket, 202, idempotencyKey));
@@ -190,6 +192,7 @@ public final class BulkDeleteRequests {
                 /* prefixBase64= */ isOfKeys ? base64 : null,
                 /* key= */ isOfKeys ? null : text,
                 /* keyBase64= */ isOfKeys ? null : base64,
+                // The bounds of the sort keys; null where the range is open.
                 from.compareTo(Bytes.EMPTY.next()) > 0 ? RangeParameters.encode(from) : null,
                 to != null && to.isRecord() ? RangeParameters.encode(to.sort()) : null,
                 delete.state().name().toLowerCase(Locale.ROOT),

@@ -91,7 +91,10 @@ public class ChangesResource {
                         : reply);
     }
 
-    /** A browser that resumes a stream gives up permanently at any error status, even a temporary one. */
+    /**
+     * Whether to disguise a temporary error as an empty event stream that asks the client to retry. A browser that
+     * resumes a stream would give up permanently at any error status.
+     */
     private static boolean mustReconnect(RoutingContext http, Reply reply) {
         return (reply.status() == 429 || reply.status() >= 500)
                 && http.request().getHeader("Last-Event-ID") != null
@@ -113,6 +116,7 @@ public class ChangesResource {
                             Objects.requireNonNullElse(http.queryParams().get("values"), "true")));
             int waitMillis = 1_000 * number(http, "wait", 0, MAX_WAIT_SECONDS, 0);
             Uni<Position> first = firstPosition(http, KeyPath.checkBucketName(bucket));
+            // An event stream sends its first answer without waiting for events; continueEvents() sends the later ones.
             return reader.limit > 0 && AcceptHeader.prefers(AcceptHeader.of(http), EVENTS)
                     ? first.chain(
                             from -> reader.answer(from, 0, HEARTBEAT_MILLIS, found -> reader.asEvents(found, true)))
@@ -120,7 +124,10 @@ public class ChangesResource {
         });
     }
 
-    /** A browser that connects again repeats its first URL, and names its position in a header. */
+    /**
+     * Returns the position to read from. The header {@code Last-Event-ID} overrides the parameter {@code after},
+     * because a browser that reconnects repeats its first URL.
+     */
     private Uni<Position> firstPosition(RoutingContext http, String bucket) {
         String given = Objects.requireNonNullElse(http.queryParams().get("after"), "now");
         String after = Objects.requireNonNullElse(http.request().getHeader("Last-Event-ID"), given);
@@ -165,7 +172,10 @@ public class ChangesResource {
         };
     }
 
-    /** The header tells a client with several shards that the others end too, so that it can finish them first. */
+    /**
+     * Fails if the stream has ended and the reader has had the shard's last event. The header tells a client with
+     * several shards that the others end too, so that it can finish them first.
+     */
     private static void refuseAtEnd(ChangesOutcome.Found found) {
         if (found.isEnd() && found.events().isEmpty()) {
             throw Problem.of(
@@ -200,6 +210,7 @@ public class ChangesResource {
          */
         Uni<Reply> answer(
                 Position from, int waitMillis, int patienceMillis, Function<ChangesOutcome.Found, Reply> encoding) {
+            // Only one request at a time may exceed a memory budget. This one must not keep that right while it waits.
             BodyMemory.Share share = BodyMemory.of(http).forStream();
             share.yieldExemptions();
             long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(patienceMillis);
@@ -225,7 +236,7 @@ public class ChangesResource {
                     });
         }
 
-        /** The access key may have been revoked during the wait. */
+        /** Waits for events, and then checks the permission again, because the access key may have been revoked. */
         private Uni<ChangesOutcome.Found> read(Position from, int waitMillis, Reservation memory) {
             return changes.read(new ChangeStreams.Query(from, limit, waitMillis, values != ValueForm.NONE, memory))
                     .invoke(() -> access.requireToRead(http, from.shard().bucket()))
@@ -233,6 +244,7 @@ public class ChangesResource {
                     .invoke(ChangesResource::refuseAtEnd);
         }
 
+        /** Estimates the memory that is needed to encode the events. */
         private static long weight(ChangesOutcome.Found found) {
             long bytes = 0;
             for (ChangesOutcome.Event event : found.events()) {
@@ -261,6 +273,8 @@ public class ChangesResource {
             boolean hasOld = value != null
                     && change != null
                     && !change.before().content().tombstone();
+            // The arguments are the key with its value, whether it is deleted, whether it has expired, the old value,
+            // the time and the position. Null leaves a field out.
             return new ChangeList.Change(
                     listings.listed(
                             event.key().bucket(),
@@ -273,6 +287,7 @@ public class ChangesResource {
                     event.next().text());
         }
 
+        /** Encodes a part of the event stream. When the connection has taken it, {@link #continueEvents} reads on. */
         Reply asEvents(ChangesOutcome.Found found, boolean isFirst) {
             Position next = found.next();
             return Reply.of(200, Reply.Ending.OK)
@@ -282,7 +297,10 @@ public class ChangesResource {
                     .continuedBy(() -> continueEvents(next));
         }
 
-        /** Some clients forget an id without data, and would begin at {@code now} again after a broken connection. */
+        /**
+         * Returns an event that only tells the client its first position. A bare id would not do: some clients forget
+         * an id without data, and would begin at {@code now} again after a broken connection.
+         */
         private static Chunks positionEvent(Position first) {
             return new Chunks()
                     .add("event: position\nid: " + first.text() + "\ndata: {\"position\":\"" + first.text()

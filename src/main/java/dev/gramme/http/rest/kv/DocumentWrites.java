@@ -114,7 +114,7 @@ public final class DocumentWrites {
     /** Changes parts of a document, and creates it if there is none. */
     Uni<Reply> patch(KvRequest request, Supplier<Uni<Bytes>> body) {
         TableBucketGuard.refuseChange(request.key());
-        return KvReplies.withoutReason(patchDocument(request, body), request, true);
+        return KvReplies.withoutReason(patchDocument(request, body), request, /* isDocument= */ true);
     }
 
     private Uni<Reply> patchDocument(KvRequest request, Supplier<Uni<Bytes>> body) {
@@ -128,6 +128,7 @@ public final class DocumentWrites {
         RequestOptions options = request.options(buckets, seen.fastest()).withTtlSeconds(ContentHeaders.ttl(headers));
         var metadata = ContentHeaders.metadata(headers, limits.metadataBytes());
         Bytes idempotencyKey = idempotencyKeys.of(headers.get(IdempotencyKeys.HEADER));
+        // Whether the answer is to contain the new document (Prefer: return=representation).
         boolean isShown = request.mayRead() && Preferences.wantRepresentation(headers);
         long beganNanos = coordinator.nanoTime();
         return body.get().chain(json -> {
@@ -137,9 +138,12 @@ public final class DocumentWrites {
             if (change.hasConditions()) {
                 checkConditionsAllowed(request);
             }
+            // In a strong bucket, the owners check the conditions and apply the change atomically.
             if (buckets.isStrong(key.bucket())) {
                 return changeIfHolds(command.withMode(conditions.asTerms(isShown)), request);
             }
+            // In a merging bucket, a change with If-Match or If-None-Match, or one that replaces something, reads the
+            // key first. The command "found" then carries what was read.
             Function<PutCommand, Uni<Reply>> write = isShown
                     ? found -> changeAndRead(found, request, beganNanos)
                     : found -> change(found, request, KvWrites.noContent());
@@ -176,7 +180,7 @@ public final class DocumentWrites {
             }
             return request.mayRead()
                     ? KvReplies.of(outcome, command, request.uri(), contexts, KvWrites.noContent())
-                    : KvReplies.unseen(outcome, command, request.uri(), false, KvWrites.noContent());
+                    : KvReplies.unseen(outcome, command, request.uri(), /* mayRead= */ false, KvWrites.noContent());
         });
     }
 
@@ -213,12 +217,13 @@ public final class DocumentWrites {
      */
     private Uni<Reply> changeAndRead(PutCommand command, KvRequest request, long beganNanos) {
         return coordinator.put(command).chain(outcome -> {
-            Reply done = KvReplies.unseen(outcome, command, request.uri(), true, KvWrites.noContent());
+            Reply done = KvReplies.unseen(outcome, command, request.uri(), /* mayRead= */ true, KvWrites.noContent());
             if (!(outcome instanceof PutOutcome.Written written)) {
                 return Uni.createFrom().item(done);
             }
             RequestOptions asked = command.options();
-            // So many replicas that one of them has the change. With several sites, this site's have answered first.
+            // R + acks > N, so that at least one replica that is read has the change. With several sites, those that
+            // have acknowledged first are in this site, which is why the read is local below.
             int r = Math.max(asked.r(), Math.max(1, buckets.view().ring().ownersPerPartition() + 1 - written.acks()));
             RequestOptions options = RequestOptions.DEFAULT
                     .withQuorum(asked.strict() ? Quorum.STRICT : Quorum.SLOPPY)
@@ -237,11 +242,13 @@ public final class DocumentWrites {
         });
     }
 
+    /** Whether the read includes the write, and has found a single value. */
     private static boolean shows(GetOutcome.Read read, PutOutcome.Written written) {
         return read.versions().context().covers(written.dot())
                 && read.visible().values().size() == 1;
     }
 
+    /** Returns the settings with which a write's answer shows the document, as a plain GET would. */
     static KvReplies.ReadRequest read(KvRequest request) {
         return new KvReplies.ReadRequest(
                 request.key(),
@@ -269,8 +276,9 @@ public final class DocumentWrites {
         if (!buckets.isStrong(key.bucket())) {
             return coordinator.put(command.withFound(read));
         }
-        Terms asked = conditions.asTerms(false);
+        // In a strong bucket, the key must still have a value: without the client's If-Match, "If-Match: *" applies.
+        Terms asked = conditions.asTerms(/* isShown= */ false);
         Terms.Tags match = Objects.requireNonNullElse(asked.match(), Terms.Tags.ANY);
-        return coordinator.put(command.withMode(new Terms(false, match, asked.noneMatch())));
+        return coordinator.put(command.withMode(new Terms(/* isShown= */ false, match, asked.noneMatch())));
     }
 }

@@ -37,6 +37,7 @@ final class GatheredPuts implements RequestCoordinator {
     private final RequestCoordinator coordinator;
     private final Reservation carriedStates;
     private List<Held> held = new ArrayList<>();
+    /** The records that have not called {@link #recordDone} yet. Once each has a put in {@link #held}, all are sent. */
     private int unfinished;
 
     /**
@@ -55,7 +56,7 @@ final class GatheredPuts implements RequestCoordinator {
         if (carriedBytes <= UNCOUNTED_BYTES) {
             return gather(command);
         }
-        // The state that was read, and the new one.
+        // Reserves twice the size: for the state that was read, and for the new one. Without room, the put fails.
         return BodyMemory.during(
                 carriedStates,
                 part -> part.take(2L * carriedBytes)
@@ -69,6 +70,7 @@ final class GatheredPuts implements RequestCoordinator {
         return Uni.createFrom().emitter(answer -> send(hold(new Held(anywhere, answer))));
     }
 
+    /** Must be called once for each record, also if its operations have failed. Otherwise the others wait forever. */
     void recordDone() {
         send(finishOne());
     }

@@ -47,9 +47,14 @@ final class IndexListing {
     private final ReadWindow window = new ReadWindow();
     private final long beganNanos = System.nanoTime();
     private final List<ListOutcome.Entry> found = new ArrayList<>();
+    /** The names in {@link #found}, kept only for an index over an array. */
     private final Set<FullName> names = new HashSet<>();
+
     private final IndexCursor cursor;
     private long valueBytes;
+    /**
+     * Whether this page has consumed an entry. Until then it must not end early, or the listing would never advance.
+     */
     private boolean hasAdvanced;
 
     /** The position before the first entry for whose value there was no room; null if there is none. */
@@ -100,6 +105,7 @@ final class IndexListing {
                 || cursor.isAtEnd()) {
             return Uni.createFrom().item(this);
         }
+        // The range of entries that the cursor needs next; null if it still has listed entries to hand out.
         KeyRange range = cursor.wanted();
         RequestOptions left = asked.options().after(nanos);
         return (range != null ? list(range, left) : readListedValues(left)).chain(this::read);
@@ -119,6 +125,10 @@ final class IndexListing {
                 });
     }
 
+    /**
+     * Takes listed entries from the cursor, reads their values concurrently where that is needed, and adds them to the
+     * page in the order of the index.
+     */
     private Uni<?> readListedValues(RequestOptions left) {
         Reservation ahead = memory.part(ReadWindow.MAX_BYTES);
         List<Uni<Candidate>> reads = new ArrayList<>();
@@ -134,6 +144,7 @@ final class IndexListing {
             }
             if (asked.withValues() || query.mustRead(entry)) {
                 Key key = Key.of(query.bucket(), name, partitions);
+                // All reads but the first are in advance, and share a limited reservation.
                 Reservation part = (reads.isEmpty() ? memory : ahead).part();
                 reads.add(coordinator
                         .get(new GetCommand(key, left, part))
@@ -151,6 +162,10 @@ final class IndexListing {
                 : Uni.join().all(reads).andFailFast().invoke(values -> values.forEach(this::take));
     }
 
+    /**
+     * Adds a candidate, unless the page was cut before it. A lack of memory cuts the page here, if it has advanced. The
+     * candidate's memory stays reserved only if its value is in the page.
+     */
     private void take(Candidate candidate) {
         long bytesBefore = valueBytes;
         if (cut == null) {
@@ -179,7 +194,7 @@ final class IndexListing {
     }
 
     private void add(ListOutcome.Entry value) {
-        // While a value's entries are being replaced, an index may have both the old one and the new one.
+        // An index over an array may have several entries for one value. The page lists that value once.
         if (!query.index().isOverArray() || names.add(value.name())) {
             found.add(value);
             GetOutcome.Read read = value.value();

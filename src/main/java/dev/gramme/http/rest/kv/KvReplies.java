@@ -80,8 +80,14 @@ final class KvReplies {
                 .header("Vary", "Accept");
     }
 
+    /**
+     * Answers a read that has found at least one live value.
+     *
+     * @param shown the versions that have not expired, tombstones included
+     */
     private static Reply found(GetOutcome.Read read, VersionSet shown, String context, ReadRequest request) {
         List<Version> values = shown.values();
+        // The versions from which the ETag is computed.
         List<Version> named = EntityTag.named(read, request.policy());
         // A tombstone next to a value is not a second value. The context covers it, so the next write removes it.
         List<Version> siblings = request.tombstones() ? shown.siblings() : values;
@@ -90,7 +96,9 @@ final class KvReplies {
         if (request.conditions().match() != null) {
             request.conditions().checkMatch(EntityTag.allOf(named));
         }
+        // The one version to answer with; null if the answer lists siblings.
         Version only = siblings.size() == 1 ? siblings.getFirst() : request.latest() ? shown.latestValue() : null;
+        // If-None-Match names this ETag.
         if (request.conditions().isKnown(tag)) {
             Reply known = Reply.of(304, Reply.Ending.OK).header(ETAG, tag);
             if (only != null) {
@@ -151,6 +159,10 @@ final class KvReplies {
         return reply;
     }
 
+    /**
+     * Answers 404. For a deleted or expired key it includes the context, so that the next write replaces the tombstone
+     * or the expired value.
+     */
     private static Reply absent(GetOutcome.Read read, Key key, String uri, VectorClocks contexts) {
         if (read.versions().isEmpty()) {
             return ProblemReply.of(neverWritten(key), uri);
@@ -166,7 +178,10 @@ final class KvReplies {
         return contexts.encode(key, new ClientContext(versions.context(), versions.latestTime(), read.fastest()));
     }
 
-    /** The head of the answer to a renewal if the read found a value, else the complete answer that says why not. */
+    /**
+     * Judges the read with which a renewal of the expiry begins. If it found a value, this returns a 204 for
+     * {@link #renewed} to complete, and otherwise the final error.
+     */
     static Reply renewable(GetOutcome outcome, Key key, String uri, VectorClocks contexts) {
         return switch (outcome) {
             case GetOutcome.Failed failed -> ProblemReply.of(ProblemReply.of(failed.failure(), failed.detail()), uri);
@@ -185,6 +200,7 @@ final class KvReplies {
             PutOutcome outcome, GetOutcome.Read read, boolean isDocument, Reply done, Key key, String uri) {
         return switch (outcome) {
             case PutOutcome.Written written -> {
+                // An expiry of 0 means never.
                 if (written.expiresMillis() != 0 && written.expiresMillis() <= read.atMillis()) {
                     yield ProblemReply.of(Problem.of(ProblemKind.KEY_NOT_FOUND, "expired: " + key), uri);
                 }

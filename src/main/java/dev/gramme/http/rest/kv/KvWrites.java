@@ -120,6 +120,7 @@ public final class KvWrites {
                         command,
                         found -> request.mayRead() ? write.put(found) : documents.change(found, request, done));
             }
+            // A strong bucket checks the conditions atomically. In any other, they need a read before the write.
             PutCommand command = new PutCommand(key, seen.seen(), seen.time(), content, options);
             if (buckets.isStrong(key.bucket())) {
                 return write(conditions, request, done).putIfHolds(command);
@@ -161,6 +162,7 @@ public final class KvWrites {
         if (buckets.isStrong(key.bucket())) {
             return write.putIfHolds(command);
         }
+        // The client's context says what to delete. Conditions, and the deletion of a document, still need a read.
         if (headers.contains(ContextHeader.NAME) && conditions.isEmpty() && !documents.isFor(key)) {
             return write.put(command);
         }
@@ -168,6 +170,7 @@ public final class KvWrites {
             if (!afterRead.seen().isEmpty()) {
                 return write.put(afterRead);
             }
+            // Neither the client nor the read knows a version. Fallbacks may have answered, so the owners are asked.
             return DeleteOfMissingKey.run(
                     coordinator,
                     buckets,
@@ -201,7 +204,8 @@ public final class KvWrites {
                         request.query(), buckets.properties(key.bucket()), buckets.replicas(), null)
                 .withTtlSeconds(ContentHeaders.renewedTtl(headers, bucketTtl));
         long beganNanos = coordinator.nanoTime();
-        // The filter can't tell a renewal whose empty body comes in chunks from a change.
+        // A renewal reveals whether the key exists, so it needs the read permission. The access filter misses that if
+        // the empty body comes in chunks, because the request then looks like a change.
         return nothing.invoke(() -> Client.check(http, key.bucket(), key.name(), Right.READ))
                 .chain(none -> coordinator.get(new GetCommand(key, options)))
                 .chain(outcome -> {
@@ -209,6 +213,8 @@ public final class KvWrites {
                     if (!(outcome instanceof GetOutcome.Read read) || found.ending() != Reply.Ending.OK) {
                         return Uni.createFrom().item(found);
                     }
+                    // Unlike in a put, this includes strong buckets: in both kinds, a renewal is a write with a new
+                    // version.
                     boolean isDocument = documents.canPatch(key);
                     conditions.check(EntityTag.named(
                             read, buckets.properties(key.bucket()).policy()));

@@ -174,7 +174,8 @@ public class TransactionResource {
     }
 
     /**
-     * Returns false if a transaction that has written must be answered without its values.
+     * Reserves memory for the values in the answer, and returns whether there was room. A transaction that has written
+     * must not fail for that, so it is then answered without its values.
      *
      * @throws ProblemException if there is no room, and the transaction only reads
      */
