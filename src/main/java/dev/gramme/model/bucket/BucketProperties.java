@@ -58,7 +58,9 @@ public record BucketProperties(
         RESOLVE,
         /** All indexes, and the definition of the table from which they follow. */
         INDEXES,
+        /** Whether quorums are local: {@code isLocal}. */
         QUORUM,
+        /** The change stream. */
         CHANGES
     }
 
@@ -162,7 +164,10 @@ public record BucketProperties(
         return toBuilder().stream(other).build();
     }
 
-    /** Whether this stream is known to have ended. It is not if these properties are from before the stream. */
+    /**
+     * Whether this stream is known to have ended. The id of a stream is the time at which it began, so properties from
+     * before the stream can be told apart, and return false.
+     */
     public boolean hasEnded(long streamId) {
         return (stream == null || stream.id() != streamId) && timeOf(Property.CHANGES) > streamId;
     }
@@ -262,6 +267,7 @@ public record BucketProperties(
     public BucketProperties merge(BucketProperties other) {
         BucketProperties ofPolicy = later(other, Property.POLICY);
         int order = compare(other, Property.INDEXES);
+        // The indexes come from the side that set them later, or on a tie from the side whose policy holds.
         boolean hasIndexes = order > 0 || (order == 0 && policy == ofPolicy.policy);
         BucketProperties winner = hasIndexes ? this : other;
         BucketProperties loser = hasIndexes ? other : this;

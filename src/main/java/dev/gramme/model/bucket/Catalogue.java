@@ -149,6 +149,10 @@ public final class Catalogue extends AbstractMap<String, BucketProperties>
         return node == null ? 0 : node.kinds;
     }
 
+    /**
+     * Returns the tree of the names below {@code name}. With {@code name + '\0'}, the next possible name, it includes
+     * it.
+     */
     private static @Nullable Node before(@Nullable Node node, String name) {
         if (node == null) {
             return null;
@@ -158,6 +162,7 @@ public final class Catalogue extends AbstractMap<String, BucketProperties>
                 : before(node.left, name);
     }
 
+    /** Returns the tree of {@code name} and all names above it. */
     private static @Nullable Node from(@Nullable Node node, String name) {
         if (node == null) {
             return null;
@@ -167,6 +172,7 @@ public final class Catalogue extends AbstractMap<String, BucketProperties>
                 : node.over(from(node.left, name), node.right);
     }
 
+    /** Joins two trees. All names in {@code lower} must be below those in {@code higher}. */
     private static @Nullable Node join(@Nullable Node lower, @Nullable Node higher) {
         if (lower == null || higher == null) {
             return lower == null ? higher : lower;

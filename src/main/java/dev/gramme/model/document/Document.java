@@ -126,8 +126,9 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
     }
 
     /**
-     * Whether this document has seen a part that it does not contain. If the other document has made a set of an array
-     * of this one, the array contains the elements.
+     * Whether this document has removed a part that only the other one contains: it has, if it has seen the change that
+     * wrote the part. The exception is an element of a set that the other document has made from an array which this
+     * one still holds as one value.
      */
     private boolean hasRemoved(Part part, List<Part> arrays) {
         return context.covers(part.written().dot())
@@ -149,6 +150,7 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
                 merged.add(tallies.get(i).merge(other.tallies.get(j)));
             } else {
                 Tally tally = order < 0 ? tallies.get(i) : other.tallies.get(j);
+                // Only one document has this tally. If the other has seen its last increment, it has dropped it.
                 if (!(order < 0 ? other : this).context.covers(tally.lastDot())) {
                     merged.add(tally);
                 }
@@ -215,9 +217,13 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
     Document with(List<Stamped> changed, CausalContext seen, RecentChanges.Group keys, long wallMillis) {
         boolean isWhole = changed.getFirst().change().isWhole();
         CausalContext read = isWhole ? seen : context;
+        // A write-back is compared with what the client has read. That can't be reconstructed if the read is older than
+        // changes whose traces are forgotten.
         if (changed.getFirst().change().isWrittenBack() && !read.isEmpty() && !read.covers(changes.forgotten())) {
             throw new RefusedChangeException(OUTDATED);
         }
+        // If this node lacks some of what the client has read, it can't tell which fields were edited. It then rewrites
+        // all of them, and a later merge corrects that (UninformedWrite).
         boolean isInformed = knows(read);
         // If this change has cleared expired content, its client has not left that content unchanged, but writes it
         // again.

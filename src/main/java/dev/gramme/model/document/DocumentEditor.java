@@ -39,6 +39,7 @@ final class DocumentEditor {
     private final DocumentView before;
     private final List<Part> parts;
     private final List<Tally> tallies;
+    /** The changes that had dropped out of the document's log of recent changes before this edit. */
     private final CausalContext forgotten;
     /** Paths that these changes have turned into objects. */
     private final Set<String> objects = new HashSet<>();
@@ -106,6 +107,11 @@ final class DocumentEditor {
         return Document.of(context, parts, tallies, changes);
     }
 
+    /**
+     * Replaces what the client has read at the path and within it by the new leaves; without leaves it only removes. If
+     * the client writes back a document that it has read, the leaves that it has not edited are neither removed nor
+     * written again, so concurrent changes to them survive.
+     */
     private void write(Operation.Write write) {
         if (write.leaves().isEmpty()) {
             checkParents(write.path());
@@ -163,6 +169,7 @@ final class DocumentEditor {
         }
     }
 
+    /** Cancels the increments of a tally that the client has seen. Concurrent ones still count. */
     private Tally reset(Tally tally) {
         return tally.resetBy(stamp.dot(), read.seen(), tally.lastSeenIn(read.seen()));
     }
@@ -210,6 +217,10 @@ final class DocumentEditor {
         });
     }
 
+    /**
+     * Adds elements to a set. One that is there already gets a further part all the same, so that this add survives a
+     * concurrent removal. One that an earlier change has appended is skipped.
+     */
     private void add(String path, List<String> elements) {
         enter(path);
         makeSet(path);
@@ -230,7 +241,8 @@ final class DocumentEditor {
             }
         }
         same.values().forEach(equal -> equal.sort(Comparator.comparing(Part::written)));
-        // An element that is added again keeps its place in the set.
+        // The new part goes before the oldest equal one, so the element keeps its place in the set. The oldest parts
+        // beyond MAX_SAME are removed. Going backwards keeps the remaining indexes valid.
         for (int place : places.reversed()) {
             Part part = parts.get(place);
             List<Part> equal = Objects.requireNonNull(same.get(part.leaf().text()));

@@ -83,6 +83,7 @@ public final class DocumentState {
             if (sibling.content().tombstone()) {
                 continue;
             }
+            // A value that yields no document is not JSON.
             if (one.isAbsent()) {
                 plain.add(sibling);
             } else {
@@ -233,6 +234,8 @@ public final class DocumentState {
         if (!changes.stream().allMatch(one -> one.change().onlyRemoves())) {
             DocumentLimits.check(after);
         }
+        // A change that creates or replaces the document sets its metadata and expiry. Any other keeps both, unless it
+        // forces or renews the expiry.
         if (before.isAbsent() || change.isWhole()) {
             return made(after, metadataOf(first), first.expiresMillis());
         }
@@ -242,7 +245,11 @@ public final class DocumentState {
         return made(after, metadata, change.isRenewal() ? later(expires, first.expiresMillis()) : expires);
     }
 
-    /** A change wins over a concurrent {@linkplain Expiry#now forced expiry}, whichever of the two arrives first. */
+    /**
+     * Returns the expiry that holds for this change; 0 for never. The search for expired items removes a document by
+     * {@linkplain Expiry#now forcing its expiry}. A concurrent change wins over that, whichever of the two arrives
+     * first.
+     */
     private long expiryBefore(Action change, CausalContext seen) {
         boolean wasForced = expiresMillis == Expiry.FORCED_MILLIS;
         if (Expiry.isForcedBy(change)

@@ -75,6 +75,7 @@ record FieldCondition(String path, Test test, String operand) {
 
     /** @param field as compact JSON; empty if the document has no such field */
     boolean holdsFor(String field) {
+        // Values without an order fail every comparison, which is why the defaults differ.
         return switch (test) {
             case EQUALS -> isSame(field, operand);
             case NOT_EQUALS -> !isSame(field, operand);

@@ -41,8 +41,10 @@ record ReadDocument(
         return allParts.stream().filter(this::contains);
     }
 
+    /** Whether the client saw the part. */
     boolean contains(Part part) {
         Dot written = part.written().dot();
+        // A part that the client knows at first hand is judged by its own context alone.
         CausalContext known = direct.covers(written) ? direct : seen;
         return known.covers(written)
                 && (ignored.isEmpty() || !ignored.contains(part.id()))

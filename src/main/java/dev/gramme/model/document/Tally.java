@@ -100,6 +100,10 @@ record Tally(
                         < Math.min(total.counter(), other.total.counter());
     }
 
+    /**
+     * Whether some increment between the two points counts here: a forgotten one, or a recent one that is not {@code
+     * repeated}.
+     */
     private boolean isCounted(Point after, Point upTo) {
         return after.counter() < Math.min(forgotten, upTo.counter())
                 || recent.count(after.counter(), upTo.counter()) > repeated.count(after.counter(), upTo.counter());

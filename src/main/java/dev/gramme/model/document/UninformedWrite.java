@@ -86,7 +86,12 @@ final class UninformedWrite {
         return !removal.by().equals(part.written()) && repeated.isSameChange(removal.by(), part.written());
     }
 
-    /** Others may have removed what the write had rewritten. */
+    /**
+     * Carries over the removals that other changes have made of the write's parts. A part that was written again keeps
+     * its own. One that has turned out to be unchanged passes them to the original, and is itself marked as removed.
+     *
+     * @param own the parts of the write's earlier result
+     */
     private Document withRemovals(Document after, List<Part> own, ReadDocument read) {
         Map<Part.Id, Part> before = new HashMap<>();
         own.forEach(part -> before.put(

@@ -67,6 +67,7 @@ final class WrittenLists {
                         .toList();
         List<String> texts =
                 elements.stream().map(leaf -> leaf.identity().text()).toList();
+        // Match the end of the written array with the appended elements, backwards. The first `end` elements are left.
         List<Part> found = new ArrayList<>();
         int end = elements.size();
         for (Part part : appended.reversed()) {
@@ -83,6 +84,8 @@ final class WrittenLists {
         List<Leaf> start = elements.subList(0, end);
         Leaf array =
                 Leaf.value(first.path(), start.stream().map(Leaf::text).collect(Collectors.joining(",", "[", "]")));
+        // The matches are kept only if the elements before them are the set or array that was read, or if there are
+        // none.
         boolean isAsRead = set.isEmpty()
                 ? ReadDocument.comparable(array).equals(value)
                 : end == set.size() && set.equals(new HashSet<>(texts.subList(0, end)));

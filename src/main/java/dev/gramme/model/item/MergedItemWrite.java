@@ -60,11 +60,13 @@ public final class MergedItemWrite {
     private ItemStep decide(GetOutcome.Read read) {
         Item before = write.table().itemIn(read.latestValue());
         Action delete = new Action.Put(ItemCall.contentOf(null, call.idempotencyKey()));
+        // This looks only for the call's idempotency key, so it finds an earlier attempt of any kind of write.
         if (DocumentState.remembers(read.replicaState(), delete)) {
             // Concurrent clients of such a table may be shown the same item anyway.
             return new ItemStep.Done(ItemResult.of(write, before, before));
         }
-        // Under another idempotency key, because the call's own one means that it was carried out.
+        // The empty change that records a refusal. It has another idempotency key, because the call's own one means
+        // that the call was carried out.
         Action refused = Change.RENEWAL.asPatch(call.idempotencyKey().sha256());
         if (write.condition() != null && DocumentState.remembers(read.replicaState(), refused)) {
             throw write.conditionFailed(before);
@@ -107,6 +109,10 @@ public final class MergedItemWrite {
         });
     }
 
+    /**
+     * A reused idempotency key counts as success: an earlier attempt of this call has stored a different change under
+     * it.
+     */
     private static boolean isDone(PutOutcome outcome) {
         return outcome instanceof PutOutcome.Written
                 || (outcome instanceof PutOutcome.Failed failed && failed.failure() == Failure.IDEMPOTENCY_KEY_REUSED);
@@ -143,13 +149,14 @@ public final class MergedItemWrite {
     }
 
     private static void add(Update.Action action, Item before, Item after, ObjectNode operations) {
-        // A list is one value.
+        // A list is stored as one value, so the path is cut before its first position in a list.
         Path path = action.path().first((int) action.path().steps().stream()
                 .takeWhile(Path.Name.class::isInstance)
                 .count());
         String pointer = path.steps().stream()
                 .map(step -> StoredItems.pointer(step.toString()))
                 .collect(Collectors.joining("/M"));
+        // ADD and DELETE become operations that merge with concurrent ones. Everything else writes its result.
         boolean isMerged =
                 path.equals(action.path()) && (action.kind() == Update.Kind.ADD || action.kind() == Update.Kind.DELETE);
         Value given = isMerged ? action.operand().in(before) : null;

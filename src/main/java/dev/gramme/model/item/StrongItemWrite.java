@@ -69,7 +69,9 @@ final class StrongItemWrite {
         try {
             after = call.write().appliedTo(before);
         } catch (Refusal refusal) {
-            // An earlier attempt may be the reason. The key remembers it, and says so to any write.
+            // An earlier attempt of this call may have changed the item, and so caused the refusal. To find out, send a
+            // write that can't succeed: if the key remembers the call, it answers with that and not with a failed
+            // condition.
             return put(null, CausalContext.EMPTY, IMPOSSIBLE, outcome -> {
                 if (isRefused(outcome)) {
                     throw refusal;

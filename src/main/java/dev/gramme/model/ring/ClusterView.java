@@ -25,7 +25,7 @@ public final class ClusterView {
     private final Topology topology;
     private final Ring ring;
     private final SortedMap<NodeId, Liveness> liveness;
-    /** Used only for lookups, so its order does not matter. */
+    /** The members of either ring, without those that were declared permanently gone. In order of id. */
     private final Set<NodeId> serving;
 
     /** Whether reads ask suspects too: see {@link #isReadable}. */

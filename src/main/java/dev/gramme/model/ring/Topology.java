@@ -61,7 +61,10 @@ public record Topology(
         return Math.max(settled.replicas(), latest().replicas());
     }
 
-    /** Whether the transition moves the partition, and may have ended at other nodes already. */
+    /**
+     * Whether the transition moves the partition, and may have ended at other nodes already. That is possible once this
+     * node is in the last phase, {@link Phase#READY}, or may have been before it lost its disk.
+     */
     public boolean mayHaveMoved(int partition) {
         return (phase == Phase.READY || isPhaseForgotten) && quorums(partition).size() > 1;
     }

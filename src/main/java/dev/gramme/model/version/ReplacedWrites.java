@@ -155,6 +155,8 @@ public final class ReplacedWrites {
                 mine--;
             }
             if (!hasKeyFrom(mine + 1, other.keyHash(theirs))) {
+                // This entry is missing here. It adds nothing only if it is older than all own entries and a limit
+                // would drop it, and then so would all that come before it.
                 return mine < 0 && (size == MAX_REPLACED || isTooOld(other.time(theirs), time(size - 1)));
             }
         }
@@ -175,6 +177,7 @@ public final class ReplacedWrites {
             if (isTooOld(source.time(index), newest)) {
                 break;
             }
+            // Skip the entry if the other side's newer or equal one for the same write was taken already.
             boolean isAdded = isMine
                     ? other.hasKeyFrom(theirs + 1, source.keyHash(index))
                     : hasKeyFrom(mine + 1, source.keyHash(index));
@@ -221,6 +224,7 @@ public final class ReplacedWrites {
         long[] one = {
             entry.keyHash(), entry.time(), entry.dot().actor(), entry.dot().counter(), entry.valueDigest()
         };
+        // The usual entry is the newest, of a new write, and makes none too old. It is appended without a merge.
         boolean isNewest = size > 0 && entry.time() > time(size - 1);
         if (!isNewest || isTooOld(time(0), entry.time()) || hasKeyFrom(0, entry.keyHash())) {
             return union(new ReplacedWrites(one));

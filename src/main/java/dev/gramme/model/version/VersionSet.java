@@ -243,6 +243,7 @@ public record VersionSet(
      * if one of the versions was damaged.
      */
     public boolean contradicts(VersionSet other) {
+        // States of a strong key from different ballots may differ under one dot without any damage.
         if (!Register.of(this).accepted().equals(Register.of(other).accepted())) {
             return false;
         }

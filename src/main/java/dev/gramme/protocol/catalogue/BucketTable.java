@@ -118,7 +118,10 @@ public final class BucketTable {
                 && bucket.times().stream().allMatch(time -> time >= 0 && time <= bucket.time());
     }
 
-    /** Returns false if this is a table that was deleted too long ago to be remembered, and nothing has changed. */
+    /**
+     * Stores {@code next}, and forgets the segment's oldest retired bucket if there are too many. Returns false if that
+     * is the newly added one itself, so that nothing has changed.
+     */
     private boolean replace(@Nullable BucketProperties present, BucketProperties next) {
         int segment = Math.floorMod(Catalogue.hashOf(next.bucket()), SEGMENTS);
         List<BucketProperties> neighbours = segments.get(segment);
@@ -146,6 +149,7 @@ public final class BucketTable {
         } else {
             segments.get(segment).remove(bucket);
         }
+        // A hash is the XOR of those of its buckets, so the order does not matter, and the same step adds and removes.
         long own = ByteBuffer.wrap(MessageCodec.encode(new Message.BucketTable(List.of(bucket)))
                         .sha256()
                         .array())

@@ -142,6 +142,7 @@ public final class TableAgreement {
         });
     }
 
+    /** Goes on with the version of the table's strong key; null if no change was ever agreed on. */
     private void found(@Nullable Version last) {
         if (last == null) {
             decide(null, Terms.replacing(null));
@@ -166,6 +167,12 @@ public final class TableAgreement {
         }
     }
 
+    /**
+     * Computes the change from the table's present bucket, and writes it. That bucket is the last one in use that is
+     * not older than the agreed change.
+     *
+     * @param unchanged the condition that the strong key still has the version that was read
+     */
     private void decide(@Nullable BucketProperties agreed, Terms unchanged) {
         long agreedTime = agreed == null ? 0 : agreed.time();
         BucketProperties present = TableBuckets.inUse(prefix, node.catalogue()).reversed().stream()
@@ -201,7 +208,10 @@ public final class TableAgreement {
         });
     }
 
-    /** A deletion also retires all earlier buckets of the name, of whose end this node may not have heard. */
+    /**
+     * Puts the agreed bucket into this node's catalogue, unless that is up to date. A deletion also marks all earlier
+     * buckets of the name as deleted (<em>retired</em>), because this node may not have heard of their end.
+     */
     private void spread(BucketProperties agreed, Runnable then) {
         Catalogue known = node.catalogue();
         List<BucketProperties> news = new ArrayList<>();
@@ -221,6 +231,10 @@ public final class TableAgreement {
         }
     }
 
+    /**
+     * Whether the table was last defined before this time. Its definition shares its time with the property {@code
+     * INDEXES}.
+     */
     private static boolean isBefore(BucketProperties table, long time) {
         return table.timeOf(BucketProperties.Property.INDEXES) < time;
     }

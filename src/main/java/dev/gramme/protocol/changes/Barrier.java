@@ -36,11 +36,13 @@ final class Barrier {
     private final Requests requests;
     private final Runnable onIdle;
     private final List<Waiter> ofThisRound = new ArrayList<>();
+    /** The callers that came after the round began. Its answers may not cover the writes that they care about. */
     private final List<Waiter> ofNextRound = new ArrayList<>();
 
-    /** By node and loop. */
+    /** The answers in this round, by node and loop. Each loop of a member answers for its own partitions. */
     private final Map<NodeId, SortedMap<Integer, ShardMessage.Flushed>> answers = new TreeMap<>();
 
+    /** The id of this round's requests, by which answers to earlier rounds are ignored. */
     private long round;
     private Topology topology;
 
@@ -54,7 +56,11 @@ final class Barrier {
         requests.after(REPEAT_MILLIS, this::tick);
     }
 
-    /** @param then is told whether the writes are in pages, or the time is up */
+    /**
+     * Waits for the writes that have been acknowledged before this call.
+     *
+     * @param then is told true once they are published; false if the time is up, or too many callers wait
+     */
     void await(int millis, Consumer<Boolean> then) {
         if (ofNextRound.size() >= ChangeStreams.MAX_WAITING_READERS) {
             then.accept(false);
@@ -103,15 +109,24 @@ final class Barrier {
         return answers.getOrDefault(member, Collections.emptySortedMap()).values();
     }
 
+    /** Whether all loops of the member have answered. Each answer says how many loops there are. */
     private boolean hasAnswered(NodeId member) {
         Collection<ShardMessage.Flushed> all = answersOf(member);
         return all.stream().anyMatch(each -> each.loops() == all.size());
     }
 
+    /**
+     * Whether the member has answered, and vouches for all its notices. It does not if it may have lost some, can't
+     * read them, or knows a newer ring. It is then asked again.
+     */
     private boolean isComplete(NodeId member) {
         return hasAnswered(member) && answersOf(member).stream().allMatch(ShardMessage.Flushed::isComplete);
     }
 
+    /**
+     * Whether each partition of the shard has a majority of complete owners, during a ring change in both rings. A
+     * stream of keys also needs an answer, complete or not, from every member that is up.
+     */
     private boolean isPassed() {
         for (int partition = shard.number();
                 partition < topology.settled().partitions();

@@ -118,6 +118,7 @@ public final class ChangeStreams {
     private final PageMemory cachedHeads = new PageMemory(MAX_CACHED_BYTES);
     private int reads;
     private boolean isBeginningReads;
+    /** The number of changed keys that owners have sent, and that have no answer yet. */
     private int notices;
     private boolean isStopping;
 
@@ -162,6 +163,10 @@ public final class ChangeStreams {
         }
     }
 
+    /**
+     * Hands an owner's notices to the shard's publisher. The answer {@code LACKING} makes the owner send them again
+     * later.
+     */
     private void publish(NodeId from, ShardMessage.Changed changed) {
         Consumer<Boolean> answer = isPublished -> node.send(
                 from,
@@ -233,6 +238,10 @@ public final class ChangeStreams {
         }
     }
 
+    /**
+     * Waits until all writes acknowledged so far are published. {@code then} is told false if the time is up, the shard
+     * is unknown, or a member's version is too old for a {@link Barrier}.
+     */
     private void catchUp(Shard shard, int millis, Consumer<Boolean> then) {
         if (streamOf(shard) instanceof ChangeStream stream
                 && node.view().nodesNotUnderstanding(Formats.FLUSHES).isEmpty()) {
@@ -243,6 +252,7 @@ public final class ChangeStreams {
         }
     }
 
+    /** Drops the publishers of streams that can no longer be read, and deletes the heads that would not expire. */
     private void forgetShards() {
         for (Shard shard : List.copyOf(publishers.keySet())) {
             if (streamOf(shard) == null) {
@@ -327,7 +337,10 @@ public final class ChangeStreams {
                 head -> search(head, head.last().link().first(), head.last().behind(shard), memory, then));
     }
 
-    /** A binary search. The first page of the last day is from {@code low} to that of {@code high}. */
+    /**
+     * A binary search for the oldest page of the last day, which lies between the page {@code low} and that of {@code
+     * high}, inclusive. A page with the number 0 is one that has expired.
+     */
     private void search(HeadWatch head, long low, Position high, Reservation memory, Consumer<ChangesOutcome> then) {
         if (low == high.page()) {
             then.accept(new ChangesOutcome.Found(List.of(), high, head.endsAt(high)));
@@ -350,7 +363,13 @@ public final class ChangeStreams {
         });
     }
 
-    /** @param from null to wait for nothing but the present head */
+    /**
+     * Passes the shard's {@link HeadWatch} to {@code then} once the page of {@code from} exists, or the wait is over.
+     * Exactly one of the two callbacks is called.
+     *
+     * @param from null to wait only for a fresh read of the head
+     * @param otherwise receives the failure if the shard is unknown or can't be read
+     */
     private void awaitPage(
             Shard shard,
             @Nullable Position from,

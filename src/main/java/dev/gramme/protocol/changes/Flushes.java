@@ -43,11 +43,13 @@ public final class Flushes {
     private static final class Flush {
         private final NodeId from;
         private final ShardMessage.Flush request;
+        /** The partitions whose outboxes are still to be listed. */
         private final Queue<Integer> unsearched = new ArrayDeque<>();
 
-        /** The entries of the outbox, with their partitions. */
+        /** The notices that were found and are not known to be delivered, each with its partition. */
         private final SequencedMap<Key, Integer> awaited = new LinkedHashMap<>();
 
+        /** The last entry that was listed in the first unsearched partition; null at its beginning. */
         private @Nullable Key searchedEntry;
         private boolean isComplete;
         private long forgetNanos;
@@ -74,6 +76,9 @@ public final class Flushes {
         this.isIncomplete = isIncomplete;
     }
 
+    /**
+     * Begins or continues a flush. Without room, or for an unknown stream, it stays silent, and the sender asks again.
+     */
     void asked(NodeId from, ShardMessage.Flush request, EventContext event) {
         Flush flush = byId.get(request.id());
         if (flush == null) {
@@ -105,7 +110,11 @@ public final class Flushes {
         return flush;
     }
 
-    /** Partitions that this node has yet to receive are incomplete too, but their old owners have the notices. */
+    /**
+     * Whether the partition's replica is incomplete although the barrier relies on it. A partition that this node has
+     * yet to receive does not count, because its old owners have the notices, unless the ring change may have ended
+     * elsewhere.
+     */
     private boolean mayHaveLostNotices(int partition, Topology topology) {
         boolean isReliedOn = topology.settled().owns(self, partition)
                 || (topology.owns(self, partition) && topology.mayHaveMoved(partition));
@@ -113,8 +122,9 @@ public final class Flushes {
     }
 
     /**
-     * Returns the callback for a delivery that begins now. The notice of a busy key never leaves the outbox, but such a
-     * delivery covers all changes from before the flush.
+     * Wraps the callback of a delivery that begins now, so that its success also counts for the flushes that await this
+     * entry. The notice of a key that keeps changing never leaves the outbox, but such a delivery covers all changes
+     * from before those flushes.
      */
     Consumer<Boolean> watching(Key entry, Consumer<Boolean> done) {
         if (byId.isEmpty()) {
@@ -175,7 +185,10 @@ public final class Flushes {
         }
     }
 
-    /** Finds the notices that a delivery from before the flush has ended. */
+    /**
+     * Stops waiting for notices that have left the outbox, which {@link #watching} misses if their delivery began
+     * earlier.
+     */
     private void dropDelivered(Flush flush) {
         while (!flush.awaited.isEmpty() && readsLeft > 0) {
             readsLeft--;

@@ -24,7 +24,8 @@ final class HeadWatch {
 
     /**
      * @param from null if the reader only wants the present head
-     * @param reads how many reads had begun when the reader came
+     * @param reads the value of {@code begunReads} when the reader came. Unless its page exists, it is served only
+     *     after a later read has ended. -1 if it needs no such read
      */
     private record Reader(
             @Nullable Position from, long endNanos, long reads, Runnable then, Consumer<ChangesOutcome> otherwise) {}
@@ -45,10 +46,14 @@ final class HeadWatch {
     /** False if there was no memory to keep the entries of the head. */
     private boolean hasEntries = true;
 
+    /** Counts the reads of the head. One is in flight while this differs from {@link #endedReads}. */
     private long begunReads;
     private long endedReads;
+    /** When the head was last read. */
     private long readNanos;
+    /** When a reader was last served. */
     private long servedNanos;
+    /** Whether the head must be read again, because something has called for that since the last read began. */
     private boolean isOutdated = true;
 
     /**
@@ -87,6 +92,7 @@ final class HeadWatch {
         return head.link().isLast() && position.equals(head.behind(shard));
     }
 
+    /** Whether the reader need not wait: the page of its position exists, or the shard has ended there. */
     private boolean canServe(@Nullable Position from) {
         return from != null && (from.page() <= head.number() || endsAt(from));
     }
@@ -115,8 +121,11 @@ final class HeadWatch {
     }
 
     /**
-     * Calls back as soon as the page of a position exists, and otherwise after the wait. If the position does not fit
-     * the head, or is null, it only waits until the head has been read again.
+     * Runs {@code then} as soon as the page of the position exists. A reader directly behind the head waits for at most
+     * {@code waitMillis}. Any other, also one with a null position, waits only until the head has been read again. So
+     * {@code then} may run although there is no new page.
+     *
+     * @param otherwise is called instead if the head can't be read, or the node stops
      */
     void await(@Nullable Position from, int waitMillis, Consumer<ChangesOutcome> otherwise, Runnable then) {
         if (canServe(from)) {
@@ -161,6 +170,7 @@ final class HeadWatch {
             readAgain();
         }
         serveReaders();
+        // Only now, so that the readers above could use the entries even if the cache has no room for them.
         if (!cacheMemory.tryHold(sizeBytes)) {
             head = present.withoutEntries();
             hasEntries = false;
@@ -182,6 +192,7 @@ final class HeadWatch {
     private void serveReaders() {
         long nowNanos = requests.nowNanos();
         for (Reader reader : takeReaders()) {
+            // A wait is over at its deadline, and at once for a reader that is not directly behind the head.
             boolean isOver =
                     nowNanos - reader.endNanos >= 0 || !head.behind(shard).equals(reader.from);
             if (canServe(reader.from) || (isOver && endedReads > reader.reads)) {

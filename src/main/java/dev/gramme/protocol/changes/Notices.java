@@ -90,9 +90,15 @@ public final class Notices implements OutboxConsumer {
 
     private long forgetFailureNanos;
 
-    /** Since when some entries have been failing. The outbox dates them anew at each write. Only for lookups. */
+    /**
+     * Since when some entries have been failing, for {@link #lagMillis}. Their times in the outbox would hide that,
+     * because each write renews them. Only for lookups.
+     */
     private final Map<Key, Long> stalledSinceMillis = new HashMap<>();
 
+    /**
+     * Whether the current event copies a partition. In a stream of keys that causes no notices, as nothing has changed.
+     */
     private boolean isTransfer;
 
     public Notices(Expiries expiries, Flushes flushes, OutboxStore outbox, PendingRequests requests) {
@@ -135,6 +141,7 @@ public final class Notices implements OutboxConsumer {
         return added.joinRecord(token, event.out());
     }
 
+    /** Returns the notice's key in the outbox, whose name is the encoded changed key; null if no notice is needed. */
     private @Nullable Key entryFor(
             Mutation.SetState set, BucketProperties bucket, Supplier<VersionSet> before, EventContext event) {
         ChangeStream stream = bucket.latestStream();
@@ -153,6 +160,11 @@ public final class Notices implements OutboxConsumer {
                 : null;
     }
 
+    /**
+     * Whether a stored state needs a notice. In a <em>history</em>, which has every change of a strong bucket, it does
+     * if the key has unsent changes and they differ from before. In a stream of keys, it does if the siblings have
+     * changed.
+     */
     private boolean isNews(ChangeStream stream, VersionSet before, VersionSet after) {
         if (stream.isHistory()) {
             return UnsentChanges.areIn(after)
@@ -181,7 +193,7 @@ public final class Notices implements OutboxConsumer {
             if (isDelivered) {
                 queue.settled(update, state);
             } else {
-                queue.putOff(update, true);
+                queue.putOff(update, /* isSoon= */ true);
             }
         };
         addToBatch(update.id().entry(), HybridLogicalClock.millis(state.time()), done, event);

@@ -50,6 +50,7 @@ final class PageFill {
     private final List<Waiting> finished = new ArrayList<>();
     private final List<Waiting> unfinished = new ArrayList<>();
     private int usedBytes;
+    /** The sum of the limits of the reads in flight, so 0 exactly if there are none. */
     private int reservedBytes;
 
     PageFill(List<Waiting> keys, Requests requests, Consumer<Result> then) {
@@ -84,6 +85,10 @@ final class PageFill {
         return Page.MAX_BYTES - usedBytes - reservedBytes;
     }
 
+    /**
+     * Returns how many bytes a read may bring. If an earlier read has told what is left at the key, the limit has room
+     * at least for its next change, even beyond the size of the page.
+     */
     private int limitFor(Waiting key) {
         return key.rest instanceof UnsentChanges.Rest known
                 ? Math.max(known.nextBytes(), Math.min(roomBytes(), Math.max(shareBytes, known.bytes())))
@@ -105,6 +110,11 @@ final class PageFill {
         });
     }
 
+    /**
+     * Adds a key's changes to the page. The key is finished once the page has all its changes, or {@code lastNoticed}:
+     * the newest change at the first read after its notices. Later changes bring notices of their own, so a busy key
+     * finishes too.
+     */
     private void add(Waiting key, UnsentChanges.Oldest oldest) {
         key.rest = oldest.rest();
         if (key.lastNoticed == null && key.rest != null) {

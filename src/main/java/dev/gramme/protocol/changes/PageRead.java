@@ -35,6 +35,7 @@ final class PageRead {
 
     private Position position;
     private int bytes;
+    /** Why the read has stopped early. It is the answer only if there are no events to return. */
     private @Nullable ChangesOutcome obstacle;
 
     PageRead(Requests requests, ChangeStreams.Query query, HeadWatch head, Consumer<ChangesOutcome> then) {
@@ -47,6 +48,10 @@ final class PageRead {
         this.position = query.from();
     }
 
+    /**
+     * Reads the next page, or goes on to the answer. A position before the first page that is known to be intact, or
+     * beyond the end, shows that pages were lost.
+     */
     void advance() {
         Page last = head.last();
         boolean isAtEnd = position.equals(last.behind(position.shard()));
@@ -103,6 +108,10 @@ final class PageRead {
         readValues();
     }
 
+    /**
+     * Reads the current values if the client wants them, and answers. The events of a history have their values
+     * already.
+     */
     private void readValues() {
         if (!query.wantsValues() || events.isEmpty() || events.getFirst().change() != null) {
             answer(events, position);

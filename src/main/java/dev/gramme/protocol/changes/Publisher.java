@@ -65,12 +65,16 @@ final class Publisher {
     /**
      * A head whose page is copied, and whose changes are trimmed.
      *
-     * @param dot null if the shard has no page yet
-     * @param hasLostPages whether the head had later pages, and has gone back
+     * @param dot the version of the head, on which the next append is conditional; null if the shard has no page yet
+     * @param hasLostPages whether the head had later pages, and has gone back to this one because its owners lost data
      */
     private record Settled(@Nullable Dot dot, long number, Page.Link link, boolean hasLostPages) {}
 
     private final Shard shard;
+    /**
+     * True for a <em>history</em>, which has every change of a strong bucket with its values. False for a <em>stream of
+     * keys</em>, which only names the keys that have changed.
+     */
     private final boolean isHistory;
     private final Requests requests;
     private final PageMemory.Share memory;
@@ -80,7 +84,10 @@ final class Publisher {
     /** The nodes whose readers wait for the next page. */
     private final SortedSet<NodeId> watchers = new TreeSet<>();
 
-    /** The nodes that were found to be behind the last page. If the head has gone back, they would be so forever. */
+    /**
+     * The nodes that were told at once of a page that they lacked. Each is told only once until the next page: if the
+     * head has gone back, it would never find that page, and would ask again without end.
+     */
     private final SortedSet<NodeId> reminded = new TreeSet<>();
 
     /** The keys of the page in progress. */
@@ -98,12 +105,19 @@ final class Publisher {
     private long lastPublished;
     private long beganNanos;
     private long reportedNanos;
+    /**
+     * Whether a page is in progress or {@link #next} is scheduled. Every page must finish through {@link #end}, which
+     * schedules it; otherwise the shard stalls.
+     */
     private boolean isRunning;
 
     /** Whether the page in progress has left changes for the next one. */
     private boolean isPageFull;
 
-    /** Whether several keys compete for room in the page. A single busy key holds back its own writers. */
+    /**
+     * Whether several keys compete for room in the page. Only that calls for throttling the whole shard, because the
+     * proposer of a single busy key holds back its writers itself.
+     */
     private boolean isContended;
 
     /** How many entries the page in progress has added to the shard. */
@@ -146,6 +160,7 @@ final class Publisher {
         }
     }
 
+    /** Tells a node when there is a page after {@code page}, the latest one that it has read. */
     void watch(NodeId from, long page) {
         if (lastPublished > page && reminded.add(from)) {
             requests.node.send(from, new ShardMessage.Published(shard));
@@ -160,6 +175,10 @@ final class Publisher {
         }
     }
 
+    /**
+     * Begins the next page, or the closing one if no key waits, or goes idle. Keys may wait and yet not be taken,
+     * because {@link WaitingKeys} holds them briefly for the notices of their other owners.
+     */
     private void next() {
         Invariants.check(taken.isEmpty(), "a page begins only after the keys of the last one have their answers");
         isPageFull = false;
@@ -220,6 +239,10 @@ final class Publisher {
         });
     }
 
+    /**
+     * Copies the page to its own key and trims its keys. Both can be repeated, so a successor can finish them. The
+     * closing page needs neither: it is empty, and stays in the head.
+     */
     private void settle(Page page, Runnable then) {
         if (page.link().isLast()) {
             then.run();
@@ -278,6 +301,7 @@ final class Publisher {
         }
     }
 
+    /** Keeps as {@link #taken} only the keys whose noticed changes are all in this page, and puts the others back. */
     private void filled(Settled before, PageFill.Result page) {
         // A page without entries may be one whose reads have failed.
         if (!page.entries().isEmpty()) {
@@ -298,13 +322,14 @@ final class Publisher {
             // The changes may belong to the next stream.
             fail();
         } else if (before.link.isLast()) {
-            // These writes were not acknowledged before the end.
+            // The shard is closed. These writes were not acknowledged before its end, so they are dropped unpublished.
             trim(entries, () -> end(true));
         } else {
             append(before, entries);
         }
     }
 
+    /** Whether this shard's stream is no longer the bucket's latest one. */
     private boolean isSuperseded() {
         BucketProperties bucket = requests.node.buckets().get(shard.bucket());
         return bucket == null
@@ -312,6 +337,10 @@ final class Publisher {
                 || latest.id() != shard.stream();
     }
 
+    /**
+     * Returns the link of the next page. Its <em>stamp</em> tells the page from any other with the same number, so that
+     * readers notice lost pages. The stamp is 0 while some member may be too old to understand it.
+     */
     private Page.Link linkTo(Settled before, long wallMillis) {
         ClusterView view = requests.node.view();
         // Once all members have understood stamps, one that has been down since this node started does so too.
@@ -359,7 +388,7 @@ final class Publisher {
         });
     }
 
-    /** The owners send their notices again, maybe to another publisher. */
+    /** Fails the page and all waiting keys. Their owners send the notices again, maybe to another publisher. */
     private void fail() {
         waiting.failAll();
         end(false);
@@ -370,6 +399,9 @@ final class Publisher {
         taken = List.of();
     }
 
+    /**
+     * Answers the notices of this page, and schedules the next one. A failure also fails the callers of {@link #close}.
+     */
     private void end(boolean isPublished) {
         memory.release();
         answer(isPublished);

@@ -32,6 +32,7 @@ final class WaitingKeys {
     private static final class Batch {
         private final Consumer<Boolean> answer;
         private final Runnable progress;
+        /** The number of its keys that are not published yet; 0 once the message is answered. */
         private int left;
 
         Batch(int size, Consumer<Boolean> answer, Runnable progress) {
@@ -90,7 +91,10 @@ final class WaitingKeys {
         }
     }
 
-    /** Lets a key that was taken wait for a later page. */
+    /**
+     * Lets a key that was taken wait for a later page. If further notices of the key have come meanwhile, they are
+     * combined with it.
+     */
     void putBack(Waiting taken) {
         Waiting newer = all.put(taken.key, taken);
         if (newer != null) {

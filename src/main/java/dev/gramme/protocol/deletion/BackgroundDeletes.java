@@ -160,6 +160,9 @@ public final class BackgroundDeletes {
         return own == null || own.isStopped() || known.delete().overrides(own.delete()) ? known.delete() : own.delete();
     }
 
+    /**
+     * Answers a request whose id is known: with that delete if it is for the same keys, and otherwise with a refusal.
+     */
     private static DeleteAnswer repeated(BackgroundDelete known, KeyRange range) {
         KeyRange before = known.range();
         // The bucket may have got its records since.
@@ -180,6 +183,10 @@ public final class BackgroundDeletes {
         return over.subList(Math.min(over.size(), MAX_OVER), over.size());
     }
 
+    /**
+     * Begins the delete, unless its lasting record, which outlives its entry in {@link #RECORDS}, shows that it is
+     * over.
+     */
     private void beginUnlessOver(
             String id, KeyRange range, int r, List<DeleteRecords.Entry> replaced, Consumer<DeleteAnswer> then) {
         records.readLasting(
@@ -196,6 +203,7 @@ public final class BackgroundDeletes {
 
     private void begin(
             String id, KeyRange range, int r, List<DeleteRecords.Entry> replaced, Consumer<DeleteAnswer> then) {
+        // The last dots and the time define the beginning of the delete. Only versions from before it are deleted.
         client.list(new ListCommand.Dots(0), (outcome, now) -> {
             switch (outcome) {
                 case ListOutcome.Dots dots -> {

@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class DeleteRun {
     /**
-     * Tombstones are dated so long before the beginning of the delete. A coordinator does not move the time of a put
-     * that arrives so late past the versions that it holds: see {@code VersionMinter}.
+     * Tombstones are dated this long before the beginning of the delete. A coordinator normally moves the time of a put
+     * past the versions that it holds, but not if the put is this old: see {@code VersionMinter}.
      */
     private static final long LATE_MILLIS = 1_000;
 
@@ -51,9 +51,12 @@ final class DeleteRun {
     private final InternalClient client;
     private final DeleteRecords records;
     private final BackgroundBudget budget;
+    /** The progress so far. Both loops replace it, and the stored record lags behind it until the next save. */
     private BackgroundDelete delete;
     private int inFlight;
+    /** Why a delete of the current page has failed; empty if none has. */
     private String failure = "";
+    /** Whether the deleting loop has started, which it does after the first successful save. */
     private boolean isDeleting;
     private boolean isStopped;
 
@@ -222,6 +225,12 @@ final class DeleteRun {
                 failed -> saveLater());
     }
 
+    /**
+     * Saves the record, unless the delete has ended elsewhere. Its <em>lasting</em> record shows that: a separate key
+     * that is written when a delete is done or cancelled.
+     *
+     * @param known the stored record that the new one replaces; empty if there is none
+     */
     private void saveUnlessOver(List<DeleteRecords.Entry> known) {
         records.readLasting(
                 delete.id(),

@@ -63,12 +63,17 @@ final class EntryDelivery {
         private final EntryState state;
         private final ClusterView view;
         private int waiting;
+        /** Whether the owners that were asked are a majority, during a ring change in both rings. */
         private boolean hasMajority;
         private boolean hasFailed;
 
-        /** Whether an owner has refused the state only because the message did not name its last purge. */
+        /**
+         * Whether an owner has refused the state only because the message did not name its last purge of tombstones,
+         * and so might have brought back a removed entry. The next message names it.
+         */
         private boolean hasMissedPurge;
 
+        /** The time of the latest state by which an owner has contradicted the update; 0 if none has. */
         private long contradictedAt;
         private long readNanos;
 
@@ -80,6 +85,7 @@ final class EntryDelivery {
 
         @Override
         public void answered(NodeId node, IndexReply.Answer answer, EventContext event) {
+            // The fence is the token of the owner's last purge. A refusal names it only if that purge was the reason.
             hasFailed |= !answer.isDone() && answer.fence() == 0;
             hasMissedPurge |= !answer.isDone() && answer.fence() != 0;
             contradictedAt = Math.max(contradictedAt, answer.contradictedAt());
@@ -130,6 +136,7 @@ final class EntryDelivery {
         owners.forEach(owner -> requests.add(owner, partition, entry, state, attempt, event));
     }
 
+    /** Decides what becomes of an update once all owners that were asked have answered. */
     private void ended(Attempt attempt, EventContext event) {
         PendingUpdate update = attempt.update;
         Key entry = update.id().entry();
@@ -138,7 +145,8 @@ final class EntryDelivery {
             queue.release(update);
         } else if (attempt.hasFailed || !attempt.hasMajority) {
             event.out().count(MetricEvent.INDEX_DEBT_PUT_OFF);
-            // The view may have changed meanwhile, and the search after that has passed over this update.
+            // If only the majority is missing, wait for the next view, which starts a scan of the outbox. But if the
+            // view has changed meanwhile, that scan has passed over this update, so ask for another one.
             queue.putOff(update, attempt.hasFailed || !event.cluster().view().equals(attempt.view));
         } else if (attempt.hasMissedPurge) {
             // At once, because the next purge may come before a later attempt, and so a pass would never end.
@@ -146,6 +154,8 @@ final class EntryDelivery {
         } else if (attempt.contradictedAt == 0
                 || PassMarks.isMark(entry)
                 || Entries.isDropped(entry.bucket(), event.cluster())) {
+            // Nobody has contradicted it, or there is no value to check: it marks a finished scan, or its index is
+            // gone.
             event.out().count(MetricEvent.INDEX_DEBT_PAID);
             queue.settled(update, attempt.state);
         } else {
@@ -168,6 +178,10 @@ final class EntryDelivery {
         }
     }
 
+    /**
+     * Reads the indexed value from a majority. The update is confirmed if the value gives the entry the same state.
+     * {@code DOUBTED} stands for an entry that the value does not have.
+     */
     private void read(Attempt attempt, EventContext event) {
         Ring ring = event.cluster().view().ring();
         Key entry = attempt.update.id().entry();
@@ -179,7 +193,7 @@ final class EntryDelivery {
                 outcome -> {
                     reads--;
                     if (!(outcome instanceof GetOutcome.Read read)) {
-                        queue.putOff(attempt.update, true);
+                        queue.putOff(attempt.update, /* isSoon= */ true);
                     } else if (Entries.of(key, read.versions(), indexes, ring.partitions())
                             .getOrDefault(entry, EntryState.DOUBTED)
                             .agreesWith(attempt.state)) {
@@ -191,6 +205,7 @@ final class EntryDelivery {
                 event);
     }
 
+    /** Adds the confirmed updates to the outbox again, dated after the states that contradicted them. */
     private void overrideConfirmed(EventContext event) {
         DeliveryQueue.Additions added = queue.additions();
         for (Attempt attempt : confirmed) {

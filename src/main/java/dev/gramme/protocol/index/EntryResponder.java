@@ -51,6 +51,8 @@ final class EntryResponder implements WriteWaiter {
         try {
             for (IndexRequest.Item item : request.items()) {
                 boolean isOwner = store.isWritable() && responder.accepts(item, self, event.cluster());
+                // The fence is the token of the partition's last purge of tombstones. A refusal without one tells the
+                // sender that the purge was not the reason.
                 long fence = isOwner ? event.cluster().purgeFences().minimumMergeFence(item.partition()) : 0;
                 boolean isDone = isOwner && !mayUndoPurge(item, fence);
                 long contradictedAt = 0;
@@ -73,6 +75,10 @@ final class EntryResponder implements WriteWaiter {
         responder.replyIfDone(event);
     }
 
+    /**
+     * Whether this node may handle the item: the sender uses the same rings, and this node owns the entry, or for a
+     * question the indexed value.
+     */
     private boolean accepts(IndexRequest.Item item, NodeId self, ClusterState cluster) {
         int partitions = cluster.view().ring().partitions();
         if (request.rings() != EntryRequests.rings(cluster)
@@ -80,7 +86,7 @@ final class EntryResponder implements WriteWaiter {
             return false;
         }
         Key owned = item.state().isEmpty() ? Entries.valueOf(item.entry(), partitions) : item.entry();
-        // An update from an outbox is news of any age. But a new owner merges nothing before it knows the fences.
+        // HIGHEST means that this node is a new owner, and has yet to learn of the last purge.
         return cluster.partitionOf(owned) == item.partition()
                 && cluster.owns(self, item.partition())
                 && cluster.purgeFences().minimumMergeFence(item.partition()) < PurgeFences.HIGHEST;
@@ -103,6 +109,11 @@ final class EntryResponder implements WriteWaiter {
         return winner.agreesWith(EntryState.of(sent)) ? 0 : winner.time();
     }
 
+    /**
+     * If this node's value does not have the entry, adds a removal to the outbox that loses to every other state
+     * ({@code DOUBTED}). The entry's owners contradict it, so {@link EntryDelivery} checks the value with a majority
+     * before anything changes.
+     */
     private static void doubtUnlessTrue(
             IndexRequest.Item item, IndexStore store, DeliveryQueue.Additions doubts, ClusterState cluster) {
         Key key = Entries.valueOf(item.entry(), cluster.view().ring().partitions());

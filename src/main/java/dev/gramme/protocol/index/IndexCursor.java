@@ -24,7 +24,10 @@ public final class IndexCursor {
         private final ArrayDeque<FullName> listed = new ArrayDeque<>();
         private List<KeyRange> unlisted;
 
-        /** Whether {@link #listed} only tells how far a page without entries has got. */
+        /**
+         * Whether the last page had no entries. Then {@link #listed} holds at most the name at which it ended, which is
+         * no entry but lets the position advance.
+         */
         private boolean isGap;
 
         Source(Bytes key, List<KeyRange> unlisted) {
@@ -83,7 +86,10 @@ public final class IndexCursor {
         }
     }
 
-    /** Advances the position, and returns the entry there; null if there is none. */
+    /**
+     * Advances the position, and returns the entry there. Null does not mean the end, only that a page without entries
+     * has got this far.
+     */
     public @Nullable FullName next() {
         last = sources.stream()
                 .filter(source -> !source.listed.isEmpty())

@@ -96,11 +96,20 @@ public record IndexQuery(
         return number == null ? null : FullName.of(OrderedNumbers.of(number)).joined();
     }
 
-    /** Returns the lowest sort key with this text as its second field. */
+    /**
+     * Returns the lowest sort key with this text as its second field.
+     *
+     * @param otherwise the single byte that is the bound if {@code second} is null. Sort keys begin with a tag for
+     *     their type, so a tag bounds all numbers or all texts
+     */
     private static Bytes textBound(@Nullable Bytes second, int otherwise) {
         return second == null ? Bytes.of(new byte[] {(byte) otherwise}) : Entries.beginningOfSortKeys(second, false);
     }
 
+    /**
+     * Adds the range from {@code lowest} up to but excluding {@code behind}, without what was listed up to {@code
+     * last}, unless nothing is left. A null {@code behind} means no upper bound.
+     */
     private void add(Bytes key, Bytes lowest, @Nullable Bytes behind, @Nullable Bytes last, List<KeyRange> ranges) {
         Bytes low = last != null && !backwards && last.compareTo(lowest) >= 0 ? last.next() : lowest;
         Bytes high = last != null && backwards && (behind == null || last.compareTo(behind) < 0) ? last : behind;

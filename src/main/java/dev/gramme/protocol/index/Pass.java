@@ -67,7 +67,7 @@ final class Pass implements PendingUpdate.Watcher, EntryRequests.Asker {
     private final EntryRequests requests;
     private final ArrayDeque<Step> steps;
 
-    /** Behind this name the first step goes on; null at its beginning. */
+    /** The last name that the current step has finished; null at its beginning. */
     private @Nullable FullName done;
 
     /** The last name of the page in progress; null if the step ends with it. */
@@ -82,6 +82,7 @@ final class Pass implements PendingUpdate.Watcher, EntryRequests.Asker {
     /** How many of them to load. It is low while values are so large that pages end early. */
     private int maxLoaded = MAX_PAGE;
 
+    /** Whether a page has begun, and {@link #endPage} has yet to evaluate it. */
     private boolean hasPage;
 
     /** The updates and questions of the page in progress that have no answer yet. */
@@ -140,7 +141,7 @@ final class Pass implements PendingUpdate.Watcher, EntryRequests.Asker {
         }
     }
 
-    /** Returns how many bytes it has read. */
+    /** Adds the updates or questions of one page, each of which counts in {@link #waiting}. Returns the bytes read. */
     private long beginPage(List<Key> keys, int maxBytes, DeliveryQueue.Additions added, EventContext event) {
         hasPage = true;
         maxLoaded = MAX_PAGE;
@@ -160,6 +161,7 @@ final class Pass implements PendingUpdate.Watcher, EntryRequests.Asker {
                 }
             }
             case Doubts doubts -> keys.forEach(entry -> doubt(entry, event));
+            // DOUBTED is an absent entry. Dated after the stored state, it removes that.
             case Removal removal -> {
                 for (Key entry : keys) {
                     if (Entries.isDropped(PassMarks.indexOf(entry), event.cluster())) {
@@ -201,6 +203,7 @@ final class Pass implements PendingUpdate.Watcher, EntryRequests.Asker {
         return keys;
     }
 
+    /** Returns the next keys of the range, and sets {@link #last}; null while the listing is still in progress. */
     private @Nullable List<Key> page(KeyRange range, int size, EventContext event) {
         KeyRange rest = done == null ? range : range.behind(done);
         long wallMillis = event.now().wallMillis();
@@ -220,6 +223,9 @@ final class Pass implements PendingUpdate.Watcher, EntryRequests.Asker {
         added.add(partition, entry, state, this);
     }
 
+    /**
+     * Asks an owner of the entry's value whether the entry is still right. An empty state marks the item as a question.
+     */
     private void doubt(Key entry, EventContext event) {
         ClusterView view = event.cluster().view();
         int ofValue =

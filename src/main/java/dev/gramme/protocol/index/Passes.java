@@ -50,7 +50,10 @@ final class Passes {
     /** A pass mostly waits for other nodes, so several take turns. */
     private static final int MAX_AT_ONCE = 4;
 
-    /** The marks and the buckets of index entries in a partition. */
+    /**
+     * The marks and the buckets of index entries in a partition. A <em>mark</em> records when a pass last finished the
+     * partition for one index ({@link PassMarks}).
+     */
     private record Stored(KeyPage marks, List<String> hiddenBuckets) {}
 
     private final NodeId self;
@@ -146,7 +149,7 @@ final class Passes {
                 || (copiedInBulk.get(partition) && view.topology().owns(self, partition));
     }
 
-    /** Returns whether the pass has more to do. */
+    /** Returns whether the pass has more to do. One that can't scan now is dropped, and the next check plans again. */
     private boolean advance(Pass pass, BackgroundBudget budget, EventContext event) {
         try {
             if (canScan(pass.partition, event)) {
@@ -203,6 +206,10 @@ final class Passes {
         return true;
     }
 
+    /**
+     * Adds the steps for those indexes of the bucket that need a pass. One scan of the values adds the entries of all
+     * of them. Then each index that was built before has its entries checked for stale ones, and each gets a new mark.
+     */
     private void addDue(BucketProperties bucket, int partition, List<Pass.Step> steps, EventContext event) {
         boolean isAsked = copiedInBulk.get(partition)
                 || repairs.getOrDefault(partition, name -> false).test(bucket.bucket());

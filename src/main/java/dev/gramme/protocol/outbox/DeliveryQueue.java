@@ -43,8 +43,11 @@ public final class DeliveryQueue implements ScanTarget {
     private final OutboxStore store;
     private final Predicate<Key> isOwnEntry;
     private final ScanSchedule scans = new ScanSchedule();
+    /** All updates in memory, whatever their stage. */
     private final Map<PendingUpdate.Id, PendingUpdate> open = new HashMap<>();
+    /** Those that are durable and wait for {@link #next}. */
     private final ArrayDeque<PendingUpdate> ready = new ArrayDeque<>();
+    /** Those that are settled and wait for {@link #dropDelivered}. */
     private final List<PendingUpdate> delivered = new ArrayList<>();
     private long keyBytes;
     private long nextRoundNanos = Long.MIN_VALUE;
@@ -80,10 +83,14 @@ public final class DeliveryQueue implements ScanTarget {
                 @Nullable EntryState before,
                 EntryState state,
                 PendingUpdate.@Nullable Watcher watcher) {
+            // A state that differs from the pending one must be later, to override it. One that agrees may have the
+            // same time.
             EntryState latest =
                     before == null ? state : state.after(before.time() - (before.agreesWith(state) ? 1 : 0));
             mutations.add(new Mutation.SetPendingUpdate(id.partition(), id.entry(), latest.toVersionSet()));
             boolean isFull = open.size() >= MAX_IN_MEMORY || keyBytes >= MAX_KEY_BYTES;
+            // Without room, the update goes only to the disk, where a scan finds it. One with a watcher must stay in
+            // memory.
             if (update == null && isFull && watcher == null) {
                 scans.request();
                 return;
@@ -142,6 +149,10 @@ public final class DeliveryQueue implements ScanTarget {
         }
     }
 
+    /**
+     * Queues the update if it has a durable state to send. It is <em>busy</em> from then until it is released or
+     * forgotten, so that an entry never has two attempts at once.
+     */
     private void queueIfIdle(PendingUpdate update) {
         if (!update.isBusy && update.unsent != null && open.get(update.id) == update) {
             update.isBusy = true;
@@ -158,7 +169,11 @@ public final class DeliveryQueue implements ScanTarget {
         return true;
     }
 
-    /** Returns an update with an {@linkplain PendingUpdate#takeUnsent unsent} state, or null. The update stays busy. */
+    /**
+     * Returns an update with an {@linkplain PendingUpdate#takeUnsent unsent} state; null if none is ready. The caller
+     * must end the attempt with exactly one of {@link #settled}, {@link #repeat}, {@link #release} and {@link #putOff},
+     * or the entry is never handed out again.
+     */
     public @Nullable PendingUpdate next() {
         return ready.poll();
     }
@@ -187,7 +202,10 @@ public final class DeliveryQueue implements ScanTarget {
         release(update);
     }
 
-    /** Lets the update go on with its next state. */
+    /**
+     * Ends an attempt without repeating its state. The update is handed out again as soon as it has a newer durable
+     * one.
+     */
     public void release(PendingUpdate update) {
         checkHandedOut(update);
         update.isBusy = false;

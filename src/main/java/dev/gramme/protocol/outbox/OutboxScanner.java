@@ -55,9 +55,13 @@ final class OutboxScanner {
         private final ScanTarget target;
         private final @Nullable BackgroundBudget budget;
 
-        /** Beyond the last partition between two scans. */
+        /**
+         * The partition being scanned; beyond the last one between two scans. A loop has every {@code loops}-th
+         * partition.
+         */
         private int partition = Integer.MAX_VALUE;
 
+        /** The last entry that was listed in that partition; null at its beginning. */
         private @Nullable Key after;
 
         Cursor(ScanTarget target, @Nullable BackgroundBudget budget) {

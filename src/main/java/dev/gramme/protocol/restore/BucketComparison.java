@@ -39,8 +39,9 @@ final class BucketComparison {
         boolean isSet = target.buckets().containsKey(name);
         BucketProperties next = isSet ? filled(present, wanted) : wanted;
         boolean becomesStrong = next.policy() == ConflictPolicy.STRONG && present.policy() != next.policy();
-        // Another conflict policy or time to live may delete the values that are there. The nodes themselves refuse
-        // to make a bucket with values strong.
+        // Keep the cluster's rules if the bucket has values, which another conflict policy or time to live may delete.
+        // If that can't be found out, assume so, unless it is to become strong: the nodes themselves refuse that for a
+        // bucket with values.
         if ((isSet || becomesStrong) && !rules(next).equals(rules(present)) && target.hasValues(name, !becomesStrong)) {
             next = present;
         }
@@ -56,6 +57,7 @@ final class BucketComparison {
         }
         Indexes indexes = indexesOfBoth(wanted, present);
         boolean hasRecords = wanted.hasRecords() || present.hasRecords();
+        // Set the properties only if the backup adds something: the bucket itself, rules, sort keys or indexes.
         if ((!isSet && backup.declares(name))
                 || !rules(next).equals(rules(present))
                 || hasRecords != present.hasRecords()

@@ -98,6 +98,7 @@ public final class RestorePlan {
         this.target = target;
         this.restoresTransactions = false;
         this.completions = backup.transactions().completions();
+        // Leave everything out, which is a detour to nowhere. The selection then removes its own bucket's detour.
         backup.names().forEach(bucket -> findings.leaveOut(bucket));
         findings.leaveOut(Catalogue.TRANSACTIONS);
         StoredTable table = StoredTable.byName(backup.declared()).get(only.name());

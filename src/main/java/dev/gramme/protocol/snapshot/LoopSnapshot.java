@@ -36,6 +36,7 @@ public final class LoopSnapshot {
     private enum State {
         /** There is no snapshot, or it has been given up. */
         NONE,
+        /** Before the cut. Gives up if a transaction's decided record is stored or replaced. */
         WATCHING,
         /** Still watching, and saving states. */
         CUT,
@@ -52,6 +53,7 @@ public final class LoopSnapshot {
     private State state = State.NONE;
     private SavedStates saved = new SavedStates();
     private long id;
+    /** Why there is no snapshot; empty while there is one. */
     private String failure = "it has no snapshot";
     private long epoch;
     private long generations;
@@ -68,7 +70,14 @@ public final class LoopSnapshot {
         this.partitions = partitions.toArray();
     }
 
-    /** @param allowedBytes the heap that the saved states of this loop may take */
+    /**
+     * Carries out one step of a backup. The reply names the obstacle, which is empty if the step has succeeded. {@code
+     * HOLD} only asks whether a snapshot could begin now, and {@code WATCH} begins it. {@code KEEP} checks that it is
+     * still valid, and renews the lease.
+     *
+     * @param snapshot the id that the backup has chosen
+     * @param allowedBytes the heap that the saved states of this loop may take
+     */
     public SnapshotReply step(long snapshot, SnapshotStep step, long allowedBytes, EventContext event) {
         Topology topology = event.cluster().view().topology();
         String obstacle;
@@ -92,6 +101,7 @@ public final class LoopSnapshot {
                 Ring.majorityOf(topology.settled().ownersPerPartition()));
     }
 
+    /** Returns why no snapshot can begin now, such as a decided transaction that is still writing; empty if one can. */
     private String obstacle(Topology topology) {
         if (topology.target() != null) {
             return SnapshotReply.RING_CHANGES;
@@ -138,7 +148,10 @@ public final class LoopSnapshot {
         return owned(topology).mapToLong(store::generation).sum();
     }
 
-    /** Must see each log record before the store does. */
+    /**
+     * Must see each log record before the store does. It saves the old states of strong keys, which are those with a
+     * register.
+     */
     public void beforeWrite(List<Mutation> record) {
         for (int i = 0; state != State.NONE && i < record.size(); i++) {
             if (record.get(i) instanceof Mutation.SetState set && set.state().register() != null) {

@@ -53,7 +53,9 @@ public final class SnapshotAttempt {
         step(members, SnapshotStep.WATCH);
         step(members, SnapshotStep.CUT);
         List<SnapshotReply> confirmed = step(members, SnapshotStep.CONFIRM);
+        // Lets transactions run again, also at the members that have dropped out.
         members.ask(all, SnapshotStep.KEEP);
+        // Successful replies differ only if the members use different rings.
         if (confirmed.stream().distinct().count() > 1) {
             return SnapshotReply.RING_CHANGES;
         }

@@ -74,7 +74,10 @@ public final class Acceptor {
         this.dots = dots;
     }
 
-    /** Returns why this node can't propose in the partition now; {@link ReplicaStatus#OK} if it can. */
+    /**
+     * Returns why this node can't propose in the partition now; {@link ReplicaStatus#OK} if it can. {@code LACKING}
+     * means that its replica is incomplete, because it is still being rebuilt or received.
+     */
     public ReplicaStatus status(int partition) {
         if (incompletePartitions.isIncomplete(partition)) {
             return ReplicaStatus.LACKING;
@@ -82,7 +85,10 @@ public final class Acceptor {
         return stateView.isWritable() ? ReplicaStatus.OK : ReplicaStatus.STORAGE_FULL;
     }
 
-    /** The actor of this node's ballots. It changes whenever this node may have forgotten one of them. */
+    /**
+     * This node's identity in ballots and dots. It changes whenever this node may have forgotten one of its ballots, so
+     * that it never uses one twice.
+     */
     public long actor() {
         return dots.actor();
     }
@@ -110,7 +116,10 @@ public final class Acceptor {
         }
     }
 
-    /** Votes on a request of {@code from}, which may be this node. */
+    /**
+     * Votes on a request of {@code from}, which may be this node. It starts the write of the new state, but sends
+     * nothing: the caller must wait for {@link Cast#token} before it sends or counts the vote.
+     */
     public Cast vote(NodeId from, VoteRequest request, EventContext event) {
         ClusterState cluster = event.cluster();
         int partition = cluster.partitionOf(request.key());
@@ -123,8 +132,10 @@ public final class Acceptor {
         } catch (StoreBrokenException e) {
             return abstain(request, ReplicaStatus.STORAGE_BROKEN);
         }
-        // Check this after the read: a loss that affected it is marked by now.
+        // Check this after the read: if the read has hit lost data, the partition is marked as incomplete by now.
         ReplicaStatus status = incompletePartitions.isIncomplete(partition) ? ReplicaStatus.LACKING : ReplicaStatus.OK;
+        // An incomplete owner may have forgotten votes, so it abstains. Only a node that is gaining the partition in a
+        // ring change votes all the same, and the proposer decides whether that counts (Majority.counts).
         if (status != ReplicaStatus.OK && cluster.view().topology().settled().owns(self, partition)) {
             return abstain(request, status);
         }
@@ -158,11 +169,12 @@ public final class Acceptor {
         };
     }
 
+    /** Whether both nodes are owners, the proposer knows this node's newest ring, and the {@link #floor} is known. */
     private boolean mayVote(NodeId from, VoteRequest request, int partition, ClusterState cluster) {
         return cluster.owns(self, partition)
                 && cluster.owns(from, partition)
                 && request.ring() >= cluster.view().topology().latest().version()
-                // A node that joins does not know its floor at first.
+                // HIGHEST means that this node is joining, and has yet to learn the time of the last purge.
                 && cluster.purgeFences().minimumMergeFence(partition) != PurgeFences.HIGHEST;
     }
 
@@ -174,7 +186,11 @@ public final class Acceptor {
                         < UnsentChanges.historyOf(cluster.bucket(request.key().bucket()));
     }
 
-    /** Returns the lowest ballot that is not older than the last purge, which may have dropped the key's promise. */
+    /**
+     * Returns the lowest ballot that this node takes part in. A purge of tombstones drops their keys' promises too, so
+     * all ballots from before the last purge are refused. The time of that purge is part of its token, the
+     * <em>fence</em>.
+     */
     private static Ballot floor(int partition, ClusterState cluster) {
         long purgedMillis = FenceTimestamps.millisOf(cluster.purgeFences().minimumMergeFence(partition));
         return new Ballot(HybridLogicalClock.firstOf(purgedMillis), 0, 0);
@@ -196,10 +212,12 @@ public final class Acceptor {
         checkBallots(Register.of(held), Register.of(after));
         Long token;
         StateDelta delta = null;
-        if (after.isEmpty() || (after.equals(held) && stateView.isStored(key, null))) {
-            token = stateView.pendingToken(key, null);
+        if (after.isEmpty() || (after.equals(held) && stateView.isStored(key, /* hintFor= */ null))) {
+            // Nothing to write, but the vote must still wait if an earlier write of this state is not durable yet.
+            token = stateView.pendingToken(key, /* hintFor= */ null);
         } else if (stateView.isWritable()) {
-            // An unchanged state is written because the log has refused it, so it can't be a base.
+            // The log may store a delta in place of the state. But an unchanged state gets here only if its earlier
+            // write has failed, so the log has no base for a delta.
             if (!after.equals(held)) {
                 delta = request instanceof VoteRequest.AcceptDelta accept
                         ? accept.delta()
@@ -228,6 +246,7 @@ public final class Acceptor {
         Invariants.check(!before.accepted().isAbove(after.accepted()), "a vote never lowers the accepted ballot");
     }
 
+    /** Whether the asker holds this very state. A {@code knownDigest} of 0 means that it has named none. */
     private static boolean isKnown(VersionSet state, long knownDigest) {
         return knownDigest != 0 && knownDigest == StateDigest.of(state);
     }

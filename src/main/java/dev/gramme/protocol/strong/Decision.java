@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 public final class Decision {
-    /** Stands for a version that was replaced, and whose own dot nobody remembers. */
+    /** The dot in an outcome that can't name its version, as when a retry is answered after its write was replaced. */
     public static final Dot OUTDATED = new Dot(1, 1);
 
     /** Bounds the CPU time of a round, and the size of its answers. */
@@ -60,7 +60,10 @@ public final class Decision {
     private final long wallMillis;
     private final UnsentChanges unsent;
     private RecentRequests requests;
-    /** The ballot of {@link #current}; null once a client's command has relied on that version. */
+    /**
+     * The ballot at which {@link #current} was accepted, which only {@link #restore} uses. Any other command sets it to
+     * null: its outcome relies on that version, so a backup can no longer win by a higher ballot alone.
+     */
     private @Nullable Ballot accepted;
 
     private Version current;
@@ -109,7 +112,7 @@ public final class Decision {
     private void deleteIfExpired() {
         if (lock == null && current.content().isExpired(wallMillis)) {
             long time = Math.max(HybridLogicalClock.firstOf(wallMillis), current.time() + 1);
-            change(new Version(dots.get(), time, RestoredVersions.tombstoneOf(current)), true);
+            change(new Version(dots.get(), time, RestoredVersions.tombstoneOf(current)), /* isExpiry= */ true);
         }
     }
 
@@ -128,13 +131,18 @@ public final class Decision {
         return Register.proposed(ballot, current, requests.encode(), lock, unsent.encode());
     }
 
-    /** @param command with {@link Terms} as its mode */
+    /**
+     * Applies one command to the state, and returns its outcome. Every success is a {@code Written}, even that of a
+     * read or a lock.
+     *
+     * @param command with {@link Terms} as its mode
+     */
     public PutOutcome carryOut(PutCommand command) {
         if (!(command.action() instanceof Action.Restore)) {
             accepted = null;
         }
         return switch (command.action()) {
-            case Action.Read read -> outcomes.written(current, true);
+            case Action.Read read -> outcomes.written(current, /* isShown= */ true);
             case Action.Put put -> writeOnce(command, () -> put(put, command));
             case Action.Patch patch -> writeOnce(command, () -> patch(patch, command));
             case Action.ItemChange change -> writeOnce(command, () -> changeItem(change, command));
@@ -168,6 +176,10 @@ public final class Decision {
         return itemBytes >= MAX_ITEM_BYTES;
     }
 
+    /**
+     * Locks the key for an attempt of a transaction, or repeats the answer if that attempt holds it already. The
+     * outcome has the dot of the lock, and the current version as an encoded {@link LockedValue}.
+     */
     private PutOutcome lock(Action.Lock asked, boolean showsValue) {
         if (lock == null && unsent.isFull(current)) {
             return UnsentChanges.FULL;
@@ -194,7 +206,9 @@ public final class Decision {
         return outcomes.written(current, false);
     }
 
-    /** See {@link UnsentChanges#isCrowded}. */
+    /**
+     * Whether so many unsent changes have piled up that writes should wait until the change stream has published some.
+     */
     boolean isCrowded() {
         return unsent.isCrowded(current, wallMillis);
     }
@@ -208,6 +222,7 @@ public final class Decision {
         return outcomes.withResult(unsent.oldest(current, trim.maxBytes()).encode(), current.time());
     }
 
+    /** Replaces the current version by that of a backup, if {@link RestoredVersions} finds that one to be later. */
     private PutOutcome restore(Action.Restore restore) {
         if (lock != null) {
             return LOCKED;
@@ -224,7 +239,7 @@ public final class Decision {
         boolean hasHigherBallot = accepted != null && backedUp.accepted().isAbove(accepted);
         boolean isSuccessor = hasHigherBallot || RestoredVersions.follows(restore.state(), current, requests.encode());
         if (RestoredVersions.replaces(restore, current, isSuccessor, wallMillis)) {
-            change(RestoredVersions.restored(versionOf(restore.state()), current), false);
+            change(RestoredVersions.restored(versionOf(restore.state()), current), /* isExpiry= */ false);
             RecentRequests restored = new RecentRequests(backedUp.requests(), wallMillis);
             if (hasHigherBallot && !restore.isForeign()) {
                 // Requests that only the lower ballot has were in a proposal that lost, so their retries must act.
@@ -240,11 +255,12 @@ public final class Decision {
 
     /**
      * Restores the record of a transaction that has ended. Times do not matter here: a tombstone only says that some
-     * attempt was aborted. An attempt that is still running has a record without an expiry, and must end first.
+     * attempt was aborted. An attempt that is still running has a record without an expiry. It must end first, so the
+     * outcome is {@link #LOCKED}.
      */
     private PutOutcome restoreTransaction(Version ended) {
         if (!hasValue()) {
-            change(RestoredVersions.restored(ended, current), false);
+            change(RestoredVersions.restored(ended, current), /* isExpiry= */ false);
         }
         return hasValue() && current.content().expiresMillis() == 0 ? LOCKED : outcomes.written(current, false);
     }
@@ -313,6 +329,7 @@ public final class Decision {
         return !current.content().tombstone();
     }
 
+    /** Applies a PATCH. A renewal only extends an existing expiry, and keeps the version's dot and so its ETag. */
     private PutOutcome patch(Action.Patch asked, PutCommand command) {
         if (!PlainDocument.isRenewal(asked)) {
             replace(PlainDocument.patched(hasValue() ? current.content() : null, asked), command.requestTime());
@@ -336,6 +353,10 @@ public final class Decision {
         change(new Version(dot, Math.max(time, current.time() + 1), content), ItemExpiry.isBy(content));
     }
 
+    /**
+     * Makes {@code next} the current version. If the bucket has a history, it also records the change, unless nothing
+     * has changed or one tombstone replaces another.
+     */
     private void change(Version next, boolean isExpiry) {
         if (unsent.areKept()
                 && !next.equals(current)
@@ -345,7 +366,10 @@ public final class Decision {
         current = next;
     }
 
-    /** Remembers the refusal, because another owner may still have a copy of the request. */
+    /**
+     * Remembers the refusal. Another owner may still have a copy of the request, which must not succeed after the
+     * client was told that it has failed.
+     */
     private PutOutcome refuse(PutCommand command, RefusedChangeException why) {
         boolean isCondition = why.failure() == Failure.CONDITION_FAILED;
         String detail = String.valueOf(why.getMessage());
@@ -354,7 +378,7 @@ public final class Decision {
                 isCondition ? RecentRequests.Result.CONDITION_FAILED : RecentRequests.Result.CHANGE_REFUSED,
                 command.action() instanceof Action.ItemChange ? Bytes.utf8(detail) : Bytes.EMPTY);
         if (!hasValue()) {
-            // The tombstone is purged by its time, and with it the requests.
+            // Tombstones are purged by age, together with the remembered requests. So date this one to now.
             current = new Version(
                     current.dot(),
                     Math.max(current.time(), HybridLogicalClock.firstOf(wallMillis)),

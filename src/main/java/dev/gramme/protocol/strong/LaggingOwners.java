@@ -45,7 +45,10 @@ final class LaggingOwners {
         return inFlight.get(new Copy(key, owner)) instanceof CatchUp running && !ballot.isAbove(running.sent);
     }
 
-    /** The owner could not apply the delta with this ballot. */
+    /**
+     * The owner could not apply the delta with this ballot. Sends it this node's present state, or notes the ballot if
+     * a state is on its way to it already.
+     */
     void missed(Key key, NodeId owner, Ballot ballot, EventContext event, CoordinatorContext context) {
         Copy copy = new Copy(key, owner);
         if (inFlight.get(copy) instanceof CatchUp running) {
@@ -53,10 +56,11 @@ final class LaggingOwners {
             return;
         }
         long ring = event.cluster().view().topology().latest().version();
+        // A Look with the digest 0 only reads this node's state.
         VersionSet own = acceptor.vote(context.self(), new VoteRequest.Look(0, key, ring, 0), event)
                 .vote()
                 .state();
-        // A leader only repeats its latest Accept, which is always safe.
+        // Only while this node's own proposal is its latest state. Then it merely repeats an Accept, which is safe.
         if (bytes < MAX_BYTES && acceptor.leads(own)) {
             CatchUp catchUp = new CatchUp(copy, own, event, context);
             inFlight.put(copy, catchUp);
@@ -73,6 +77,10 @@ final class LaggingOwners {
         private final Ballot sent;
         private final int sizeBytes;
         private final CoordinatorContext context;
+        /**
+         * The highest ballot that the owner has missed meanwhile. If that is above {@link #sent}, another state
+         * follows.
+         */
         private Ballot missed = Ballot.NONE;
         private long endNanos;
         private boolean over;
@@ -119,6 +127,7 @@ final class LaggingOwners {
             return endNanos;
         }
 
+        /** No client waits for this operation. */
         @Override
         public boolean isAnswered() {
             return true;

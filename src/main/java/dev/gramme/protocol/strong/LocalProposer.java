@@ -56,7 +56,10 @@ public final class LocalProposer implements Proposer {
     /** The round in progress for each key. Used only for lookups. */
     private final Map<Key, Round> rounds = new HashMap<>();
 
-    /** The parked commands of each key. They count as operations of the loop, which bounds their number. */
+    /**
+     * The parked commands of each key, in lists that are never empty. They count as operations of the loop, which
+     * bounds their number.
+     */
     private final Map<Key, List<StrongWrite>> parked = new HashMap<>();
 
     /** @param acceptor of the same loop: a proposer always votes itself before it asks others */
@@ -108,7 +111,10 @@ public final class LocalProposer implements Proposer {
         pacedWrites.pace(pace, event, context);
     }
 
-    /** As {@link #propose}, but without trying a read first. */
+    /**
+     * As {@link #propose}, but without trying a read first. Returns null if the command was admitted and will be
+     * answered. Otherwise it returns the refusal, which the caller must handle.
+     */
     PutOutcome.@Nullable Failed proposeInRound(
             PutRequest request, boolean mayHaveActed, EventContext event, CoordinatorContext context) {
         PutOutcome.Failed refusal = context.operations().isFull()
@@ -124,6 +130,7 @@ public final class LocalProposer implements Proposer {
             return null;
         }
         List<StrongWrite> writes = new ArrayList<>(List.of(write));
+        // A release or a trim goes first, and the commands that waited for it follow in the same round.
         if (write.freesKey()) {
             writes.addAll(unpark(request.key()));
         }
@@ -131,7 +138,11 @@ public final class LocalProposer implements Proposer {
         return null;
     }
 
-    /** Adds commands to the key's round, or starts one. Parks them if there is no memory for a new round. */
+    /**
+     * Adds commands to the key's round, or starts one. Parks them if there is no memory for a new round.
+     *
+     * @param writes must be mutable, because a new round takes over the list
+     */
     void enqueue(Key key, List<StrongWrite> writes, EventContext event, CoordinatorContext context) {
         Round running = rounds.get(key);
         if (running == null && !writes.isEmpty() && !hasRoom(key, event, context)) {
@@ -180,7 +191,10 @@ public final class LocalProposer implements Proposer {
         }
     }
 
-    /** Forgets the round of {@code key}, and starts another one if writes are still waiting. */
+    /**
+     * Forgets the round of {@code key}, and starts another one if writes are still waiting. That one inherits the key's
+     * memory. Otherwise the memory is freed, and the next key that waits for some tries again.
+     */
     void roundEnded(Key key, List<StrongWrite> waiting, EventContext event, CoordinatorContext context) {
         rounds.remove(key);
         if (!waiting.isEmpty()) {

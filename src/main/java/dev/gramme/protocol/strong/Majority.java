@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The owners that decide about a key of a strong bucket: more than half of them, and while the ring changes more than
  * half of the old and of the new ones. Fallbacks never count.
+ *
+ * @param quorums the owners in the settled ring, followed by those in the proposed ring if they differ
  */
 record Majority(Topology topology, int partition, List<List<NodeId>> quorums) {
     static Majority of(ClusterView view, int partition) {
@@ -56,8 +58,10 @@ record Majority(Topology topology, int partition, List<List<NodeId>> quorums) {
     }
 
     /**
-     * Whether a vote counts towards the majority. That of an owner with an incomplete partition counts only if it is a
-     * new owner, and no node can have ended the ring change yet.
+     * Whether a vote counts towards the majority. It must be granted, and normally come from a complete replica. A new
+     * owner's vote counts before it has received the partition, because the majority of the old owners makes up for
+     * what it lacks. That ends at the phase {@code READY}, from which other nodes may finish the ring change and ask
+     * the new owners alone.
      */
     boolean counts(NodeId owner, Vote vote) {
         return vote.isGranted()

@@ -65,13 +65,17 @@ final class PacedWrites {
             context.operations().add(gate);
         }
         double share = shareOf(shard, stream.shards(), event.cluster().view(), context.self());
+        // At most one unused permit carries over, so that a quiet period does not allow a burst.
         gate.permits = Math.min(gate.permits, 1) + pace.published() * WRITES_PER_CHANGE * share;
         gate.endNanos = event.nanosIn(pace.millis());
         gate.wake(event);
         context.operations().stepped(gate);
     }
 
-    /** The part of the shard's partitions for which this loop proposes. */
+    /**
+     * Returns the fraction of the shard's partitions for which this loop proposes, counting at least one. Every
+     * proposing loop gets the same message, so each takes only this share of the permits.
+     */
     private double shareOf(Shard shard, int shards, ClusterView view, NodeId self) {
         int partitions = view.ring().partitions();
         int own = 0;
@@ -83,7 +87,10 @@ final class PacedWrites {
         return Math.min(1, (double) Math.max(1, own) * shards / partitions);
     }
 
-    /** Returns false if the write may begin now. Otherwise it is handed to the proposer later, or refused. */
+    /**
+     * Returns false if the write may begin now. Otherwise it is handed to the proposer later, or refused. The caller
+     * must then leave it alone.
+     */
     boolean takes(StrongWrite write, EventContext event) {
         if (gates.isEmpty() || !write.addsChange()) {
             return false;
@@ -142,6 +149,7 @@ final class PacedWrites {
             return true;
         }
 
+        /** Lets the queued writes go as far as there are permits, and refuses those that have waited too long. */
         @Override
         public void wake(EventContext event) {
             checkNanos = event.nanosIn(CHECK_MILLIS);

@@ -38,12 +38,16 @@ final class Poll {
     private final Ballot ballot;
     private final NodeId self;
     private final List<NodeId> granted = new ArrayList<>(3);
-    /** The owners that will not grant the request, each with the reason. */
+    /**
+     * The owners that abstain or can't be reached, each with the reason. One that has promised a higher ballot is not
+     * among them: it only raises {@link #outbidBy}, and still counts as silent.
+     */
     private final SortedMap<NodeId, String> refusing = new TreeMap<>();
 
     /** The owners whose latest request was a delta. */
     private final Set<NodeId> sentDelta = new TreeSet<>();
 
+    /** The merge of this node's state with those in the granted votes, in which the highest accepted ballot wins. */
     private VersionSet latest;
     private Ballot outbidBy = Ballot.NONE;
 
@@ -143,7 +147,10 @@ final class Poll {
         }
     }
 
-    /** Takes a vote. It may be a late one on an earlier request of the same round. */
+    /**
+     * Takes a vote. All polls of a round share one request id, so it may be a late vote on an earlier poll. That is why
+     * a grant counts only for this ballot, and a rival's ballot only if it is higher.
+     */
     void add(NodeId owner, Vote vote) {
         if (granted.contains(owner) || (vote.isGranted() && !vote.ballot().equals(ballot))) {
             return;
@@ -162,7 +169,10 @@ final class Poll {
         }
     }
 
-    /** The proposer's own vote is always needed: see "Lost disks" in the package {@code strong}. */
+    /**
+     * Whether a majority that includes the proposer has granted the request. With its own vote in every majority, an
+     * owner that loses its disk can recover its votes from the others: see "Lost disks" in the package documentation.
+     */
     boolean isWon() {
         return granted.contains(self) && majority.isReachedBy(granted::contains);
     }

@@ -47,6 +47,7 @@ final class RecentAnswers {
         }
     }
 
+    /** Returns how many rows at the front of a key's encoded requests hold answers, which their time of 0 shows. */
     static int rowsIn(byte[] encoded) {
         int rows = 0;
         while ((rows + 1) * ROW_BYTES <= encoded.length

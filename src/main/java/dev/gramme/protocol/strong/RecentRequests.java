@@ -64,6 +64,7 @@ final class RecentRequests {
         int size = all.length / ENTRY_BYTES;
         int first = RecentAnswers.rowsIn(all);
         this.answers = new RecentAnswers(all, first);
+        // Skip the expired entries: the last LASTING ones expire after a day, and all before them after ALL_SECONDS.
         while (first < size && ageSeconds(all, first) > (size - first > LASTING ? ALL_SECONDS : LASTING_SECONDS)) {
             first++;
         }
@@ -71,7 +72,10 @@ final class RecentRequests {
         this.entries = new ByteWriter(keptBytes + 4 * ENTRY_BYTES).raw(all, first * ENTRY_BYTES, keptBytes);
     }
 
-    /** An entry from a clock that was far ahead counts as old too. Otherwise it would keep all later ones. */
+    /**
+     * Returns the absolute age. Entries expire from the front, so one from a clock that was far ahead must count as old
+     * too, or it would keep all later ones.
+     */
     private int ageSeconds(byte[] all, int index) {
         return Math.abs(
                 nowSeconds - new ByteReader(all, index * ENTRY_BYTES + Long.BYTES, Integer.BYTES).int32("time"));
@@ -97,6 +101,7 @@ final class RecentRequests {
         Earlier found = null;
         while (in.remaining() > 0) {
             long hash = in.int64("hash");
+            // The cast keeps the entry's last four bytes: the digest and the result.
             int rest = (int) in.int64("time, digest and result");
             if (hash == keyHash) {
                 Result result = Result.values()[Math.min(rest & 0xFF, Result.CHANGE_REFUSED.ordinal())];

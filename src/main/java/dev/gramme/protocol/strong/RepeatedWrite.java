@@ -53,7 +53,9 @@ final class RepeatedWrite {
         if (hasWrittenCurrentVersion()) {
             return outcomes.written(current, terms.isShown());
         }
-        // A renewal keeps the version that it names. Any other was replaced, and no condition holds for it.
+        // The write's own version is not the current one. Either it was a renewal, which only extended the expiry of
+        // the version in its If-Match, or its version was replaced. Then it gets the dot OUTDATED, which no condition
+        // matches.
         Terms.Tags match = terms.match();
         Dot dot = match != null && match.dots().contains(current.dot()) ? current.dot() : Decision.OUTDATED;
         long expires = earlier.answer().size() == Long.BYTES ? new ByteReader(earlier.answer()).int64("expiry") : 0;
@@ -83,6 +85,9 @@ final class RepeatedWrite {
                 : 0;
     }
 
+    /**
+     * Whether the result must be computed again from the item: none is remembered, but the key still has that write.
+     */
     private boolean isAnsweredFromCurrentItem() {
         return earlier.result() == RecentRequests.Result.DONE
                 && rememberedAnswer().isEmpty()

@@ -26,7 +26,10 @@ import java.util.TreeMap;
 public final class RestoredVersions {
     private static final String WRITTEN = "written";
 
-    /** A zero byte, with which no header can begin, and the time. */
+    /**
+     * The size of the mark that a restored version has in place of its idempotency key: a zero byte, with which no
+     * client's key can begin, and the time of the write.
+     */
     private static final int MARK_BYTES = 1 + Long.BYTES;
 
     private RestoredVersions() {}
@@ -38,6 +41,8 @@ public final class RestoredVersions {
      */
     public static boolean replaces(Action.Restore restore, Version current, boolean isSuccessor, long wallMillis) {
         Version backedUp = Decision.versionOf(restore.state());
+        // Positive if the backup's version was written later. It wins then, and also if it is the same write with a
+        // later expiry, unless it may be a proposal that lost against the current version.
         long lead = writtenTime(backedUp) - writtenTime(current);
         boolean isRenewed = lead == 0
                 && backedUp.content().expiresMillis()
@@ -71,11 +76,15 @@ public final class RestoredVersions {
                 && !backedUp.dot().equals(current.dot())) {
             return true;
         }
+        // A transaction wrote the current version, and the backup does not remember it. That is fine only if the backup
+        // is so much later that it has forgotten all writes of that time.
         if (writtenTime(current) == here.committedTime()) {
             return there.hasForgotten(here.committedTime()) && there.sharesNoWriteWith(here);
         }
         Bytes currentWrite = current.content().idempotencyKey();
         boolean hasExpired = currentWrite.isEmpty() && current.content().tombstone();
+        // Otherwise the backup must account for the current write and for the last transaction here, by having them or
+        // being late enough to have forgotten them, and must continue the same sequence of writes.
         return (hasExpired || there.contains(currentWrite) || there.hasForgotten(writtenTime(current)))
                 && (here.committedTime() <= there.committedTime() || there.hasForgotten(here.committedTime()))
                 && there.continues(here);

@@ -62,13 +62,23 @@ final class Round extends Operation {
     private final LocalProposer proposer;
     private final Acceptor acceptor;
     private final CoordinatorContext context;
-    /** In the order in which they came. The first ones are in the proposal, and have its {@link #outcomes}. */
+    /**
+     * The commands of this round, in the order in which they came. The first {@code outcomes.size()} are in the
+     * proposal, and the others wait for the next round. This is the list that the constructor was given, not a copy.
+     */
     private final List<StrongWrite> writes;
 
+    /**
+     * The answer for each command of the proposal, at the same index. Clients get it only once a majority has accepted.
+     */
     private final List<PutOutcome> outcomes = new ArrayList<>();
     private final RoundTimers timers;
 
-    /** The owners that were sent a delta, and had not voted when the round was decided. */
+    /**
+     * The owners that had not voted when the round was decided, and were sent only a delta: the difference from an
+     * earlier state, its <em>base</em>. If one turns out to lack that base, {@link LaggingOwners} sends it the whole
+     * state.
+     */
     private final List<NodeId> lateOwners = new ArrayList<>();
 
     private Phase phase = Phase.PAUSED;
@@ -102,7 +112,11 @@ final class Round extends Operation {
         return writes.stream().anyMatch(StrongWrite::mayLeadToOtherKeys) ? null : key;
     }
 
-    /** Makes a new attempt, starting from the state that this node holds. */
+    /**
+     * Makes a new attempt, starting from the state that this node holds. The outcomes of an earlier attempt are
+     * computed anew. Even if its proposal was accepted after all, no write acts twice, because the state remembers its
+     * recent requests.
+     */
     void begin(EventContext event) {
         closePoll(Phase.PAUSED);
         outcomes.clear();
@@ -113,6 +127,7 @@ final class Round extends Operation {
             return;
         }
         Majority majority = Majority.of(event.cluster().view(), partition);
+        // A Look with the digest 0 only reads this node's state.
         Vote ownVote = acceptor.vote(context.self(), new VoteRequest.Look(id, key, majority.ring(), 0), event)
                 .vote();
         if (!ownVote.isGranted()) {
@@ -121,6 +136,7 @@ final class Round extends Operation {
         }
         VersionSet own = ownVote.state();
         Register register = Register.of(own);
+        // If the last ballot is this node's own and no rival has outbid it, its promises still hold: skip the Prepare.
         if (acceptor.leads(own) && !highest.isAbove(register.accepted())) {
             propose(majority, register.accepted().next(), own, event);
         } else {
@@ -133,19 +149,19 @@ final class Round extends Operation {
         long time = Math.max(
                 HybridLogicalClock.firstOf(event.now().wallMillis()),
                 highest.max(Register.of(own).promised()).time() + 1);
-        Ballot ballot = new Ballot(time, acceptor.actor(), 0);
+        Ballot ballot = new Ballot(time, acceptor.actor(), /* step= */ 0);
         VersionSet promised = Register.promising(own, ballot);
         event.out().count(MetricEvent.STRONG_PREPARED);
         VoteRequest prepare = new VoteRequest.Prepare(id, key, majority.ring(), ballot, StateDigest.of(promised));
         Poll asked = new Poll(majority, prepare, ballot, context.self(), promised);
         if (open(Phase.PREPARING, asked, event) != null) {
-            asked.send(null, lastDeadlineNanos(), event);
+            asked.send(/* delta= */ null, lastDeadlineNanos(), event);
         }
     }
 
     /** Phase 2a: carries out the waiting commands on the latest state, and asks the owners to accept the result. */
     private void propose(Majority majority, Ballot ballot, VersionSet latest, EventContext event) {
-        // After a pause of the process, some deadlines have passed.
+        // Answer the commands whose deadlines have passed, as after a long GC pause, so that they are not proposed.
         List.copyOf(writes).forEach(write -> write.wake(event));
         if (endIfUnwanted(event)) {
             return;
@@ -159,6 +175,8 @@ final class Round extends Operation {
                 event.now().wallMillis());
         while (outcomes.size() < Math.min(writes.size(), MAX_COMMANDS) && !decision.isFull()) {
             StrongWrite next = writes.get(outcomes.size());
+            // If the key holds too many changes that its change stream has not published, the write leaves this round
+            // and is parked at the proposer.
             if (decision.isCrowded() && next.awaitsTrim(event)) {
                 writes.remove(outcomes.size());
             } else {
@@ -176,12 +194,18 @@ final class Round extends Operation {
         Poll asked = new Poll(majority, accept, ballot, context.self(), proposal);
         if (open(Phase.ACCEPTING, asked, event) instanceof Acceptor.Cast own) {
             taken.forEach(StrongWrite::proposed);
-            // After a Prepare, the other owners may have a later state than this node had.
+            // Send a delta from the state that the other owners most likely hold. After a Prepare that is the latest
+            // one among the promises, which may be later than this node's own.
             asked.send(isPrepared ? StateDeltas.between(latest, proposal) : own.delta(), lastDeadlineNanos(), event);
         }
     }
 
-    /** Begins a poll with this node's vote. Returns null if that is a refusal; then no other owner may be asked. */
+    /**
+     * Begins a poll with this node's vote, which counts once it is durable ({@link OwnVote}). The caller then asks the
+     * other owners.
+     *
+     * @return null if this node has refused. The round has then paused or failed, and no other owner may be asked
+     */
     private Acceptor.@Nullable Cast open(Phase next, Poll asked, EventContext event) {
         timers.allowTimeFor(asked.latest(), event);
         Acceptor.Cast cast = acceptor.vote(context.self(), asked.request(), event);
@@ -231,11 +255,13 @@ final class Round extends Operation {
             if (isAwaited()) {
                 timers.ownVoteEnded(latencyNanos, event);
                 replied(context.self(), status == ReplicaStatus.OK ? vote : Vote.abstention(id, status), event);
+                // The coordinator does this after the callbacks that it makes itself. It sets the round's timer, or
+                // removes the finished round.
                 context.operations().stepped(Round.this);
             }
         }
 
-        /** The next poll reads the state, and so does the next round. */
+        /** True if this vote may start a further poll, round or read, which may have to load a state from disk. */
         @Override
         public boolean mayWaitForDisk() {
             return isAwaited() && (writes.size() > outcomes.size() || onlyKey() == null);
@@ -255,6 +281,7 @@ final class Round extends Operation {
         } else if (poll != null
                 && vote.ballot().equals(lastBallot)
                 && !proposer.laggingOwners().isSending(key, from, lastBallot)) {
+            // The owner could not apply this poll's delta, and the whole state is not yet on its way to it.
             poll.sendWhole(from, lastDeadlineNanos(), event);
         }
     }
@@ -306,8 +333,10 @@ final class Round extends Operation {
     /** Takes the step that the votes and the time call for, if there is one. */
     private void advance(EventContext event) {
         Poll asked = Objects.requireNonNull(poll);
-        // With another actor, this node may have lost its own vote with a damaged file.
+        // The actor is this node's identity in ballots. It changes when the node may have lost data, such as its own
+        // vote, and then the poll must not be decided.
         boolean hasOwnVote = asked.ballot().actor() == acceptor.actor();
+        // Whether the poll needs a step: it is won or lost, or the silent owners are to be asked again.
         boolean isDue = asked.isWon() || asked.isLost() || timers.isRepeatDue(event);
         if (hasOwnVote && asked.isWon() && phase == Phase.ACCEPTING) {
             asked.checkDecided();
@@ -317,9 +346,11 @@ final class Round extends Operation {
         } else if (!hasOwnVote
                 || (isDue && asked.majority().isOutdated(event.cluster().view()))) {
             closePoll(Phase.PAUSED);
+            // Begin again at once, under the new actor or the new ring.
             timers.skipPause(event);
         } else if (asked.isWon()) {
             reportProgress(event);
+            // The Prepare is won, so the Accept follows.
             propose(asked.majority(), asked.ballot().next(), asked.latest(), event);
         } else if (asked.isLost() && !timers.mayRetryLostPoll()) {
             event.out().count(MetricEvent.PUT_QUORUM_FAILED);
@@ -346,7 +377,10 @@ final class Round extends Operation {
         end(Collections.nCopies(writes.size(), why), event);
     }
 
-    /** Answers the first writes, and leaves the others to the next round. */
+    /**
+     * Answers the first {@code answers.size()} commands, and hands the others to the key's next round, which starts
+     * within this call.
+     */
     private void end(List<PutOutcome> answers, EventContext event) {
         closePoll(lateOwners.isEmpty() ? Phase.ENDED : Phase.LINGERING);
         timers.linger(event);
@@ -359,7 +393,12 @@ final class Round extends Operation {
         outcomes.clear();
     }
 
-    /** Ends the round if all its clients have their answers. Otherwise drops those that have, between two polls. */
+    /**
+     * Drops the commands that are answered already, as at their deadlines, and ends the round if none is left. While
+     * there are {@link #outcomes}, it drops all commands or none, because the two lists must keep the same indexes.
+     *
+     * @return whether the round has ended
+     */
     private boolean endIfUnwanted(EventContext event) {
         if (outcomes.isEmpty() || writes.stream().allMatch(StrongWrite::isAnswered)) {
             writes.removeIf(StrongWrite::isAnswered);

@@ -51,17 +51,22 @@ final class StrongRead extends Operation {
     /** The other owners that were not asked yet, best first. */
     private final List<NodeId> candidates;
 
+    /** The owners that were asked and have not answered. This node is among them until its own state is durable. */
     private final List<NodeId> waiting = new ArrayList<>(3);
     private final List<NodeId> agreeing = new ArrayList<>(3);
+    /** The acceptor's identity when the read began. It changes if this node may have lost data. */
     private final long actor;
     private final long beganNanos;
     private final long giveUpNanos;
+    /** This node's state, which is the answer if a majority agrees; empty once {@link #changes} holds the answer. */
     private VersionSet own = VersionSet.EMPTY;
 
     /** Null unless a publisher reads the unsent changes. */
     private UnsentChanges.@Nullable Oldest changes;
 
+    /** 0 until the own state is read. A Look with 0 returns the state, and any other only compares it. */
     private long ownDigest;
+    /** When to ask all remaining candidates too, because the first ones are slow. */
     private long hedgeNanos;
     private boolean over;
 
@@ -127,7 +132,10 @@ final class StrongRead extends Operation {
         return true;
     }
 
-    /** Returns whether this node's own state may be the answer. */
+    /**
+     * Reads this node's state, and returns whether it may be the answer. It can't if this node abstains, has promised a
+     * higher ballot than it has accepted, or holds an expired value.
+     */
     private boolean readOwnState(EventContext event) {
         NodeId self = context.self();
         Acceptor.Cast cast = acceptor.vote(self, lookRequest(), event);
@@ -201,6 +209,7 @@ final class StrongRead extends Operation {
         }
     }
 
+    /** Whether a majority that includes this node would agree, if all owners that are still awaited did. */
     private boolean mayAgree() {
         Predicate<NodeId> may = owner -> agreeing.contains(owner) || waiting.contains(owner);
         return may.test(context.self()) && majority.isReachedBy(may);
@@ -217,10 +226,11 @@ final class StrongRead extends Operation {
         event.out().count(MetricEvent.STRONG_READ_UNSETTLED);
         // The command takes the place of this operation.
         context.operations().stepped(this);
+        // A get that began here is routed to the key's proposer. Any other read has reached its proposer already.
         if (request.replyTarget() instanceof ReplyTarget.Reader) {
             Coordinator.put(request, event, context);
         } else {
-            PutOutcome.Failed refusal = proposer.proposeInRound(request, false, event, context);
+            PutOutcome.Failed refusal = proposer.proposeInRound(request, /* mayHaveActed= */ false, event, context);
             if (refusal != null) {
                 request.answer(refusal, event);
             }

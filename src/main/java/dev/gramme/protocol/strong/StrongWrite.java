@@ -22,7 +22,7 @@ import dev.gramme.protocol.core.MetricEvent;
  * LocalProposer parked} and takes part in a later round.
  */
 final class StrongWrite extends Operation {
-    /** The longest wait for a change stream to catch up. It ends before the write counts as late. */
+    /** The longest wait for a change stream to catch up. It ends a second before {@link #lateNanos}. */
     private static final long MAX_HISTORY_WAIT_MILLIS = Proposer.FRESH_MILLIS - 1_000;
 
     private final PutRequest request;
@@ -35,10 +35,16 @@ final class StrongWrite extends Operation {
 
     private final long waitsForHistoryUntilNanos;
 
-    /** A lock request waits for another transaction only until then, so that its sender tries no second proposer. */
+    /**
+     * A lock request waits for another transaction's lock only until then. If it took longer, its sender would turn to
+     * a second proposer. All other commands wait for a lock until their deadlines.
+     */
     private final long patientUntilNanos;
 
-    /** When to try again, if the command is parked. The release or trim may go to another proposer. */
+    /**
+     * When a parked command tries again; {@code NEVER} exactly if it is not parked. It needs a timer because the
+     * command that frees its key may go to another proposer.
+     */
     private long retryNanos = NEVER;
 
     /** No progress is reported earlier, so most commands need no report. */
@@ -92,13 +98,20 @@ final class StrongWrite extends Operation {
         retryAt(event.nanosIn(waitMillis()));
     }
 
-    /** Whether parked commands may go on after this one. */
+    /**
+     * Whether parked commands may go on after this one: it releases a lock, or drops (<em>trims</em>) the changes that
+     * the history has published.
+     */
     boolean freesKey() {
         return command.action() instanceof Action.Release
                 || (command.action() instanceof Action.Trim trim && trim.last() != null);
     }
 
-    /** Whether the command may add to a history. A transaction counts with its lock: its release must not wait. */
+    /**
+     * Whether the command may add a change to a history, and so is subject to its backpressure. That holds for clients'
+     * writes and restores. A transaction is held back at its lock, because the release that writes its value must not
+     * wait.
+     */
     boolean addsChange() {
         Action action = command.action();
         return !(action instanceof Action.Repeatable)
@@ -131,6 +144,7 @@ final class StrongWrite extends Operation {
     }
 
     PutOutcome carryOut(Decision decision, EventContext event) {
+        // A fence numbers the purges of tombstones. After a later purge, the restore could bring back a deleted value.
         if (command.action() instanceof Action.Restore restore
                 && restore.fence() < event.cluster().purgeFences().minimumMergeFence(partition)) {
             return new PutOutcome.Failed(Failure.UNAVAILABLE, "tombstones were purged since the restore began");
@@ -138,7 +152,9 @@ final class StrongWrite extends Operation {
         return event.nanos() < lateNanos ? decision.carryOut(command) : decision.carryOutLate(command);
     }
 
-    /** See {@link ReplyTarget#getsOthersNext}. */
+    /**
+     * Whether the answer may make this loop read other keys in the same event: see {@link ReplyTarget#getsOthersNext}.
+     */
     boolean mayLeadToOtherKeys() {
         return request.replyTarget().getsOthersNext();
     }
@@ -155,6 +171,7 @@ final class StrongWrite extends Operation {
         }
     }
 
+    /** Notes that the command is in a proposal, so that it may take effect even if its round fails. */
     void proposed() {
         mayHaveActed = true;
     }
@@ -204,6 +221,7 @@ final class StrongWrite extends Operation {
                     : "the owners of the key have not agreed before";
             answer(new PutOutcome.Failed(Failure.UNAVAILABLE, why + " the deadline"), event);
         }
+        // All parked commands of the key try again together. This also removes an answered one from their list.
         if (isParked && (answered || event.nanos() >= retryNanos)) {
             proposer.enqueue(command.key(), proposer.unpark(command.key()), event, context);
         }

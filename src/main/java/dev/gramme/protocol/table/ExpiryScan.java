@@ -83,11 +83,16 @@ final class ExpiryScan {
                 .iterator();
     }
 
+    /**
+     * Begins or continues the search. Every chain of callbacks must end here, or {@code done} is never called and no
+     * further search starts.
+     */
     void nextTable() {
         while (buckets.hasNext() && !partitions.isEmpty()) {
             BucketProperties bucket = node.catalogue().get(buckets.next().bucket());
             Table table = expiringTableIn(bucket);
             if (bucket != null && table != null) {
+                // The timer supplies the current time, and keeps the stack from growing with the number of tables.
                 client.after(0, now -> new TableScan(bucket, table, now).nextPartition());
                 return;
             }
@@ -107,7 +112,10 @@ final class ExpiryScan {
         return table == null || table.timeToLive() == null ? null : table;
     }
 
-    /** Carries out the steps of a removal. Its first step is always a request. */
+    /**
+     * Carries out the reads and writes of one removal, and runs {@code then} whether or not it has succeeded. The first
+     * step is always a request, so the removals of a page do not recurse.
+     */
     private void run(Supplier<ItemStep> next, Runnable then) {
         ItemStep step;
         try {
@@ -205,7 +213,7 @@ final class ExpiryScan {
                     Bytes.of(Arrays.copyOf(Bytes.utf8(id).sha256().array(), 16)));
             ItemWrite delete =
                     new ItemWrite(table, item.only(table.key().names()), true, null, expired, ItemWrite.Shown.NOTHING);
-            return Optional.of(new ItemCall(key, delete, idempotencyKey, false));
+            return Optional.of(new ItemCall(key, delete, idempotencyKey, /* mayBeRetry= */ false));
         }
 
         private void confirmAndRemove(List<ItemCall> removals, Runnable nextPage) {

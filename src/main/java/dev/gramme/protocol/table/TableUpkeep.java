@@ -47,6 +47,7 @@ public final class TableUpkeep {
     private final long runId;
 
     private long scans;
+    /** The last bucket that {@link #finishChanges} has compared; empty to begin with the first again. */
     private String comparedUpTo = "";
 
     /**

@@ -38,8 +38,15 @@ final class Heartbeats {
 
     private final NodeId self;
     private final Transactions.Node node;
+    /**
+     * The work in progress at this node. An {@link Attempt} without a dot stands for all attempts of its transaction.
+     */
     private final Set<Heartbeat> own = new LinkedHashSet<>();
     private final Map<NodeId, Heard> heard = new TreeMap<>();
+    /**
+     * The list that was sent last. When the work ends, one empty list follows, so that others need not wait for the
+     * lapse.
+     */
     private List<Attempt> announced = List.of();
     private long announceNanos = Long.MIN_VALUE;
 
@@ -79,10 +86,12 @@ final class Heartbeats {
         return heartbeat;
     }
 
+    /** Whether some node, this one included, is at work on any attempt of the transaction. */
     boolean coverRecord(Bytes transaction) {
         return cover(transaction, attempt -> true);
     }
 
+    /** Whether some node, this one included, is at work on this lock's attempt, or is recovering its transaction. */
     boolean cover(TransactionMessage.LockedKey locked) {
         KeyLock lock = locked.lock();
         return TransactionRecord.isAt(locked.key())
@@ -106,6 +115,7 @@ final class Heartbeats {
 
     private boolean hasLapsed(NodeId sender, Heard last) {
         ClusterView view = node.view();
+        // The sender is up, and has not restarted since, which would have ended its work.
         boolean isTrusted = view.isReadable(sender) && view.runId(sender) == last.runId;
         return node.hasPassed(last.lapseNanos + (isTrusted ? BUSY_MILLIS * EventContext.NANOS_PER_MILLI : 0));
     }

@@ -97,6 +97,7 @@ final class LockedKeys {
         return Objects.requireNonNull(held.get(key));
     }
 
+    /** Whether the operation depends on the bytes of the old value. A put or a delete needs at most its version. */
     static boolean needsValue(Transaction.Operation operation) {
         return !(operation.command().action() instanceof Action.Put);
     }
@@ -126,7 +127,10 @@ final class LockedKeys {
         return Math.max(shown, readBytes()) + 2 * Math.min(written, Transaction.MAX_BYTES);
     }
 
-    /** Carries out each command on the value that its key has, as the key's proposer would. */
+    /**
+     * Carries out each command on the value that its key has, as the key's proposer would. If any command fails, the
+     * record has no writes at all. Nothing is stored yet: the caller commits by writing the record.
+     */
     Result decide(Dot attempt) {
         Invariants.check(held.size() == inKeyOrder.size(), "a transaction decides only while it holds all its locks");
         List<PutOutcome> outcomes = new ArrayList<>();

@@ -27,7 +27,7 @@ import java.util.TreeMap;
 final class Locking {
     private static final int MEMORY_POLL_MILLIS = 50;
 
-    /** Is told how each of the two steps has ended. */
+    /** Hears how {@link #lockAll} and {@link #readLargeValues} end. Each of them leads to exactly one call. */
     interface Listener {
         void allLocked();
 
@@ -39,7 +39,9 @@ final class Locking {
 
     private final LockedKeys keys;
     private final Transactions.Node node;
+    /** Sends commands that time out shortly after the client's deadline. */
     private final Steps untilDeadline;
+    /** Sends cleanup commands, which get at least the default timeout however late it is. */
     private final Steps beyondDeadline;
     private final ValueMemory.Reservation memory;
     private final long deadlineNanos;
@@ -74,6 +76,7 @@ final class Locking {
         lock(keys.next());
     }
 
+    /** Asks for the next batch of locks, within the limits. An empty batch means that all keys are locked. */
     private void lock(List<Transaction.Operation> next) {
         // An older proposer does not tell the size of a value that it leaves out.
         boolean asksForValues =
@@ -124,7 +127,8 @@ final class Locking {
         if (obstacle == null) {
             lock(keys.next());
         } else if (Steps.isRefused(obstacle, Failure.LOCKED)) {
-            // These releases must be certain: otherwise one could drop a lock that this attempt has taken again.
+            // Give up if one of these releases fails. It could still arrive later, and drop a lock that this attempt
+            // has taken again.
             untilDeadline.drop(tooEarly, keys::oldBytes, this::waitForNextKey, this::failAfter);
         } else {
             // The sweep finds the locks that this misses.
@@ -185,6 +189,6 @@ final class Locking {
     }
 
     private void failAfter(PutOutcome cause) {
-        listener.lockingFailed(Failures.causedBy(cause, false));
+        listener.lockingFailed(Failures.causedBy(cause, /* mayHaveActed= */ false));
     }
 }

@@ -45,10 +45,13 @@ final class Recoveries {
         this.steps = steps;
     }
 
-    /** Takes a report of this node's sweep. */
+    /**
+     * Takes a report of this node's sweep. This node settles it if it owns the transaction's record, or if no owner
+     * can. A lock is also passed to the other owners, unless a heartbeat shows that some node is at work on it.
+     */
     void foundHere(LockedKey locked) {
         List<NodeId> owners = ownersOfRecord(locked);
-        // Each owner of a record watches its own copy.
+        // An unfinished record is reported like a lock. It is not passed on, because each owner watches its own copy.
         boolean isRecord = TransactionRecord.isAt(locked.key());
         if (isRecord || owners.isEmpty() || owners.contains(self)) {
             take(locked);
@@ -84,6 +87,10 @@ final class Recoveries {
                         ownersBefore * (TURN_MILLIS + node.view().sites().roundTripMillis()));
     }
 
+    /**
+     * Returns the owners of the transaction's record that may answer, without those of a version that has no
+     * heartbeats.
+     */
     private List<NodeId> ownersOfRecord(LockedKey locked) {
         ClusterView view = node.view();
         int partition =

@@ -37,7 +37,7 @@ final class Recovery {
     private static final int FORGET_MILLIS = 3_000;
 
     private enum State {
-        /** For this node's turn, for the end of a pause, or for memory. */
+        /** Waits for this node's turn, for the end of a pause, or for memory. */
         WAITING,
         WORKING,
         OVER
@@ -51,18 +51,26 @@ final class Recovery {
     private final ValueMemory.Reservation memory;
     private final Runnable onMemoryFreed;
     private final Backoff pauses = new Backoff(FIRST_PAUSE_MILLIS, MAX_PAUSE_MILLIS);
+    /** The overdue locks that are still to be settled. An unfinished record is reported as a lock on its own key. */
     private final Set<LockedKey> reported = new LinkedHashSet<>();
 
     /** The locks whose releases have succeeded, so that a further try skips them. Used only for lookups. */
     private final Set<Dot> released = new HashSet<>();
 
-    /** The locks that were reported before the record was read. A later one may belong to a later, live attempt. */
+    /**
+     * The locks that were reported before the record was read. Only these may be dropped: a lock that is reported later
+     * may belong to a new, live attempt, of which that read says nothing.
+     */
     private List<LockedKey> judged = List.of();
 
     private State state = State.WAITING;
+    /**
+     * The decided record, kept so that a further try need not read its values again; null if the next try must read.
+     */
     private TransactionRecord.@Nullable Stored decided;
     private Heartbeats.@Nullable Heartbeat heartbeat;
     private long timeoutMillis = RequestOptions.DEFAULT_TIMEOUT_MILLIS;
+    /** When the recovery ends, unless another report comes first. */
     private long forgetNanos;
     private long beganNanos;
 
@@ -82,7 +90,12 @@ final class Recovery {
         this.onMemoryFreed = onMemoryFreed;
     }
 
-    /** @param turnMillis how long to leave the transaction to the owners that come before this node */
+    /**
+     * Adds an overdue lock. It is ignored if a heartbeat <em>covers</em> it, which means that some node is at work on
+     * it. During a try, this recovery's own heartbeat covers everything, so that check is skipped.
+     *
+     * @param turnMillis how long to leave the transaction to the record's owners that come before this node
+     */
     void report(LockedKey locked, long turnMillis) {
         if (!heartbeats.cover(locked) || state == State.WORKING) {
             if (reported.isEmpty() && pauses.isDue(node.nanosIn(turnMillis))) {
@@ -103,6 +116,7 @@ final class Recovery {
             return;
         }
         reported.removeIf(heartbeats::cover);
+        // Another node has taken over. Keep the progress so far, because that node may fail too.
         if (!released.isEmpty() && heartbeats.coverRecord(name)) {
             // The other node may fail too.
             forgetNanos = node.nanosIn(FORGET_MILLIS);

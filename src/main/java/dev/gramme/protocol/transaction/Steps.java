@@ -106,6 +106,9 @@ final class Steps {
         replace(key, replaced, record.encode(rememberedMillis, node.now().wallMillis()), then);
     }
 
+    /**
+     * Aborts an attempt by deleting its open record. The condition fails if the record was decided or replaced since.
+     */
     void abort(Key key, Dot attempt, Consumer<PutOutcome> then) {
         replace(key, attempt, Content.delete(), then);
     }

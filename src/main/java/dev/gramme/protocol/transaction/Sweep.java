@@ -65,7 +65,9 @@ public final class Sweep implements OutboxConsumer, ScanTarget {
         KeyLock lock;
 
         boolean isDecision;
+        /** When to report it next. */
         long dueNanos;
+        /** Until then, a report relies on {@link #lock} and does not read the state again. */
         long rereadNanos;
 
         void seen(Key key, VersionSet state, EventContext event) {
@@ -93,6 +95,7 @@ public final class Sweep implements OutboxConsumer, ScanTarget {
 
     /** Returns the lock of a state; null if it has none. An unfinished record counts as a lock on itself. */
     public static @Nullable KeyLock unfinished(Key key, VersionSet state) {
+        // Only ended records have an expiry. The dot of any other serves as both the attempt and the dot of the lock.
         Version record = key.bucket().equals(Catalogue.TRANSACTIONS) ? state.latestValue() : null;
         return record == null || record.content().expiresMillis() != 0
                 ? Register.of(state).lock()
@@ -117,6 +120,7 @@ public final class Sweep implements OutboxConsumer, ScanTarget {
                 FieldCodec.writeKey(new ByteWriter(64), key).toBytes());
     }
 
+    /** Only the keys of strong buckets, which have a register, can hold locks or records. */
     @Override
     public boolean isInterestedIn(Mutation.SetState set, ClusterState cluster) {
         return set.state().register() != null;
@@ -129,6 +133,10 @@ public final class Sweep implements OutboxConsumer, ScanTarget {
         return note == null ? List.of() : List.of(note);
     }
 
+    /**
+     * Updates the watch for a state that is being stored. Returns the mutation that adds or drops the key's note; null
+     * if the outbox stays as it is. A new lock on the same key restarts the wait.
+     */
     private @Nullable Mutation note(Mutation.SetState set, EventContext event) {
         Key key = set.key();
         KeyLock lock = unfinished(key, set.state());
@@ -149,6 +157,10 @@ public final class Sweep implements OutboxConsumer, ScanTarget {
         return before == null ? new Mutation.SetPendingUpdate(set.partition(), noteOf(key), NOTE) : null;
     }
 
+    /**
+     * Starts the wait for a key. If memory is full, the result is not kept, and a scan of the outbox finds the key
+     * later.
+     */
     private Watched watch(Key key, int extraMillis, EventContext event) {
         Watched added = new Watched();
         added.dueNanos =
@@ -161,7 +173,10 @@ public final class Sweep implements OutboxConsumer, ScanTarget {
         return added;
     }
 
-    /** Reports the locks that are overdue. Must come before the event writes any state. */
+    /**
+     * Reports the locks that are overdue. Must come before the event writes any state, because the store does not show
+     * those writes yet, and the note of a new lock could be dropped.
+     */
     public void tick(EventContext event, BiConsumer<Key, KeyLock> overdue) {
         if (event.nanos() < nextCheckNanos) {
             return;
@@ -176,7 +191,10 @@ public final class Sweep implements OutboxConsumer, ScanTarget {
         });
     }
 
-    /** The key may have gone with its partition, or may have been finished while it was not watched. */
+    /**
+     * Reports the key's lock and returns true, or drops its note if there is no lock any more. The key may have gone
+     * with its partition, or may have been finished while it was not watched.
+     */
     private boolean isStillThere(Key key, Watched known, EventContext event, BiConsumer<Key, KeyLock> overdue) {
         int partition = event.cluster().partitionOf(key);
         if (known.lock == null || event.nanos() >= known.rereadNanos) {

@@ -40,7 +40,10 @@ final class TransactionQueue {
         /** Returns whether it has got the memory that it needs to start. */
         boolean tryReserve();
 
-        /** Must not answer before it returns. */
+        /**
+         * Must not answer before it returns, because {@link #answered} would change the set that the queue is
+         * iterating.
+         */
         void start();
 
         void refuse(String why);
@@ -54,7 +57,7 @@ final class TransactionQueue {
         final long timeoutNanos;
         final long arrivedNanos;
 
-        /** The keys at which too many others are ahead of it. */
+        /** The number of its keys for which it is not yet among the first {@link #MAX_RUNNING_PER_KEY} in line. */
         int busyKeys;
 
         boolean isRunning;
@@ -83,6 +86,7 @@ final class TransactionQueue {
 
     private int readySlots;
     private int usedSlots;
+    /** The moving average of the time from a transaction's start to its answer. */
     private long averageNanos;
     private long heldUntilNanos = Long.MIN_VALUE;
 
@@ -125,7 +129,7 @@ final class TransactionQueue {
         }
     }
 
-    /** Starts no transaction that writes until then. */
+    /** Starts no transaction that writes until then. Backups use this while they take a snapshot. */
     void holdUntil(long nanos) {
         heldUntilNanos = nanos;
         startReady();
@@ -190,6 +194,7 @@ final class TransactionQueue {
             if (line.isEmpty()) {
                 lines.remove(key);
             } else if (place < MAX_RUNNING_PER_KEY && line.size() >= MAX_RUNNING_PER_KEY) {
+                // This ticket has just moved up among those that may run on the key.
                 Ticket next = line.get(MAX_RUNNING_PER_KEY - 1);
                 next.busyKeys--;
                 noteIfReady(next);

@@ -42,6 +42,7 @@ final class TransactionRun implements TransactionQueue.Entry, Locking.Listener {
 
     /** Is told of a run's progress. */
     interface Listener {
+        /** The client gets its answer. This may come before or after {@link #ended}. */
         void answered(TransactionRun run);
 
         void ended(TransactionRun run);
@@ -52,7 +53,9 @@ final class TransactionRun implements TransactionQueue.Entry, Locking.Listener {
     private final Key record;
     private final Transactions.Node node;
     private final Heartbeats heartbeats;
+    /** Sends commands that time out shortly after the client's deadline. */
     private final Steps untilDeadline;
+    /** Sends the commit and the cleanup, which get at least the default timeout however late it is. */
     private final Steps beyondDeadline;
     private final ValueMemory.Reservation memory;
     private final Listener listener;
@@ -67,7 +70,12 @@ final class TransactionRun implements TransactionQueue.Entry, Locking.Listener {
     private final Backoff releasePauses = new Backoff(250, 1_000);
     private RunState state = RunState.QUEUED;
     private boolean isAnswered;
+    /**
+     * The dot of the open record that this run has written last. It names the attempt in its locks, and the commit
+     * succeeds only if the record still has it. {@code NEVER_WRITTEN} before the first attempt.
+     */
     private Dot attempt = Register.NEVER_WRITTEN;
+    /** Tells other nodes that this one is at work on the transaction, so that they do not start its recovery. */
     private Heartbeats.@Nullable Heartbeat heartbeat;
     private int releaseTries;
 
@@ -112,9 +120,13 @@ final class TransactionRun implements TransactionQueue.Entry, Locking.Listener {
 
     @Override
     public void refuse(String why) {
-        endWith(new Transaction.Failed(Failure.OVERLOADED, why, false));
+        endWith(new Transaction.Failed(Failure.OVERLOADED, why, /* mayHaveActed= */ false));
     }
 
+    /**
+     * Begins an attempt by creating the open record, unless a heartbeat shows that some node is already working on a
+     * transaction of this name.
+     */
     @Override
     public void start() {
         enter(RunState.OPENING);
@@ -122,6 +134,7 @@ final class TransactionRun implements TransactionQueue.Entry, Locking.Listener {
             enter(RunState.AWAITING_EARLIER);
             untilDeadline.after(POLL_MILLIS, this::pollEarlier);
         } else {
+            // The null demands that there is no record yet. An open record never expires, so the 0 has no effect.
             untilDeadline.write(record, null, TransactionRecord.open(transaction.digest()), 0, this::opened);
         }
     }
@@ -129,12 +142,16 @@ final class TransactionRun implements TransactionQueue.Entry, Locking.Listener {
     private void startAgain() {
         stopHeartbeat();
         if (isLate()) {
-            endWith(Failures.late("the transaction was aborted because it took too long", false));
+            endWith(Failures.late("the transaction was aborted because it took too long", /* mayHaveActed= */ false));
         } else {
             start();
         }
     }
 
+    /**
+     * Goes on to lock the keys if this run has created the record. If there was a record already, or the dot {@code
+     * OUTDATED} says that this run's record has been replaced since, it looks at what is there.
+     */
     private void opened(PutOutcome outcome) {
         if (outcome instanceof PutOutcome.Written written && !written.dot().equals(Decision.OUTDATED)) {
             enter(RunState.LOCKING);
@@ -145,7 +162,7 @@ final class TransactionRun implements TransactionQueue.Entry, Locking.Listener {
             enter(RunState.AWAITING_EARLIER);
             pollEarlier();
         } else {
-            endWith(Failures.causedBy(outcome, false));
+            endWith(Failures.causedBy(outcome, /* mayHaveActed= */ false));
         }
     }
 
@@ -166,6 +183,7 @@ final class TransactionRun implements TransactionQueue.Entry, Locking.Listener {
         }
     }
 
+    /** Acts on the record of an earlier request. Null means that there is none, as after an abort. */
     private void foundEarlier(TransactionRecord.@Nullable Stored stored) {
         if (stored == null) {
             startAgain();
@@ -175,7 +193,7 @@ final class TransactionRun implements TransactionQueue.Entry, Locking.Listener {
                     "the idempotency key was already used for a different transaction",
                     false));
         } else if (stored.record().state() == TransactionRecord.State.ENDED) {
-            endWith(new Transaction.Decided(stored.record().outcomes(), true));
+            endWith(new Transaction.Decided(stored.record().outcomes(), /* isRepeated= */ true));
         } else if (stored.record().state() == TransactionRecord.State.OPEN
                 || heartbeats.coverRecord(transaction.name())) {
             pollEarlierLater();
@@ -229,6 +247,10 @@ final class TransactionRun implements TransactionQueue.Entry, Locking.Listener {
         }
     }
 
+    /**
+     * The commit was refused. If the record has this attempt's decision all the same, the run goes on. Otherwise a
+     * recovery has aborted the attempt, and the run begins again with new locks.
+     */
     private void foundAfterRefusal(TransactionRecord.@Nullable Stored stored, List<PutOutcome> outcomes) {
         if (stored != null && stored.record().attempt().equals(attempt)) {
             finish(stored, outcomes);
@@ -244,6 +266,10 @@ final class TransactionRun implements TransactionQueue.Entry, Locking.Listener {
         release(stored, outcomes);
     }
 
+    /**
+     * Writes the new values, which releases the locks. An ended record has nothing to write, because the transaction
+     * only read, was refused, or was finished by another node. Then the locks are merely dropped.
+     */
     private void release(TransactionRecord.Stored stored, List<PutOutcome> outcomes) {
         if (stored.record().state() == TransactionRecord.State.ENDED) {
             answer(new Transaction.Decided(outcomes));
@@ -283,19 +309,23 @@ final class TransactionRun implements TransactionQueue.Entry, Locking.Listener {
         beyondDeadline.abort(record, attempt, aborted -> end());
     }
 
-    /** The sweep finds the locks that this misses. */
+    /** Drops locks without writing, and goes on even if that fails. The {@link Sweep} finds the locks that are left. */
     private void drop(List<TransactionRecord.Release> releases, Runnable then) {
         beyondDeadline.drop(releases, keys::oldBytes, then, failed -> then.run());
     }
 
     /** Gives up without knowing the outcome. The {@link Recovery} at the owners of the record settles it. */
     private void leaveToOwners(PutOutcome cause) {
-        endWith(Failures.causedBy(cause, true));
+        endWith(Failures.causedBy(cause, /* mayHaveActed= */ true));
     }
 
+    /**
+     * Called with each tick. If the commit or the releases outlast the deadline, tells the client that the outcome is
+     * unknown. The run goes on.
+     */
     void answerIfLate() {
         if (state.isDecided() && leftMillis() + GRACE_MILLIS <= 0) {
-            answer(Failures.late("the transaction was still committing at the deadline", true));
+            answer(Failures.late("the transaction was still committing at the deadline", /* mayHaveActed= */ true));
         }
     }
 

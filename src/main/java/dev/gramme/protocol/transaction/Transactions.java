@@ -78,7 +78,9 @@ public final class Transactions {
         }
     };
 
+    /** Numbers the idempotency keys of this process's writes to transaction records. */
     private long writes;
+    /** The id of the snapshot that has asked for the latest {@link #hold}. */
     private long lastHold;
     private boolean isTickScheduled;
 

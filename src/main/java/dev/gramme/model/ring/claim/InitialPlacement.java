@@ -63,6 +63,13 @@ final class InitialPlacement {
         return list;
     }
 
+    /**
+     * Returns the best node for the next place of a partition; -1 if none fits. A node fits if it is below its quota,
+     * is no owner yet, and its zone has room. It must also leave enough of the {@code open} places to the zones that
+     * still need owners.
+     *
+     * @param before the owners of the previous partition
+     */
     private int best(int partition, int[] list, int[] before, int[] inZone, int open) {
         int best = -1;
         double bestScore = Double.NEGATIVE_INFINITY;

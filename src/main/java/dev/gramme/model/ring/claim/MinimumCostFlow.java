@@ -94,6 +94,7 @@ final class MinimumCostFlow {
         int[] distance = new int[head.length];
         Arrays.fill(distance, INFINITE);
         distance[source] = 0;
+        // An entry has the distance in its high 32 bits, and the vertex in its low ones.
         PriorityQueue<Long> queue = new PriorityQueue<>();
         queue.add((long) source);
         for (Long entry = queue.poll(); entry != null; entry = queue.poll()) {

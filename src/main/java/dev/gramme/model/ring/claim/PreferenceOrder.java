@@ -22,6 +22,10 @@ final class PreferenceOrder {
         }
     }
 
+    /**
+     * Fills one position of all lists, from the owners at that position or after it. A node that is such a candidate in
+     * n lists gets the position in n / {@code choices} of them, rounded up or down.
+     */
     private static void balance(ClaimConstraints constraints, int[][] owners, int place) {
         int choices = constraints.width() - place;
         int[] candidacies = new int[constraints.nodes()];
