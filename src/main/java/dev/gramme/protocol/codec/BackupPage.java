@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * missing, and the CRC32C of all that (4 bytes). {@link StateCodec} encodes the states, without the digests of replaced
  * values. A page has format 2 if the context of a state has separate dots, which a version vector can't express, format
  * 3 if it has long ranges of them, a state has a register or a key has a sort key, format 4 if a document has appended
- * elements, and otherwise format 1. Older versions read the older formats.
+ * elements or a register has a lock or unsent changes, and otherwise format 1. Older versions read the older formats.
  *
  * @param states whether the records have states; otherwise they have only digests
  * @param records in the order of keys, without duplicates

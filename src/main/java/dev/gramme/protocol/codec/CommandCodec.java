@@ -26,6 +26,9 @@ import java.util.Optional;
  * <p>Every command has the layout of a plain put: key, context, content and options. Other actions put their payload
  * into that content ({@link #contentOf}). The fields of later {@link Formats} follow at the end, and last the kind and
  * the arguments of a command for a strong key.
+ *
+ * <p>A command for a strong key has {@link Terms} as its mode: its conditions, and whether the outcome <i>shows</i> the
+ * key's content.
  */
 public final class CommandCodec {
     private static final String RESERVED = "application/vnd.gramme.";
@@ -171,6 +174,7 @@ public final class CommandCodec {
             mode = new WriteMode.AfterRead(StateCodec.read(in), fence);
         }
         if (format >= Formats.STRONG_BUCKETS && in.flag("whether the bucket is strong")) {
+            // Later formats have added kinds, which are malformed in an earlier one.
             int lastKind =
                     format >= Formats.PACED_HISTORIES ? SIZED_TRIM : format >= Formats.TRANSACTIONS ? TRIM : READ;
             int kind = in.count("kind of command", lastKind);

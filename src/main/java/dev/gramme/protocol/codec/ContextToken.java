@@ -30,9 +30,9 @@ import javax.crypto.Mac;
  *       time, and the fastest node;
  *   <li>the CRC32C of all that (4 bytes). It protects nothing, but tells a damaged token from a valid one for another
  *       key;
- *   <li>the first 16 bytes of the HMAC over the format, the name of the bucket, a zero byte, which no bucket name
- *       contains, the length of the key (4 bytes, so that no byte can move from the key to the payload), the key, and
- *       the payload.
+ *   <li>the first 16 bytes of the HMAC over the format, the name of the bucket, a byte that no bucket name contains
+ *       (a slash for a key with a sort key, else zero), the length of the key (4 bytes, so that no byte can move from
+ *       the key to the payload), the key, and the payload.
  * </ul>
  *
  * <p>A token has format 2 only if its context has dots beyond the vector, and format 3 only if these form long ranges.

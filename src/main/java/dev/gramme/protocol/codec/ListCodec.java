@@ -117,6 +117,7 @@ public final class ListCodec {
             FullName name = readName(in, hasRecords);
             if (i > 0) {
                 int order = name.compareTo(keys.getLast().name());
+                // A page of records may be in descending order. Its first two keys tell, and the others must follow.
                 backwards = i == 1 ? hasRecords && order < 0 : backwards;
                 if (backwards ? order >= 0 : order <= 0) {
                     throw in.malformed("keys out of order: " + name + " after "

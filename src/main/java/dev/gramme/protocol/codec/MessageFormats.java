@@ -149,6 +149,7 @@ final class MessageFormats {
         return when(strictRing != 0, Formats.STRICT_RINGS);
     }
 
+    /** @param fences a purge fence, or several combined with a bitwise or. Only fences of 0 can be left out */
     private static int ofFences(long fences) {
         return when(fences != 0, Formats.FENCES);
     }

@@ -114,6 +114,7 @@ final class RepairCodec {
 
     static void writeLeafStates(ByteWriter out, RepairRequest.LeafStates m) {
         out.count(m.partition()).int64(m.ring()).count(m.leaves().size());
+        // Each range is written as its gap from the previous one, and the distance from its first leaf to its last.
         int next = 0;
         for (Message.LeafRange range : m.leaves()) {
             out.count(range.first() - next).count(range.last() - range.first());

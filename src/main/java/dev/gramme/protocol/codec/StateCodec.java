@@ -182,6 +182,8 @@ public final class StateCodec {
             siblings.add(new Version(dot, time, readContent(in, flags), (flags & CONTIGUOUS) != 0));
         }
         Register register = readRegister(in, siblings);
+        // The next byte is the number of replaced writes, or else a marker, higher than that number can be, which
+        // announces an optional part before them.
         int marker = in.peek("replaced writes");
         boolean hasRanges = marker == RANGES_MARKER;
         boolean formatSeven = hasRanges || marker == FORMAT_SEVEN_MARKER;
@@ -192,6 +194,7 @@ public final class StateCodec {
                 ? ContextCodec.readRanges(in, context)
                 : formatSeven ? ContextCodec.readDots(in, context) : context;
         VersionSet state = new VersionSet(seen, siblings, readReplaced(in, context, formatSeven), register);
+        // Each state has only one valid encoding.
         if (formatSeven && !needsFormatSeven(state) || hasRanges && !seen.hasLongRanges()) {
             throw in.malformed("a state marked as a later format than it needs");
         }

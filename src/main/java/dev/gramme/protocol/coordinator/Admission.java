@@ -59,6 +59,10 @@ public final class Admission {
         return null;
     }
 
+    /**
+     * A quorum of owners needs a ring that a majority of the members has confirmed; for a local quorum, a majority of
+     * this site. A sloppy quorum needs no confirmation.
+     */
     private static boolean isConfirmedFor(Quorum quorum, ClusterView view) {
         return !quorum.isStrict() || (quorum == Quorum.LOCAL ? view.isCurrentInSite() : view.isCurrent());
     }
@@ -84,6 +88,7 @@ public final class Admission {
 
     /** Why no node can coordinate the put now; null if one may. */
     public static PutOutcome.@Nullable Failed refusal(PutRequest request, ClusterState cluster) {
+        // An objection names the members that must be upgraded before a feature can be used. It is empty if none must.
         String objection = request.write() instanceof PutCommand put && Change.appends(put.action())
                 ? objectionToLists(cluster)
                 : "";
@@ -98,6 +103,7 @@ public final class Admission {
         }
         int replicas = cluster.view().topology().mostReplicas();
         int w = request.write().options().w();
+        // 0 means that the client has left W to the bucket.
         return w == 0 || QuorumRules.isPossible(w, replicas)
                 ? null
                 : failed(Failure.IMPOSSIBLE_QUORUM, impossible("w", w, replicas));
@@ -128,6 +134,7 @@ public final class Admission {
         if (context.operations().isFull()) {
             return overloaded(event);
         }
+        // Only an owner coordinates a strict put. A renewal of an expiry creates no version, so any node may.
         if (request.isStrict()
                 && !(request.write() instanceof Renewal)
                 && !event.cluster().owns(self, request.partition())) {
@@ -178,6 +185,7 @@ public final class Admission {
                 + needed + " needs can be reached" + (strict ? SLOPPY_MAY_HELP : "");
     }
 
+    /** Returns the nodes that are up and could count for this put, but whose disks take no writes. */
     private static List<NodeId> nodesWithFullDisks(
             PutRequest request, ClusterState cluster, CoordinatorContext context) {
         PreferenceList readable = cluster.forReads(request.partition());

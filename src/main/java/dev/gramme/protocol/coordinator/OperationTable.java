@@ -30,7 +30,10 @@ public final class OperationTable {
     private final Map<Long, Operation> byFurtherId = new HashMap<>();
 
     private final Deadlines deadlines = new Deadlines();
+
+    /** Identifies the current topology. Each operation notes the epoch under which it began. */
     private long epoch;
+
     private int unanswered;
     /** Operations that are handing their request over to a new one: see {@link #startInPlaceOf}. */
     private int replaced;
@@ -70,7 +73,11 @@ public final class OperationTable {
         fixedFull = null;
     }
 
-    /** Starts a request that was admitted before, so there is room for it. */
+    /**
+     * Starts a request that was admitted before: {@link #isFull} is false meanwhile.
+     *
+     * @param start returns null if the request has begun, else why not
+     */
     public PutOutcome.@Nullable Failed admitted(Supplier<PutOutcome.@Nullable Failed> start) {
         Boolean before = fixedFull;
         fixedFull = false;
@@ -141,7 +148,10 @@ public final class OperationTable {
         return byId.values().stream().anyMatch(each -> each.partition == partition && each.fence < fence);
     }
 
-    /** Removes {@code operation} if it is finished, else sets its next deadline. Call this after each step. */
+    /**
+     * Updates the counts, and removes {@code operation} if it is finished or else sets its timer. Call this after
+     * anything that may have changed the operation, or it may never be woken or removed. A repeated call is harmless.
+     */
     public void stepped(Operation operation) {
         if (operation.counted && operation.isAnswered()) {
             operation.counted = false;
@@ -157,6 +167,7 @@ public final class OperationTable {
                 operation.release();
             }
         } else if (operation.wakeNanos() < operation.armedNanos) {
+            // Timers are never cancelled. If the time has moved later, the old timer wakes the operation early.
             operation.armedNanos = operation.wakeNanos();
             deadlines.add(operation.armedNanos, operation.id);
         }

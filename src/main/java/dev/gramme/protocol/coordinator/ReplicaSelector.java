@@ -16,6 +16,10 @@ import java.util.List;
  * Turns a key's preference list (DeCandia et al. 2007, 4.3) into the order in which a request tries the nodes:
  * {@link #coordinators} for a put, and {@link #forReads} for a get or a listing. The nodes that store a put's copies
  * are chosen by {@code WritePlan}.
+ *
+ * <p>In a {@link PreferenceList}, the <i>entries</i> are the owners that are up ({@code isPrimary}) and the fallbacks
+ * for the <i>missing</i> ones, and the <i>spare</i> nodes are all others that are up. A <i>suspect</i> is a node that
+ * the failure detector doubts but has not declared down.
  */
 public final class ReplicaSelector {
     private ReplicaSelector() {}

@@ -61,6 +61,7 @@ public final class UnsentChanges {
     /** A publisher that names no limit is shown changes until they have this size. */
     private static final int SHOWN_BYTES = 256 << 10;
 
+    /** The id of the first change after the stream's end. It only holds the new version of the change before it. */
     private static final Dot AFTER_END = new Dot(1, 1);
 
     /**
@@ -117,8 +118,10 @@ public final class UnsentChanges {
     /** The id of the bucket's history; 0 if it has none. */
     private final long stream;
 
+    /** Whether the history was turned off, according to the bucket or to the stored state. */
     private final boolean hasEnded;
 
+    /** The encoded changes, without the stream's id. */
     private ByteWriter changes = new ByteWriter(0);
 
     /**
@@ -136,7 +139,10 @@ public final class UnsentChanges {
         }
     }
 
-    /** Whether a stream may still publish changes. A bucket's next stream begins only after the last page. */
+    /**
+     * Whether a stream may still publish changes: it is running, or it has ended and is still the bucket's latest. A
+     * bucket's next stream begins only after the last page.
+     */
     public static boolean isWanted(long stream, BucketProperties bucket) {
         return !bucket.hasEnded(stream)
                 || (bucket.latestStream() instanceof ChangeStream latest && latest.id() == stream);
@@ -162,7 +168,10 @@ public final class UnsentChanges {
         return Register.of(state).changes().size() > Long.BYTES;
     }
 
-    /** Whether the next change must be {@linkplain #add added}. */
+    /**
+     * Whether the next change must be {@linkplain #add added}. That is so while the stream runs, and once more after
+     * its end if changes are still unsent.
+     */
     public boolean areKept() {
         if (!hasEnded) {
             return stream != 0;
@@ -183,7 +192,12 @@ public final class UnsentChanges {
         return outcome.equals(FULL) || outcome.equals(BEHIND);
     }
 
-    /** Whether so many changes have piled up that a write should wait until the publisher has trimmed some. */
+    /**
+     * Whether so many changes have piled up that a write should wait until the publisher has trimmed some. False if the
+     * oldest one is so old that the stream has stalled.
+     *
+     * @param current the key's present version
+     */
     public boolean isCrowded(Version current, long wallMillis) {
         return (changes.size() >= CROWDED_BYTES || isFull(current))
                 && Math.abs(wallMillis - ValueChange.readWallMillis(reader())) < STALLED_MILLIS;
@@ -210,6 +224,7 @@ public final class UnsentChanges {
         for (ByteReader in = reader(); in.remaining() > 0; ) {
             if (ValueChange.readWithoutAfter(in).id().equals(last)) {
                 changes = new ByteWriter(in.remaining()).raw(changes.array(), in.position(), in.remaining());
+                // If only the AFTER_END change is left, it has served its purpose.
                 if (hasEnded && in.remaining() > 0 && !isPublishable(ValueChange.readWithoutAfter(in))) {
                     changes = new ByteWriter(0);
                 }
@@ -218,7 +233,13 @@ public final class UnsentChanges {
         }
     }
 
-    /** @param maxBytes see {@link dev.gramme.model.request.Action.Trim} */
+    /**
+     * Returns the oldest changes, each with its new version.
+     *
+     * @param current the key's present version
+     * @param maxBytes the most bytes of changes, even if that leaves none; 0 for a publisher that names no limit, which
+     *     is shown about {@link #SHOWN_BYTES}
+     */
     public Oldest oldest(Version current, int maxBytes) {
         List<ValueChange> all = publishable(current);
         int count = 0;

@@ -32,6 +32,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A hint with an empty state is a <i>pointer</i>: the owner is sent this node's own copy of the key. Not
  * thread-safe: one per loop.
+ *
+ * <p>A node has {@code loops} loops, and this one handles the partitions {@code loop}, {@code loop + loops}, and so on.
+ * The budget may allow only one batch in a tick, which is called a <i>turn</i>. So turns rotate among the owners, and
+ * alternate between delivery and reassignment.
  */
 public final class HintDelivery {
     static final int FIRST_BACKOFF_MILLIS = 200;
@@ -167,7 +171,12 @@ public final class HintDelivery {
         }
     }
 
+    /**
+     * Begins the next batch. If the states that its pointers need are not in memory, it only starts to load them, and a
+     * later tick selects the batch again.
+     */
     private void deliver(NodeId id, DeliveryState owner, EventContext event) {
+        // Stop waiting for late replies to the previous batch.
         owner.requests.cancelAll();
         List<Hints.Hint> selected = nextBatch(id, owner, event.cluster().view().topology());
         if (!owner.load.poll(pointerKeys(selected), event)) {
@@ -197,6 +206,7 @@ public final class HintDelivery {
             boolean pointer = hint.state().isEmpty();
             VersionSet state = pointer ? context.holder().ownState(hint.partition(), hint.key()) : hint.state();
             if (state == null) {
+                // This node's own copy can't be read now.
                 owner.failed = true;
             } else if (state.isEmpty() && mayRecover(hint.partition(), event)) {
                 skipped = true;
@@ -214,6 +224,7 @@ public final class HintDelivery {
             deliveredLast = true;
         }
         int most = event.cluster().sites().isNear(id) ? batchSize : FAR_BATCHES * batchSize;
+        // Shrink to what fitted, or double if everything did.
         owner.limit = taken < selected.size() ? taken : Math.min(most, 2 * owner.limit);
         if (owner.requests.isIdle() && owner.failed) {
             backOff(owner, event);
@@ -228,6 +239,7 @@ public final class HintDelivery {
         // A node that has left the ring must name the owner. Members accept no other writes from it.
         NodeId hintFor = event.cluster().view().serves(context.self()) ? null : id;
         long messageId = event.out().nextId(RequestOrigin.BACKGROUND);
+        // This node has promised that none of its hints is older than this purge fence, so the owner can accept it.
         long promised = event.cluster().purgeFences().promisedFence(hint.partition());
         Message put = new Message.ReplicaPut(messageId, hint.key(), state, hintFor, promised);
         owner.requests.send(id, messageId, put, timeoutMillis, new SentHint(hint, StateDigest.of(state)), event);
@@ -246,7 +258,11 @@ public final class HintDelivery {
                 && event.cluster().view().topology().settled().owns(context.self(), partition);
     }
 
-    /** Returns the next hints for an owner, from this loop's partitions in turn. */
+    /**
+     * Returns the next hints for an owner, from this loop's partitions in turn. It begins at {@code owner.partition},
+     * and sets {@code owner.nextPartition} to the partition after the last one that it looked at. Delivered hints are
+     * dropped, so the next batch can begin at the same place; it moves on only past hints that failed or were skipped.
+     */
     private List<Hints.Hint> nextBatch(NodeId id, DeliveryState owner, Topology topology) {
         int partitions = topology.settled().partitions();
         int loop = context.loop();
@@ -279,6 +295,11 @@ public final class HintDelivery {
     private final class SentHint implements Requester {
         private final Hints.Hint hint;
         private final long digest;
+
+        /**
+         * Whether the batch has counted this hint. A reply after the timeout still ends the hint, but does not count
+         * again.
+         */
         private boolean hasEnded;
 
         /** @param digest of the state that was sent */
@@ -292,6 +313,7 @@ public final class HintDelivery {
             boolean delivered = reply instanceof Message.ReplicaPutReply stored && stored.status() == ReplicaStatus.OK;
             if (delivered) {
                 event.out().count(MetricEvent.HINT_DELIVERED);
+                // Drops the hint, or passes it on to a node that is taking the owner's place.
                 reassignment.delivered(hint, digest, hint.state().isEmpty(), event);
             }
             if (!hasEnded) {

@@ -39,7 +39,10 @@ final class HintExpiry {
     /** The absence of an owner, since hints began to wait for it. */
     private static final class Absence {
         final long sinceNanos;
+
+        /** When the limits are checked next. */
         long nextNanos = Long.MIN_VALUE;
+
         boolean limitReached;
 
         Absence(long sinceNanos) {
@@ -84,6 +87,8 @@ final class HintExpiry {
         boolean isOutside = !event.cluster().view().serves(context.self());
         boolean mayExpire = event.cluster().view().topology().target() == null
                 && (isOutside || event.cluster().view().isWritable(context.self()));
+        // Hints expire only while the ring is stable and this node, if it is a member, can take writes. Then they
+        // expire at a limit, or earlier at a node outside the ring.
         if (!mayExpire || !(isLimitReached || isOutside && absentMillis >= OUTSIDE_MILLIS)) {
             absence.nextNanos = event.nanosIn(HintDelivery.IDLE_MILLIS);
         } else if (context.budget().isOpen(event.nanos())) {
@@ -139,6 +144,8 @@ final class HintExpiry {
     }
 
     private boolean expire(Hints.Hint hint, List<NodeId> others, EventContext event) {
+        // A pointer at an owner holds no data, and is dropped. Any other hint is replaced by hints for the other
+        // owners.
         boolean pointer = hint.state().isEmpty() && others.contains(context.self());
         if (!(pointer ? context.holder().drop(hint, event) : context.holder().reassign(hint, others, event))) {
             return false;

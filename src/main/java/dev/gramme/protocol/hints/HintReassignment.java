@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * Decides what happens to a hint that its owner has received or no longer needs. Normally the hint is dropped. If the
  * owner is giving the partition away, the node that takes its place may have copied the key before the hint arrived, so
  * the hint goes on to that node. A hint for a node that owns the partition by neither ring goes to all nodes that do.
+ *
+ * <p>A hint with an empty state is a <i>pointer</i> to this node's own copy of the key. A <i>turn</i> is one slice of
+ * the budget for background work.
  */
 final class HintReassignment {
     private final HintContext context;
@@ -31,8 +34,8 @@ final class HintReassignment {
     }
 
     /**
-     * Returns the nodes that must receive the hint next, once {@code owner} has it or no longer owns the partition;
-     * null if no owner is known.
+     * Returns the nodes that must receive the hint next, once {@code owner} has it or no longer owns the partition. If
+     * the list is empty, the hint can be dropped. Null means that no owner is known, and the hint must stay.
      */
     static @Nullable List<NodeId> recipients(Topology topology, int partition, NodeId owner) {
         if (!topology.owns(owner, partition)) {
@@ -100,6 +103,8 @@ final class HintReassignment {
             int p = state.reassignPartition < partitions ? Math.max(loop, state.reassignPartition) : loop;
             state.reassignPartition = p + context.loops();
             List<NodeId> recipients = topology.owns(owner, p) ? null : recipients(topology, p, owner);
+            // With as many loops as partitions, next() selects exactly the hints of partition p. This only peeks at
+            // one.
             if (recipients != null
                     && !context.hints().next(owner, p, partitions, 1, 1).isEmpty()) {
                 // Asks only when there is a hint. Otherwise each look for one would use up a turn.
@@ -140,8 +145,8 @@ final class HintReassignment {
     }
 
     /**
-     * Notes that a hint was dropped. If the current hint actor created versions in it, that actor must create no more
-     * for the key.
+     * Notes that a hint was dropped. An actor may create versions of a key only while this node holds all of its
+     * earlier ones. So if the current hint actor has created versions in this hint, the node switches to a new actor.
      */
     void forget(VersionSet hint) {
         if (hint.context().counterOf(context.holder().hintActor()) > 0) {

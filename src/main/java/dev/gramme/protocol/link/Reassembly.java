@@ -47,10 +47,12 @@ public final class Reassembly {
         }
         Source source = new Source(from, fragment.lane());
         Partial partial = partials.get(source);
+        // The first fragment of another message ends the unfinished one in this lane.
         if (fragment.offset() == 0 && (partial == null || partial.number != fragment.number())) {
             drop(source);
             partial = new Partial(fragment.number());
         }
+        // Ignore a fragment that does not continue the message: a duplicate, or one after a gap.
         if (partial == null || partial.number != fragment.number() || partial.bytes != fragment.offset()) {
             return null;
         }

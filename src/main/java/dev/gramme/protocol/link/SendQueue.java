@@ -48,6 +48,8 @@ public final class SendQueue {
     private static final class Waiting {
         final ArrayDeque<QueuedMessage> messages = new ArrayDeque<>();
         long bytes;
+
+        /** The frames in a row that have taken nothing from this lane although messages waited. */
         int skips;
     }
 
@@ -76,7 +78,10 @@ public final class SendQueue {
         return lanes[lane.ordinal()];
     }
 
-    /** Returns false if there is no room. An empty lane accepts one message of any length. */
+    /**
+     * Queues a message, and returns false if there is no room. An empty lane accepts one message of any length. A retry
+     * of a bulk message that is still queued counts as accepted, and is not queued again.
+     */
     public boolean offer(Message message, Bytes encoded, long deadlineNanos) {
         QueuedMessage next = new QueuedMessage(message, encoded, deadlineNanos, laneOf(message, encoded.size()));
         QueuedMessage predecessor = next.lane.isBulk() ? bulkByRequest.get(next.requestId()) : null;
@@ -100,6 +105,7 @@ public final class SendQueue {
         return true;
     }
 
+    /** A write follows an earlier write of its key into that one's bulk lane, so that it can't overtake it. */
     private Lane laneOf(Message message, int sizeBytes) {
         QueuedMessage earlier = bulkByKey.isEmpty() ? null : bulkByKey.get(writtenKey(message));
         return earlier == null ? Lane.of(message, sizeBytes) : earlier.lane;
@@ -134,6 +140,8 @@ public final class SendQueue {
             inspectionNanos = nowNanos + INSPECTION_NANOS;
             LANES.stream().filter(Lane::isBulk).forEach(batch::inspect);
         }
+        // Lanes are served by urgency. To prevent starvation, the least urgent bulk lane that was skipped too often
+        // first gets up to half of the frame.
         Lane overdue = null;
         for (Lane lane : LANES) {
             Waiting waiting = in(lane);
@@ -152,7 +160,10 @@ public final class SendQueue {
     private final class BatchBuilder {
         private final Turn turn = new Turn(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
         private final int minFragmentBytes;
+
+        /** Whether the other node understands fragments and reports of progress. */
         private final boolean isPeerNew;
+
         private final long nowNanos;
         private int takenBytes;
 
@@ -162,7 +173,10 @@ public final class SendQueue {
             this.nowNanos = nowNanos;
         }
 
-        /** Drops the expired messages of a lane, and reports progress for the others. */
+        /**
+         * Drops the expired messages of a lane, and reports progress for the others, so that their requesters keep
+         * waiting. The report for a request goes to this node; the one for a reply is sent to the other node.
+         */
         void inspect(Lane lane) {
             in(lane).messages.removeIf(this::expires);
             for (QueuedMessage waiting : in(lane).messages) {
@@ -194,7 +208,10 @@ public final class SendQueue {
             }
         }
 
-        /** Takes as much of the message as fits. Returns whether nothing of it is left. */
+        /**
+         * Takes the message whole if it fits, and otherwise a fragment if it may be split and enough room is left. An
+         * empty frame always takes something, even beyond the limit. Returns whether nothing of the message is left.
+         */
         private boolean takes(QueuedMessage next, int limitBytes) {
             int room = limitBytes - takenBytes - OVERHEAD_BYTES;
             boolean hasBegun = next.sentBytes > 0;

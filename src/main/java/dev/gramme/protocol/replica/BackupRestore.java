@@ -38,6 +38,7 @@ public final class BackupRestore {
 
     /** Whether this node joins the ring and does not know yet how old the data that it accepts may be. */
     public boolean isWaitingForFences(List<Message.KeyState> records, ClusterState clusterState) {
+        // Such a node has HIGHEST as its minimum, the only one that refuses even this fence.
         return firstOutdatedPartition(records, PurgeFences.HIGHEST - 1, clusterState) >= 0;
     }
 

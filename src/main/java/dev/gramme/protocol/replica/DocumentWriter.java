@@ -73,6 +73,7 @@ final class DocumentWriter {
                 event.out().count(MetricEvent.PUT_RETRY_COLLAPSED);
             }
         }
+        // All changes are retries, so the answer names the earlier attempt and the state stays as it is.
         if (fresh.isEmpty()) {
             DocumentState.Attempt done = Objects.requireNonNull(earlier);
             return new VersionWriter.NewState(
@@ -95,6 +96,7 @@ final class DocumentWriter {
         return new VersionWriter.NewState(after, dot, time, context, content.expiresMillis());
     }
 
+    /** Returns the document in {@code before}: from the cache if its only sibling is there, and otherwise decoded. */
     private DocumentState state(VersionSet before) {
         if (before.siblings().size() != 1) {
             return DocumentState.of(before);

@@ -56,8 +56,8 @@ final class HintWriter {
     }
 
     /**
-     * Writes the state that this node has made of a client's write, with hints for the owners that have no other
-     * fallback.
+     * Writes the state that this node has made of a client's write: as its own state if it is an owner, and otherwise
+     * as a hint. The same record has hints for the owners that have no other fallback.
      *
      * @return the token of the write
      */
@@ -68,7 +68,7 @@ final class HintWriter {
         mutations.add(
                 hintFor == null
                         ? new Mutation.SetState(partition, target.key(), state)
-                        : setHint(partition, target.key(), hintFor, state, false, policy));
+                        : setHint(partition, target.key(), hintFor, state, /* pointer= */ false, policy));
         for (NodeId owner : target.unserved()) {
             mutations.add(setHint(partition, target.key(), owner, state, target.isOwned(), policy));
             out.count(MetricEvent.HINT_STORED);
@@ -89,7 +89,8 @@ final class HintWriter {
     Long merge(int partition, Key key, VersionSet state, NodeId owner, ClusterState clusterState, Effects out) {
         ConflictPolicy policy = clusterState.policy(key);
         VersionSet existing = stateView.hint(partition, key, owner);
-        VersionSet merged = hint(partition, key, owner, state, false, policy).applyPolicy(policy);
+        VersionSet merged = hint(partition, key, owner, state, /* pointer= */ false, policy).applyPolicy(policy);
+        // Nothing is new, and no write of this hint has failed. An earlier write may still be pending.
         if (existing != null && existing.equals(merged) && stateView.isStored(key, owner)) {
             out.count(MetricEvent.REPLICA_WRITE_CHANGED_NOTHING);
             return stateView.pendingToken(key, owner);
@@ -123,6 +124,7 @@ final class HintWriter {
         List<Mutation> mutations = new ArrayList<>(recipients.size() + 1);
         for (NodeId recipient : state.isEmpty() ? List.<NodeId>of() : recipients) {
             if (!recipient.equals(self)) {
+                // A pointer is enough if this node's own copy has the state, already or by the merge below.
                 boolean pointerSuffices = owned && (pointer || recipients.contains(self));
                 mutations.add(setHint(partition, key, recipient, state, pointerSuffices, clusterState.policy(key)));
                 out.count(MetricEvent.HINT_STORED);
@@ -135,7 +137,10 @@ final class HintWriter {
         stateView.write(mutations, out);
     }
 
-    /** Notes that a hint with at least this fence is about to be stored. */
+    /**
+     * Notes that a hint with at least this purge fence is about to be stored. If this node later learns that it has
+     * missed a purge of tombstones, it keeps the hints that are known to be newer.
+     */
     void recordFence(int partition, Key key, long fence, PurgeFences purgeFences) {
         if (purgeFences.promisedFence(partition) == 0) {
             // This node knows of no purge.

@@ -51,6 +51,8 @@ final class ListResponder {
         switch (request) {
             case ListRequest.Keys keys -> {
                 long wallMillis = event.now().wallMillis();
+                // Only pages of records can carry states, so only they need a purge fence. Take it before the read,
+                // which may overlap with a purge.
                 long fence = keys.range().hasRecords()
                         ? event.cluster().purgeFences().fence(partition)
                         : 0;
@@ -100,6 +102,10 @@ final class ListResponder {
         }
     }
 
+    /**
+     * Reads a page, possibly on another thread, and replies with it. If the ring changes meanwhile, or the partition is
+     * dropped, loses data or becomes complete, the request is handled again from the start.
+     */
     private <P> void read(
             ListRequest request,
             Supplier<P> read,
@@ -133,6 +139,7 @@ final class ListResponder {
         }
     }
 
+    /** Any node tells its dots. A page needs an owner: in the ring that a strict request names, else (0) in any. */
     private boolean mayAnswer(ListRequest request, ClusterState clusterState) {
         if (request instanceof ListRequest.Dots) {
             return true;

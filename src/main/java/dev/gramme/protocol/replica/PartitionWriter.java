@@ -31,7 +31,8 @@ public final class PartitionWriter {
     }
 
     /**
-     * Compares the digests that another node offers with the states of this node.
+     * Compares the digests that another node offers with the states of this node. The result has the keys that this
+     * node needs, because its state differs or could not be written, and the pending writes of the other keys.
      *
      * @throws StoreBrokenException if the partition's store can't be read
      */
@@ -81,6 +82,7 @@ public final class PartitionWriter {
         private final List<Mutation> mutations = new ArrayList<>();
         private final Set<Long> pendingTokens = new LinkedHashSet<>();
 
+        /** Moves this node's clock past the times of the state's versions. */
         void observe(VersionSet state, Now now) {
             stateMerger.observe(state, now);
         }
@@ -105,6 +107,9 @@ public final class PartitionWriter {
             }
         }
 
+        /**
+         * Waits for the pending write, if any, of the hint for {@code hintFor}, or of the owned state if that is null.
+         */
         private void waitFor(Key key, @Nullable NodeId hintFor) {
             Long token = stateView.pendingToken(key, hintFor);
             if (token != null) {

@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * The replica's side of gets and puts: answers the {@link Message.ReplicaGet} and {@link Message.ReplicaPut} of other
  * nodes from the local {@link Replica}. A write is acknowledged when it is durable. It is refused if the disk is full,
  * if this node is not the owner that the sender takes it for, or if the write is older than a tombstone purge.
+ *
+ * <p>A request with a strict quorum names the version of the ring whose owners it counts. In all others, {@code ring()}
+ * is 0 and is not checked. A <i>fence</i> is a number that grows with each purge, and tells how old a state may be.
  */
 public final class PeerRequestHandler {
     private final NodeId self;
@@ -60,6 +63,7 @@ public final class PeerRequestHandler {
         if (readResult.incomplete()) {
             out.count(MetricEvent.READ_OF_LACKING);
         }
+        // The coordinator has sent the digest of its own state, or 0. An equal state need not be sent back.
         boolean same =
                 message.knownDigest() != 0 && message.knownDigest() == replica.digestOf(partition, readResult.state());
         out.send(
@@ -106,7 +110,7 @@ public final class PeerRequestHandler {
             out.send(from, new Message.ReplicaPutReply(message.id(), ReplicaStatus.NOT_OWNER));
             return;
         }
-        clusterState.purgeFences().observe(partition, message.fence(), 0);
+        clusterState.purgeFences().observe(partition, message.fence(), /* purgedFence= */ 0);
         if (isOutdated(partition, hintFor, message.fence(), clusterState.purgeFences())) {
             out.count(MetricEvent.OUTDATED_REFUSED);
             PurgeFences purgeFences = clusterState.purgeFences();
@@ -120,6 +124,7 @@ public final class PeerRequestHandler {
             replica.hints().recordFence(partition, message.key(), message.fence(), clusterState.purgeFences());
         }
         Long token = replica.merge(partition, message.key(), message.state(), hintFor, event);
+        // Without a token, the state is durable already.
         if (token == null) {
             out.send(from, new Message.ReplicaPutReply(message.id(), ReplicaStatus.OK));
         } else {
@@ -128,8 +133,8 @@ public final class PeerRequestHandler {
     }
 
     /**
-     * Whether a write is too old to accept: for an owner, older than its last purge; for a fallback, older than its
-     * promise.
+     * Whether a write is too old to accept. An owner refuses what is older than its last purge. A fallback also refuses
+     * what is older than the fence that it has promised, because it has told the owners that it keeps no such hint.
      */
     private boolean isOutdated(int partition, @Nullable NodeId hintFor, long fence, PurgeFences purgeFences) {
         boolean own = hintFor == null || hintFor.equals(self);

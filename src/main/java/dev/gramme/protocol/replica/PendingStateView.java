@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A write takes effect after the event that asked for it, and one event (a tick) may write the same key twice. So
  * this view remembers the writes of the current event and shows them to the reads that follow. It also knows the last
  * pending write of each location, because a merge that changes nothing is durable only when the state that it found is.
+ *
+ * <p>A <i>token</i> names a write to the commit log. Later writes have higher tokens.
  */
 public final class PendingStateView {
     private static final int MAX_FAILED_WRITES = 16_384;
@@ -28,9 +30,17 @@ public final class PendingStateView {
 
     private final ReplicaStore store;
     private final HintedStates hints;
+
+    /** The states that the current event has written, which the stores do not show yet. */
     private final Map<Location, VersionSet> thisEvent = new HashMap<>();
+
+    /** The last write of each location, while it is neither durable nor failed. It may be from an earlier event. */
     private final Map<Location, Long> latestToken = new HashMap<>();
+
+    /** By token, the locations of each write that has not ended. */
     private final Map<Long, List<Location>> pendingLocations = new HashMap<>();
+
+    /** The hints among {@link #thisEvent}. */
     private final ArrayDeque<Location> hintedThisEvent = new ArrayDeque<>();
 
     /**
@@ -88,6 +98,7 @@ public final class PendingStateView {
         return state;
     }
 
+    /** Returns the hint for {@code owner}: null if there is none, and empty if it points to this node's own state. */
     @Nullable
     VersionSet hint(int partition, Key key, NodeId owner) {
         VersionSet written = thisEvent.isEmpty() ? null : thisEvent.get(new Location(key, owner));

@@ -39,6 +39,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The store reports its damage itself, with file and offset. To a request, a store that can't be read only means
  * that this node can't help. Not thread-safe.
+ *
+ * <p>A <i>fence</i> is a number that grows with each purge of a partition's tombstones. Each state carries one, which
+ * says that it is not older than that purge, and a node refuses states below its minimum, because they could bring
+ * deleted values back. Data that this node holds as an owner carries its <i>current</i> fence. Hints carry its
+ * <i>promised</i> fence, which may be lower. A state made from several sources carries the lowest of their fences.
  */
 public final class Replica implements LocalReplica {
     private static final WriteResult.Refused OUTDATED =
@@ -127,7 +132,7 @@ public final class Replica implements LocalReplica {
 
     /**
      * Reads a key as another node would see it: the state that this node holds as an owner, if it is one, merged with
-     * its hints.
+     * its hints. Returns null if the store can't be read.
      */
     @Override
     public @Nullable ReadResult read(int partition, Key key, ClusterState clusterState) {
@@ -137,7 +142,7 @@ public final class Replica implements LocalReplica {
             PurgeFences purgeFences = clusterState.purgeFences();
             long fence = isHinted ? purgeFences.promisedFence(partition) : purgeFences.fence(partition);
             if (!clusterState.owns(self, partition)) {
-                return new ReadResult(hinted, isHinted, false, fence);
+                return new ReadResult(hinted, isHinted, /* incomplete= */ false, fence);
             }
             VersionSet owned = stateView.owned(partition, key);
             // Check this after the read: a loss that affected it is marked by now.
@@ -174,6 +179,7 @@ public final class Replica implements LocalReplica {
         }
     }
 
+    /** Writes a put. In the mode {@code AfterRead} it brings a state that was read earlier, which may be outdated. */
     private WriteResult put(PutCommand put, WriteTarget target, EventContext event) {
         if (!(put.mode() instanceof WriteMode.AfterRead found)) {
             return versionWriter.put(put, target, fenceOfPut(target, event), event);
@@ -192,7 +198,10 @@ public final class Replica implements LocalReplica {
         return found < (target.isOwned() ? fences.minimumMergeFence(partition) : fences.minimumHintFence(partition));
     }
 
-    /** The fence of a version that this node is about to create, as an owner or as a fallback. */
+    /**
+     * Returns the fence of a version that this node is about to create, as an owner or as a fallback. For a fallback it
+     * also records the fence of the hint, so call it before the hint is written.
+     */
     private long fenceOfPut(WriteTarget target, EventContext event) {
         PurgeFences fences = event.cluster().purgeFences();
         int partition = target.partition();
@@ -206,7 +215,10 @@ public final class Replica implements LocalReplica {
                 : fences.promisedFence(partition);
     }
 
-    /** The fence of a state that includes the result of a read, which was made under the fence {@code found}. */
+    /**
+     * Returns the fence of a state that includes the result of a read, which was made under the fence {@code found}.
+     * Like {@link #fenceOfPut}, it also records the fence of a fallback's hint.
+     */
     private long fenceOfRead(long found, WriteTarget target, EventContext event) {
         PurgeFences fences = event.cluster().purgeFences();
         if (target.isOwned()) {
@@ -266,7 +278,7 @@ public final class Replica implements LocalReplica {
         Effects out = event.out();
         stateMerger.observe(state, event.now());
         if (hintFor == null || hintFor.equals(self)) {
-            return mergeOwned(partition, key, state, null, event);
+            return mergeOwned(partition, key, state, /* pointer= */ null, event);
         }
         if (clusterState.owns(self, partition)) {
             // An owner stores the state once. Its hint only points to that.
@@ -277,11 +289,17 @@ public final class Replica implements LocalReplica {
         return hints.merge(partition, key, state, hintFor, clusterState, out);
     }
 
+    /**
+     * Merges as an owner, and returns what {@link #merge} does.
+     *
+     * @param pointer a hint for another owner, to write in the same record; null for none
+     */
     private @Nullable Long mergeOwned(
             int partition, Key key, VersionSet state, Mutation.@Nullable SetHint pointer, EventContext event) {
         Effects out = event.out();
         VersionSet owned = stateView.owned(partition, key);
         VersionSet merged = stateMerger.absorb(owned, key, state, event.cluster(), out);
+        // Nothing is new. The caller must still wait if an earlier write of this state is not durable yet.
         if (owned.equals(merged) && pointer == null && stateView.isStored(key, null)) {
             out.count(MetricEvent.REPLICA_WRITE_CHANGED_NOTHING);
             return stateView.pendingToken(key, null);
@@ -297,14 +315,18 @@ public final class Replica implements LocalReplica {
             return;
         }
         try {
-            merge(partition, key, state, null, event);
+            merge(partition, key, state, /* hintFor= */ null, event);
         } catch (StoreBrokenException e) {
             // The state was readable a moment ago.
             return;
         }
     }
 
-    /** Stores a hint, which points to this node's own state if this node is an owner too. */
+    /**
+     * Stores a hint, which points to this node's own state if this node is an owner too.
+     *
+     * @return the token of the write; 0 if nothing was written
+     */
     @Override
     public long keepHint(int partition, Key key, NodeId owner, VersionSet state, long fence, EventContext event) {
         PurgeFences purgeFences = event.cluster().purgeFences();

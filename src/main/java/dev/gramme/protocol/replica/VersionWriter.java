@@ -56,7 +56,7 @@ final class VersionWriter {
      * to have been replaced. Then the other replicas receive what this node holds, and the result names the first dot.
      *
      * @param command without a request time if an older version forwarded it; then the current time counts
-     * @param fence of the result
+     * @param fence the purge fence that the result carries; this class only passes it on
      * @throws StoreBrokenException if the partition's store can't be read
      */
     WriteResult put(PutCommand command, WriteTarget target, long fence, EventContext event) {
@@ -78,6 +78,7 @@ final class VersionWriter {
         BucketProperties bucket = event.cluster().bucket(key.bucket());
         ConflictPolicy policy = bucket.policy();
         VersionSet before = held(target);
+        // Only keys of strong buckets have a register.
         if (before.register() != null) {
             return new WriteResult.Refused(
                     Failure.UNAVAILABLE, "this node has not heard yet that the bucket is strong: try again");
@@ -117,7 +118,7 @@ final class VersionWriter {
                 : held(target);
         try {
             NewState changed = documents.change(commands, bucket, before, target.isOwned(), event);
-            return written(changed, 1, target, bucket.policy(), fence, event.out());
+            return written(changed, /* siblings= */ 1, target, bucket.policy(), fence, event.out());
         } catch (RefusedChangeException e) {
             return new WriteResult.Refused(e.failure(), String.valueOf(e.getMessage()));
         }

@@ -41,6 +41,10 @@ import org.jspecify.annotations.Nullable;
  * <p>A member that starts also asks, but waits for no answer. It would hear of missed purges anyway; the sooner it
  * does, the less data it must set aside. It asks again if it learns of a ring without having seen the change: a
  * founder that has lost its disk starts with the first ring, whose owners may know nothing.
+ *
+ * <p>A <i>fence</i> is a number that grows with each purge of a partition. To <i>promise</i> one is to record on the
+ * disk that this node keeps no older hint. The <i>settled</i> owners are those before the ring change, and
+ * <i>prepared</i> is a phase of the change, which a node reports to the other members.
  */
 final class FenceDiscovery {
     static final int FIRST_RETRY_MILLIS = 50;
@@ -79,18 +83,29 @@ final class FenceDiscovery {
      */
     private final SortedMap<Question, Long> unanswered = new TreeMap<>();
 
+    /** The questions that the current round of requests has yet to send. */
     private final ArrayDeque<Question> toAsk = new ArrayDeque<>();
+
     /** The questions in {@link #unanswered} that were asked, by id. */
     private final Map<Long, Question> askedById = new HashMap<>();
-    /** By partition, the highest purged fence reported so far, where this node must know it before it is prepared. */
+
+    /**
+     * The partitions whose fences this node must learn before it is prepared, each with the highest purged fence
+     * reported so far. An entry is removed when all owners have answered and the result is on the disk.
+     */
     private final SortedMap<Integer, Long> purgedFences = new TreeMap<>();
+
     /** By partition, the first fence reported, where a joining node accepts nothing yet. */
     private final TreeMap<Integer, Long> firstFences = new TreeMap<>();
     /** The partition that was tried last by {@link #promiseNextPartition}. */
     private int lastPromised = -1;
 
+    /** Whether this member has begun its optional questions about all partitions. A missed ring change resets it. */
     private boolean askedAtStart;
+
+    /** The ring change in progress; null if there is none. */
     private Proposal.@Nullable Id proposal;
+
     private Topology topology;
     private long retryNanos;
     /** 0 to ask at once. */
@@ -123,6 +138,7 @@ final class FenceDiscovery {
 
     void topologyChanged(Topology next) {
         long version = next.settled().version();
+        // The new settled ring is neither the previous one nor the one that was proposed.
         boolean hasMissedChange = version != topology.settled().version()
                 && version != topology.latest().version();
         topology = next;
@@ -165,6 +181,7 @@ final class FenceDiscovery {
         firstFences.clear();
     }
 
+    /** Asks about each partition that this node gains, or all if it joins, and restricts what it accepts there. */
     private void startLearning() {
         boolean joiningNode = !topology.settled().members().containsKey(self);
         if (joiningNode) {
@@ -175,7 +192,7 @@ final class FenceDiscovery {
                 purgedFences.put(p, 0L);
                 fences.restrict(p, joiningNode);
                 if (!ask(p)) {
-                    // There is no other owner that could have purged anything.
+                    // There is no other owner that could have purged anything, so any fence is acceptable.
                     fences.accept(p, 0);
                 }
             }
@@ -186,7 +203,7 @@ final class FenceDiscovery {
         return topology.owns(self, partition) && !topology.settled().owns(self, partition);
     }
 
-    /** Returns whether there is an owner to ask. */
+    /** Adds a question for each other owner, which the next tick sends. Returns whether there is an owner to ask. */
     private boolean ask(int partition) {
         boolean any = false;
         for (NodeId owner : topology.settled().owners(partition)) {
@@ -225,7 +242,13 @@ final class FenceDiscovery {
         }
     }
 
-    /** Returns whether the node's data was read, which is enough work for one event. */
+    /**
+     * Lets a joining node begin to accept data of the partition. If it holds nothing there, it promises {@code fence}
+     * at once. Otherwise it waits for all owners: it keeps its data if none has purged since its own last promise, and
+     * else the new promise removes the data.
+     *
+     * @return whether the node's data was read, which is enough work for one event
+     */
     private boolean promiseFirst(int partition, long fence, Effects out) {
         if (journal.keepsAnything(partition)) {
             if (isAnyUnanswered(partition)) {
@@ -256,6 +279,7 @@ final class FenceDiscovery {
             if (unanswered.containsKey(question) && event.cluster().view().isReadable(question.owner())) {
                 long id = id(question, event.out());
                 long ring = topology.latest().hash();
+                // Without keys, the request asks only for the owner's fences.
                 event.out().send(question.owner(), new PurgeRequest.Ask(id, question.partition(), ring, List.of()));
             }
         }

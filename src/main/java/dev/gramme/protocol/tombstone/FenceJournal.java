@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each partition has at most one such record in flight. The package description explains the protocol. Not
  * thread-safe.
+ *
+ * <p>A <i>fence</i> is a number that grows with each purge of a partition. To <i>set aside</i> a partition is to
+ * quarantine it: its data leaves the store, and stays on the disk for an operator.
  */
 final class FenceJournal {
     enum Kind {
@@ -50,6 +53,7 @@ final class FenceJournal {
      * A record on its way to the disk.
      *
      * @param requester the node that waits for it; null if none does
+     * @param id of the requester's request; 0 if there is none
      */
     record PendingWrite(Kind kind, @Nullable NodeId requester, long id, int partition, long fence) {}
 
@@ -136,7 +140,7 @@ final class FenceJournal {
             }
             case FIRST_PROMISE -> {
                 if (durable) {
-                    fences.promiseStarted(p, write.fence, false);
+                    fences.promiseStarted(p, write.fence, /* isInternal= */ false);
                     fences.promiseStored(p, write.fence);
                     fences.accept(p, write.fence);
                 } else {
@@ -179,6 +183,7 @@ final class FenceJournal {
         if (missed.isEmpty()) {
             return;
         }
+        // A purge whose fence this node has promised in the meantime was not missed after all.
         missed.entrySet().removeIf(each -> !fences.isUnpromised(each.getKey(), each.getValue()));
         Map.Entry<Integer, Long> next = isQuarantining() || purgeStore.hasUnappliedWrites() || !purgeStore.isWritable()
                 ? null
@@ -191,6 +196,7 @@ final class FenceJournal {
                 remember(lastPartition, next.getValue(), event.nanosIn(RETRY_MILLIS));
             }
         }
+        // takeMissedPurges() has emptied the list, so keep the other partitions for the next tick.
         missed.forEach((p, purgedFence) -> {
             if (next == null || p != lastPartition) {
                 remember(p, purgedFence, event.nanos());
@@ -221,6 +227,7 @@ final class FenceJournal {
         return first;
     }
 
+    /** Schedules another reaction to a missed purge. Of two for one partition, the higher fence and later time win. */
     private void remember(int p, long purgedFence, long retryNanos) {
         retries.merge(
                 p,
@@ -230,26 +237,34 @@ final class FenceJournal {
                         a.retryNanos - b.retryNanos > 0 ? a.retryNanos : b.retryNanos));
     }
 
-    /** Tries again what could not be done at once. */
+    /**
+     * Reports the missed purges whose retry is due to the fences again, for {@link #quarantineOutdatedData} to find.
+     */
     void tick(EventContext event) {
         retries.entrySet().removeIf(each -> {
             boolean due = event.nanos() - each.getValue().retryNanos >= 0;
             if (due) {
-                fences.observe(each.getKey(), 0, each.getValue().purgedFence);
+                fences.observe(each.getKey(), /* fence= */ 0, each.getValue().purgedFence);
             }
             return due;
         });
     }
 
+    /**
+     * Starts the record that sets the partition aside. Returns false if that must be tried again later: some hints have
+     * to be dropped first, or the store can't be read or marked incomplete.
+     */
     private boolean quarantine(int p, long purgedFence, EventContext event) {
         Topology topology = event.cluster().view().topology();
-        PurgeStore.HintDrops hints = purgeStore.hintDrops(p, purgedFence, true);
+        PurgeStore.HintDrops hints = purgeStore.hintDrops(p, purgedFence, /* keepOwnVersions= */ true);
         if (!hints.complete()) {
             dropHintsFirst(p, hints, event.out());
             return false;
         }
         boolean holds = purgeStore.holds(p);
         List<Mutation> minted = holds ? purgeStore.ownVersionsToKeep(p) : List.of();
+        // Before anything is removed, the partition must be marked incomplete, so that this node's answers stop
+        // counting for reads. A settled owner needs the mark even if it holds nothing.
         if (minted == null || ((holds || topology.settled().owns(self, p)) && !purgeStore.prepareQuarantine(p))) {
             return false;
         }
@@ -257,9 +272,11 @@ final class FenceJournal {
         List<Mutation> record = new ArrayList<>(hints.mutations());
         record.add(new Mutation.PromiseFence(p, purgedFence));
         if (holds) {
+            // Only an owner takes over the purged fence; 0 leaves it as it is.
             record.add(new Mutation.QuarantinePartition(p, owns ? purgedFence : 0));
             record.addAll(minted);
         } else if (owns) {
+            // A purge without keys only raises the purged fence.
             record.add(new Mutation.Purge(p, purgedFence, List.of()));
         }
         fences.quarantining(p, purgedFence);
@@ -300,7 +317,7 @@ final class FenceJournal {
         if (!purgeStore.isWritable()) {
             return false;
         }
-        PurgeStore.HintDrops hints = purgeStore.hintDrops(p, PurgeFences.HIGHEST, false);
+        PurgeStore.HintDrops hints = purgeStore.hintDrops(p, PurgeFences.HIGHEST, /* keepOwnVersions= */ false);
         if (!hints.complete()) {
             dropHintsFirst(p, hints, out);
             return true;

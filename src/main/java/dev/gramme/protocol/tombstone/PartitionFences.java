@@ -9,11 +9,17 @@ import java.util.TreeMap;
 
 /**
  * Implements {@link PurgeFences} for one loop. The rest of the data plane reads the fences here;
- * {@link PurgeParticipant}, {@link FenceJournal} and {@link FenceDiscovery} move them. The package description explains
- * the current, the promised and the purged fence.
+ * {@link PurgeParticipant}, {@link FenceJournal} and {@link FenceDiscovery} move them. A <i>fence</i> is a number that
+ * grows with each purge of a partition's tombstones, and a node has three for each partition:
+ *
+ * <ul>
+ *   <li>The <i>current</i> fence goes with the requests that it begins.
+ *   <li>The <i>promised</i> fence says that it keeps no older hint, and accepts none.
+ *   <li>The <i>purged</i> fence is that of its last purge as an owner. It merges no older state.
+ * </ul>
  *
  * <p>Promised fences are on the disk. A current fence above the promised one is only in memory, and a restart falls
- * back to the promise.
+ * back to the promise. The package description explains the protocol.
  */
 public final class PartitionFences implements PurgeFences {
     /** The promises of this node for one partition, and the limits of what it accepts there. */
@@ -24,8 +30,10 @@ public final class PartitionFences implements PurgeFences {
         long promised;
         /** The promised fence on the disk. */
         long stored;
-        /** The highest promise that was not for an internal purge. */
+
+        /** The highest promise for a purge that may remove clients' data. Older backups are refused. */
         long restore;
+
         /** The fence below which data is being set aside, by a record that also promises it; 0 if there is none. */
         long quarantining;
         /**
@@ -113,8 +121,12 @@ public final class PartitionFences implements PurgeFences {
     }
 
     /**
-     * A fence exists only after all owners have confirmed. So a node that does not own the partition adopts it at once.
-     * An owner waits until it is asked, because it may have lost what it confirmed.
+     * Takes note of another node's fences, each 0 if unknown. A purged fence above this node's promise reveals a missed
+     * purge, to which {@link FenceJournal} reacts.
+     *
+     * <p>A fence exists only after all owners have confirmed the keys of its purge. So a node that does not own the
+     * partition adopts a higher current fence at once. An owner waits until the purge's leader asks it, because it may
+     * have lost what it confirmed.
      */
     @Override
     public void observe(int partition, long fence, long purgedFence) {
@@ -148,6 +160,7 @@ public final class PartitionFences implements PurgeFences {
         return taken;
     }
 
+    /** Raises the current fence, without promising it yet. */
     void adopt(int partition, long fence) {
         State state = states[partition];
         state.adopted = Math.max(state.adopted, fence);
@@ -181,7 +194,7 @@ public final class PartitionFences implements PurgeFences {
     void quarantineFinished(int partition, long fence, boolean durable) {
         states[partition].quarantining = 0;
         if (durable) {
-            promiseStarted(partition, fence, false);
+            promiseStarted(partition, fence, /* isInternal= */ false);
             promiseStored(partition, fence);
         }
     }

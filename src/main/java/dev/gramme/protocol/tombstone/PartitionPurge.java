@@ -98,7 +98,7 @@ final class PartitionPurge {
         }
     }
 
-    /** Whether the round has time left, among the same nodes. */
+    /** Whether the round has time left, and the nodes that must take part are still those with which it began. */
     boolean mayGoOn(ClusterView view, long nowNanos) {
         return round != null && PurgeRoundNodes.hash(view) == round.participantsHash && nowNanos - deadlineNanos < 0;
     }

@@ -29,6 +29,11 @@ import java.util.TreeMap;
  * </ol>
  *
  * <p>Promises and purges are answered only when {@link FenceJournal} has made them durable. Not thread-safe.
+ *
+ * <p>A <i>fence</i> is a number that grows with each purge of a partition. Once this node has <i>adopted</i> it, new
+ * requests carry it; by <i>promising</i> it, the node guarantees that it keeps nothing older except as an owner. The
+ * leader repeats its requests, so one that can't be served now may go unanswered. {@code NOT_OWNER} is the general
+ * refusal. In a round, a request's {@code ring()} is the hash of the nodes that take part.
  */
 final class PurgeParticipant {
     /** Sends a reply to another node, or to the round that this node leads. */
@@ -73,6 +78,7 @@ final class PurgeParticipant {
     void handle(NodeId from, PurgeRequest request, long runId, EventContext event) {
         switch (request) {
             case PurgeRequest.Ask ask -> {
+                // Without keys, the request only asks for fences, which even a node that does not purge tells.
                 boolean takesPart = !limits.isOff() || ask.keys().isEmpty();
                 sender.send(
                         from,
@@ -141,13 +147,15 @@ final class PurgeParticipant {
             sender.send(from, promiseReply(raise, ReplicaStatus.NOT_OWNER, 0));
             return;
         }
-        fences.observe(partition, 0, raise.purgedFence());
+        fences.observe(partition, /* fence= */ 0, raise.purgedFence());
         boolean owner = view.topology().settled().owns(self, partition);
         if (fences.isUnpromised(partition, raise.purgedFence())
                 || (owner && (raise.runId() != runId || purgeStore.isIncomplete(partition)))) {
-            // This node may have lost what it confirmed.
+            // This node has missed an earlier purge. Or it is an owner that has restarted or lost data since it
+            // confirmed the keys, and may no longer hold them.
             sender.send(from, promiseReply(raise, ReplicaStatus.NOT_OWNER, 0));
         } else if (raise.fence() < fences.fence(partition)) {
+            // This node already uses a higher fence. Naming it makes the leader give up the round.
             sender.send(from, promiseReply(raise, ReplicaStatus.OK, fences.fence(partition)));
         } else {
             fences.adopt(partition, raise.fence());
@@ -156,7 +164,7 @@ final class PurgeParticipant {
     }
 
     private static PurgeReply.Done promiseReply(PurgeRequest.Raise raise, ReplicaStatus status, long fence) {
-        return new PurgeReply.Done(raise.id(), status, fence, false);
+        return new PurgeReply.Done(raise.id(), status, fence, /* committed= */ false);
     }
 
     /**
@@ -179,6 +187,7 @@ final class PurgeParticipant {
     private void promise(Awaited asked, boolean owner, Effects out) {
         PurgeRequest.Raise raise = asked.raise;
         int partition = raise.partition();
+        // A repeated request: the promise is on the disk already.
         if (!fences.isUnpromised(partition, raise.fence())) {
             sender.send(asked.from, promiseReply(raise, ReplicaStatus.OK, raise.fence()));
             return;
@@ -204,6 +213,7 @@ final class PurgeParticipant {
             return;
         }
         participantHashes.put(partition, commit.ring());
+        // If this node never promised the fence, it has missed a purge. It then sets its data aside instead of purging.
         fences.observe(partition, 0, commit.fence());
         if (journal.isWriting(partition) || fences.isUnpromised(partition, commit.fence())) {
             return;

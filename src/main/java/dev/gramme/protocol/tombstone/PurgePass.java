@@ -38,6 +38,7 @@ final class PurgePass {
     private long nextScanNanos;
     private boolean started;
 
+    /** True from the start of a read until {@link #takePage} has taken its result. */
     private boolean isReading;
 
     /** The page that has been read, until a tick hands it to its round. */
@@ -90,7 +91,10 @@ final class PurgePass {
         partition = Math.min(partition, first);
     }
 
-    /** Reads the next page. Returns whether there may be another one to read in this event. */
+    /**
+     * Starts to read the next page, or takes the one that has been read. Returns whether there may be another one to
+     * read in this event.
+     */
     private boolean scan(PurgeRounds rounds, EventContext event) {
         if (!rounds.canLead(event.cluster().view())) {
             pagesWithoutKeys = QUIET_PAGES;
@@ -103,6 +107,7 @@ final class PurgePass {
         }
         PartitionPurge next = next(rounds, settled);
         if (next == null) {
+            // The pass is complete when every partition has been begun and read to its end.
             if (partition >= settled.partitions() && rounds.areAllRead()) {
                 partition = loop;
                 pagesWithoutKeys = QUIET_PAGES;

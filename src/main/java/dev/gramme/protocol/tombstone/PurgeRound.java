@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The round is kept in memory only. Each step relies on facts that stay true, so a round may stop anywhere, and each
  * request may be lost, duplicated or repeated.
+ *
+ * <p>A <i>fence</i> is a number that grows with each purge. A node that promises it keeps no older hint or request, so
+ * no old copy of the keys can return.
  */
 final class PurgeRound {
     /** The most keys in a round; they fit into one message. */
@@ -62,7 +65,10 @@ final class PurgeRound {
 
     private final List<NodeId> owners;
     private final SortedSet<NodeId> members;
+
+    /** Each owner's first answer: the keys that it confirms, by their index in {@link #keys}, and its run id. */
     private final SortedMap<NodeId, PurgeReply.Keys> confirmed = new TreeMap<>();
+
     /** Members that have finished the current step. */
     private final SortedSet<NodeId> finished = new TreeSet<>();
 
@@ -72,13 +78,21 @@ final class PurgeRound {
     /** The members that had not answered when the leader abandoned the round. */
     private List<NodeId> silent = List.of();
 
+    /** At first the proposed keys; after {@code CONFIRMING}, only those that all owners have confirmed. */
     private List<KeyDigest> keys;
+
     private final long latestMillis;
     private final boolean isInternal;
     private final ClusterView view;
     private Step step = Step.CONFIRMING;
+
+    /** The highest fence that any node has named. The new one must exceed it. */
     private long highestFence;
+
+    /** The highest fence of an earlier purge at any owner. It lets a member notice that it has missed one. */
     private long purgedFence;
+
+    /** The fence of this round; 0 until the keys are confirmed. */
     private long fence;
 
     /**
@@ -194,6 +208,7 @@ final class PurgeRound {
             giveUp();
             return false;
         }
+        // A node that is no owner has nothing to confirm. Even its refusal shows that it is up and can answer.
         if (!owners.contains(from)) {
             finished.add(from);
             return chooseFenceIfConfirmed();
@@ -248,6 +263,7 @@ final class PurgeRound {
             return false;
         }
         highestFence = Math.max(highestFence, done.fence());
+        // A member that names another fence already uses a higher one, from another round.
         if (done.status() != ReplicaStatus.OK || done.fence() != fence) {
             giveUp();
             return false;
@@ -259,6 +275,7 @@ final class PurgeRound {
         if (step == Step.COMMITTING) {
             step = Step.COMMITTED;
         } else if (step == Step.OWNERS_PROMISING && !finished.containsAll(members)) {
+            // The owners stay in the finished set, so that only the other members are asked.
             step = Step.OTHERS_PROMISING;
         } else {
             step = Step.COMMITTING;

@@ -35,13 +35,18 @@ final class PurgeRounds {
     private final PurgeRound.RequestSender sender;
     private final PurgePass pass;
 
-    /** The partitions that are being purged. */
-    private final List<PartitionPurge> begun = new ArrayList<>();
     /**
-     * By partition, the highest fence seen at any member. Each round adds a second, so one number for all partitions
-     * would run ahead of the clock, and outdate backups early. Used only for lookups.
+     * The partitions that are being purged. Each is either in a round, or has none and waits for its next page of keys.
+     */
+    private final List<PartitionPurge> begun = new ArrayList<>();
+
+    /**
+     * By partition, the highest purge fence seen at any member. A fence begins with a time in seconds, and each round
+     * adds at least one. So one number for all partitions would run ahead of the clock, and outdate backups early. Used
+     * only for lookups.
      */
     private final Map<Integer, Long> highestFences = new HashMap<>();
+
     /** The members that the log has reported as not purging. */
     private final SortedSet<NodeId> notPurging = new TreeSet<>();
 
@@ -63,6 +68,7 @@ final class PurgeRounds {
         ClusterView view = event.cluster().view();
         for (PartitionPurge each : List.copyOf(begun)) {
             PurgeRound round = each.round();
+            // The end of an earlier round in this loop may have removed this partition too.
             if (round != null && begun.contains(each)) {
                 if (!canLead(view) || !each.mayGoOn(view, event.nanos())) {
                     round.abandon();
@@ -96,6 +102,7 @@ final class PurgeRounds {
                 && settled.memberIds().stream().allMatch(member -> member.equals(self) || view.isReadable(member));
     }
 
+    /** Whether this node is the partition's first owner, and has lost none of its data. */
     boolean leads(int which, Ring settled) {
         return TombstonePurge.isLeader(self, which, settled) && !purgeStore.isIncomplete(which);
     }
@@ -155,6 +162,10 @@ final class PurgeRounds {
         }
     }
 
+    /**
+     * Reports a round that has ended. After a commit, the partition goes on with its next page. After a failure, it is
+     * left for a later pass.
+     */
     private void endIfOver(PartitionPurge purge, EventContext event) {
         PurgeRound round = purge.round();
         if (round == null || !round.isOver()) {

@@ -60,6 +60,7 @@ final class RecentDeletePurge {
             return;
         }
         for (int i = 0; i < ROUNDS_PER_TICK && !isPaused; i++) {
+            // A partition is due when its oldest delete has been old enough for half the pause between two passes.
             int next = deletes.next(before - limits.passGapMillis() / 2, which -> !rounds.isBegun(which));
             isWaiting = next >= 0 && rounds.canLead(view);
             // One place stays free for the pass.
@@ -75,6 +76,7 @@ final class RecentDeletePurge {
         }
     }
 
+    /** Returns false while {@link #keys} are being loaded. If no round can begin, the keys are left to a pass. */
     private boolean startRoundIfLoaded(EventContext event) {
         if (!load.poll(keys, event)) {
             return false;

@@ -45,10 +45,16 @@ public final class TombstonePurge {
     private final ArrayDeque<PurgeReply> ownReplies = new ArrayDeque<>();
 
     private final ArrayDeque<PurgeRequest> ownRequests = new ArrayDeque<>();
+
+    /** The topology that the parts were last told of; null before the first event. */
     private @Nullable Topology topology;
+
     /** The event that is being handled. */
     private @Nullable EventContext current;
 
+    /**
+     * Differs in each run of the process, so that a restart in the middle of a round is noticed; 0 until first used.
+     */
     private long runId;
 
     public TombstonePurge(
@@ -82,7 +88,10 @@ public final class TombstonePurge {
         return recentDeletes.isWaiting() || (pass.isFindingKeys() && rounds.hasRoom());
     }
 
-    /** Whether this loop knows all the fences that the node must know before it reports itself prepared. */
+    /**
+     * Whether this loop has learned from the other owners which tombstones they have purged. During a ring change, the
+     * node must not report itself prepared before that.
+     */
     public boolean knowsFences() {
         return discovery.isKnown();
     }
@@ -115,6 +124,10 @@ public final class TombstonePurge {
         return Objects.requireNonNull(current, "a purge message can only be sent while an event is handled");
     }
 
+    /**
+     * Runs a step, and then delivers this node's messages to itself. Every entry point that may send a message must go
+     * through here, because the parts send through {@link #current}. Calls must not be nested.
+     */
     private void run(EventContext event, Runnable step) {
         current = event;
         if (runId == 0) {

@@ -126,7 +126,10 @@ public final class Coordinator {
         operations.together(() -> inBundles(start));
     }
 
-    /** Runs a step in which the puts of a batch may begin here, or go on to another node. */
+    /**
+     * Runs a step in which the puts of a batch may begin here, or go on to another node. During the step, a peer has
+     * room for all of their messages or for none, and the memory of their states is limited as a whole.
+     */
     private void inBundles(Runnable step) {
         context.latency().together(() -> context.bundleSizes().together(step));
     }
@@ -152,7 +155,8 @@ public final class Coordinator {
         } else if (isBestHere) {
             refusal = begin(request, event, context);
         } else {
-            // The client gets this answer only if forwarding yields no better one.
+            // Not a real refusal: it leads to forwarding below, and the client gets it only if that yields no better
+            // answer.
             refusal = ForwardedPut.UNREACHABLE;
         }
         if (refusal == null) {
@@ -169,7 +173,7 @@ public final class Coordinator {
     private static PutOutcome.@Nullable Failed begin(
             PutRequest request, EventContext event, CoordinatorContext context) {
         return request.isStrong()
-                ? context.proposer().propose(request, false, event, context)
+                ? context.proposer().propose(request, /* mayHaveActed= */ false, event, context)
                 : context.sharedVersions().start(request, event, context);
     }
 
@@ -211,6 +215,7 @@ public final class Coordinator {
 
     private void coordinateHere(PutRequest request, EventContext event) {
         PutOutcome.Failed refusal = Admission.refusal(request, event.cluster());
+        // A read of a strong key is forwarded like a put. It needs no round of votes if the owners' states agree.
         if (request.isRead() && context.proposer().look(request, event, context)) {
             return;
         }
@@ -298,7 +303,7 @@ public final class Coordinator {
         return operations.isAnyOlderThan(partition, fence);
     }
 
-    /** See {@link Proposer#pace}. */
+    /** Slows down the writes to a strong bucket whose change history has fallen behind: see {@link Proposer#pace}. */
     public void pace(ShardMessage.Pace pace, EventContext event) {
         context.proposer().pace(pace, event, context);
     }

@@ -40,13 +40,20 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>This class makes the decisions. {@link ReplicaReader} sends the requests, {@link ReadAttempts} keeps the answers,
  * {@link GetSchedule} has the timers, and {@link ReadRepair} does the last step.
+ *
+ * <p>Tombstones may be purged while the get runs. Each answer therefore carries a <i>fence</i>, a number that grows
+ * with each purge. An answer from before a known purge is discarded, and the result and the repair carry the lowest
+ * fence of the answers that were used.
  */
 public final class GetOperation extends Operation {
     /** How long an answered get waits for the other replicas it has asked, to repair them. */
     static final int LINGER_MILLIS = 1_000;
 
     private final GetRequest request;
+
+    /** Charges the merged state to the request's memory. It is also the request's requester, around the real client. */
     private final ReservedRead memory;
+
     private final CoordinatorContext context;
     private final ReplicaReader replicas;
     private final ReadAttempts attempts;
@@ -55,7 +62,9 @@ public final class GetOperation extends Operation {
     /** The client's deadline; after the answer, the end of the wait for replicas to repair. */
     private long deadlineNanos;
 
+    /** Set when nothing is left to do. That may be later than {@link #isAnswered}, because of read repair. */
     private boolean isFinished;
+
     private boolean isAnswered;
 
     private GetOperation(
@@ -135,6 +144,7 @@ public final class GetOperation extends Operation {
         armHedge(event);
     }
 
+    /** Sets when to ask one more replica. A fallback is asked only when the owners have had time to answer. */
     private void armHedge(EventContext event) {
         if (replicas.isAnyLeft()) {
             long capNanos = context.limits().hedgeCapMillis() * EventContext.NANOS_PER_MILLI;
@@ -163,6 +173,7 @@ public final class GetOperation extends Operation {
         }
     }
 
+    /** A large answer is still arriving, so hedges and repeated requests wait. */
     @Override
     public void progressed(NodeId node, EventContext event) {
         schedule.postpone(event.nanos());
@@ -212,6 +223,8 @@ public final class GetOperation extends Operation {
             repeat(event);
         }
         if (schedule.isHedgeDue(event.nanos())) {
+            // Hedges are rationed, except for a get that is already late. Either way, the time for which the silent
+            // replicas have kept it waiting goes into their latency, so that later gets prefer others.
             if (!replicas.isAnyLeft()) {
                 attempts.measureSilent(event.nanos());
             } else if (schedule.isLate(event.nanos()) || context.hedges().take()) {
@@ -235,6 +248,7 @@ public final class GetOperation extends Operation {
         schedule.repeated(event.nanos());
     }
 
+    /** Answers the client if the get is decided, and finishes once it is answered and no replica is silent. */
     private void answerIfDecided(EventContext event) {
         GetTracker tracker = attempts.tracker();
         if (!isAnswered) {
@@ -270,6 +284,7 @@ public final class GetOperation extends Operation {
         deadlineNanos = Math.min(deadlineNanos, event.nanosIn(LINGER_MILLIS));
         VersionSet merged = attempts.result();
         long wallMillis = event.now().wallMillis();
+        // Apply the bucket's conflict policy, which may reduce the siblings to one value.
         VersionSet resolved = DocumentState.resolve(merged, event.cluster().policy(request.key()), wallMillis);
         if (resolved.unexpired(wallMillis).values().size() > 1) {
             event.out().count(MetricEvent.GET_SIBLINGS_RETURNED);

@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * <p>An answer from an incomplete partition does not count towards R, but its state is merged. An answer that is older
  * than a known purge of tombstones does not count at all, even if it came before this node heard of the purge: it may
  * hold a value that was deleted.
+ *
+ * <p>A <i>fence</i> is a number that grows with each purge. An answer is older than a purge if its fence is lower.
  */
 final class ReadAttempts {
     private final int partition;
@@ -117,6 +119,7 @@ final class ReadAttempts {
         }
     }
 
+    /** Adds the attempt's answer to the tracker. An answer from before the last known purge becomes a refusal. */
     private void count(ReadAttempt attempt, EventContext event) {
         if (attempt.isMerged() && attempt.fence < purgedFence) {
             event.out().count(MetricEvent.OUTDATED_ANSWER_PASSED_OVER);
@@ -136,7 +139,7 @@ final class ReadAttempts {
      * @return whether an answer that had counted was discarded
      */
     boolean purged(long fence, EventContext event) {
-        event.cluster().purgeFences().observe(partition, 0, fence);
+        event.cluster().purgeFences().observe(partition, /* fence= */ 0, /* purgedFence= */ fence);
         if (fence <= purgedFence) {
             return false;
         }
@@ -146,6 +149,7 @@ final class ReadAttempts {
             isAnyOutdated |= attempt.isMerged() && attempt.fence < fence;
         }
         if (isAnyOutdated) {
+            // A merge can't be undone, so count and merge all answers again.
             tracker = GetTracker.waitingFor(tracker.needed());
             for (ReadAttempt attempt : all) {
                 tracker = tracker.withAsked();
@@ -185,6 +189,7 @@ final class ReadAttempts {
         }
     }
 
+    /** Takes the unanswered requests off the count of messages in flight. Call this once, when the get ends. */
     void release() {
         for (ReadAttempt attempt : all) {
             if (attempt.isWaiting()) {

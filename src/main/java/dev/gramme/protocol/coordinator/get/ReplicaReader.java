@@ -107,6 +107,7 @@ final class ReplicaReader {
         if (own != null && ownDigest == 0) {
             ownDigest = context.local().digestOf(partition, own.state());
         }
+        // A strict get names its ring, so that a node that is no owner in that ring refuses. 0 skips the check.
         long ring = event.cluster().strictRing(request.strictRing(), node);
         event.out().send(node, new Message.ReplicaGet(id, request.key(), ownDigest, ring), request.deadlineNanos());
     }

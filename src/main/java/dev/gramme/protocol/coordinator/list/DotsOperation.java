@@ -41,13 +41,14 @@ public final class DotsOperation extends Operation {
     private boolean answered;
 
     private DotsOperation(long client, ListCommand.Dots command, EventContext event, CoordinatorContext context) {
+        // The highest fence means that no purge of tombstones waits for this operation, which writes nothing.
         super(event.out().nextId(RequestOrigin.COORDINATOR), command.partition(), PurgeFences.HIGHEST);
         this.client = client;
         this.context = context;
     }
 
     public static void start(long client, ListCommand.Dots command, EventContext event, CoordinatorContext context) {
-        GetOutcome.Failed refusal = Admission.refusal(1, Quorum.SLOPPY, event, context);
+        GetOutcome.Failed refusal = Admission.refusal(/* needed= */ 1, Quorum.SLOPPY, event, context);
         String objection = event.cluster().view().objectionTo("a background delete", Formats.LAST_DOTS);
         if (refusal == null && !objection.isEmpty()) {
             refusal = new GetOutcome.Failed(Failure.UNAVAILABLE, objection);

@@ -52,7 +52,10 @@ public final class ListOperation extends Operation {
     private final CoordinatorContext context;
     private final int needed;
     private final boolean strict;
+
+    /** For a strict listing, the version of the ring in which those that answer must be owners; else 0. */
     private final long strictRing;
+
     private final List<NodeId> candidates;
     private final long deadlineNanos;
 
@@ -65,11 +68,17 @@ public final class ListOperation extends Operation {
     /** The pages of owners that may have lost part of the partition. */
     private final List<ListReply> incomplete = new ArrayList<>();
 
+    /**
+     * Whether an owner has answered {@code OVERLOADED}, which here means that it is still building its index of keys.
+     */
     private boolean isAnyBuildingIndex;
+
     /** True during the call for this node's own page, which may call back before it returns. */
     private boolean isCallingOwnReplica;
 
+    /** How long to wait for silent owners before asking again. It doubles each time. */
     private long patienceNanos;
+
     private long askAgainNanos;
 
     /** Null while pages are being collected; set when they have been merged. */
@@ -78,7 +87,8 @@ public final class ListOperation extends Operation {
     private boolean isAnswered;
 
     private ListOperation(long client, ListPlan.Admitted plan, EventContext event, CoordinatorContext context) {
-        // A page is never written anywhere, so no purge has to wait for it. The gets have fences of their own.
+        // A purge of tombstones waits for the requests with a lower fence, so the highest one holds up no purge. That
+        // is safe because a page is never written anywhere. The gets have fences of their own.
         super(event.out().nextId(RequestOrigin.COORDINATOR), plan.command().partition(), PurgeFences.HIGHEST);
         this.client = client;
         this.command = plan.command();
@@ -159,6 +169,10 @@ public final class ListOperation extends Operation {
         }
     }
 
+    /**
+     * Takes this node's own page. If it comes at once, the caller of {@link #ask} carries on. If it comes in a later
+     * event, this method must take the next step and call {@code stepped}, as the coordinator does after a reply.
+     */
     private void ownPageRead(ListReply reply, EventContext event) {
         if (isCallingOwnReplica) {
             waiting.remove(context.self());
@@ -221,6 +235,10 @@ public final class ListOperation extends Operation {
         }
     }
 
+    /**
+     * Merges the pages once R of them count. If every candidate has been asked, it also stops waiting when none is
+     * silent, or when the listing may settle for fewer pages and only suspects are silent.
+     */
     private void mergeIfEnough(EventContext event) {
         if (reads != null || isAnswered) {
             return;
@@ -233,6 +251,7 @@ public final class ListOperation extends Operation {
         }
     }
 
+    /** A sloppy listing may do with fewer than R pages if it has at least one, and is not waiting for its own. */
     private boolean maySettleForFewerPages() {
         return !strict && !waiting.contains(context.self()) && complete.size() + incomplete.size() > 0;
     }
@@ -278,6 +297,7 @@ public final class ListOperation extends Operation {
             answer(new ListOutcome.Failed(Failure.OVERLOADED, GetOutcome.NO_MEMORY.detail()), event);
             return;
         }
+        // After half of the remaining time no further get begins, so that a shorter page still arrives in time.
         long halfTimeNanos = event.nanos() + (deadlineNanos - event.nanos()) / 2;
         ListedKeyGetter getter = new ListedKeyGetter(this, keys, oldestFence, context);
         reads = new ListedKeyReads(merged, keys.values(), keys.memory(), halfTimeNanos, getter);
@@ -312,7 +332,10 @@ public final class ListOperation extends Operation {
         }
     }
 
-    /** Asks one more owner, and the silent ones again: a message may be lost. */
+    /**
+     * Asks one more owner, and the silent ones again, because a message may be lost. If only suspects are left to ask,
+     * or none, a listing that may settle for fewer pages does that instead.
+     */
     private void askAgain(EventContext event) {
         boolean isOnlySilentLeft = next == candidates.size();
         if (maySettleForFewerPages()

@@ -38,7 +38,9 @@ final class ListedKeyReads {
      */
     private final Reservation readAheadMemory;
 
+    /** Limits the gets in flight by the sizes of the values seen so far. */
     private final ReadWindow window = new ReadWindow();
+
     /** By position in the page: keys of which a get has found no value. */
     private final BitSet withoutValue = new BitSet();
     /** By position in the page, what the gets have found, if the client wants that. */
@@ -47,11 +49,18 @@ final class ListedKeyReads {
     /** The position at which the page ends at the latest. */
     private int end;
 
+    /** The position of the first key that has not been looked at. */
     private int next;
+
     private int inFlight;
     private long valueBytes;
+
+    /** True during {@link #startGets}, which a get that is answered at once calls again. */
     private boolean isStarting;
+
+    /** Whether no further get will begin, because the page is done or ends early. */
     private boolean hasStartedAll;
+
     private GetOutcome.@Nullable Failed failure;
 
     ListedKeyReads(KeyPage page, boolean withValues, Reservation memory, long untilNanos, ListedKeyGetter getter) {
@@ -79,6 +88,7 @@ final class ListedKeyReads {
         while (inFlight < (withValues ? window.size(MAX_IN_FLIGHT) : MAX_IN_FLIGHT) && isMoreWanted(event)) {
             int position = next++;
             KeyPage.ListedKey key = page.keys().get(position);
+            // A key is certain if all pages agree that it has a value. Its name can be listed without a get.
             if (withValues || !key.certain()) {
                 inFlight++;
                 startGet(position, key, then, event);
@@ -108,6 +118,7 @@ final class ListedKeyReads {
         getter.get(key, ofKey, requester, event);
     }
 
+    /** Whether to go on with the next key. The first one ignores the limits, so that every page makes progress. */
     private boolean isMoreWanted(EventContext event) {
         return failure == null
                 && next < end

@@ -38,6 +38,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Two coordinators may both write the put. That is safe: their versions bear the same idempotency key and collapse
  * into one. So this node also tries the next candidate when a coordinator answers that the outcome is indeterminate.
  * The client hears "failed" only if no candidate can have written anything: each refused the put, or was never reached.
+ *
+ * <p>Requests for <i>strong</i> keys, even reads, are forwarded in the same way. Their coordinator is called the
+ * proposer, and needs a majority of the owners. A <i>record</i> is a value with a sort key; the records of one batch
+ * are separate puts that must all reach the same coordinator.
  */
 public final class ForwardedPut extends Operation {
     public static final PutOutcome.Failed UNREACHABLE =
@@ -49,14 +53,18 @@ public final class ForwardedPut extends Operation {
     /** Candidates that have the put and have not answered. */
     private final List<NodeId> silent = new ArrayList<>(2);
 
+    /** Candidates that were sent the put, and this node if it has tried to coordinate it. None is tried twice. */
     private final List<NodeId> tried = new ArrayList<>(2);
+
     /**
      * After this time a write to a strong key goes to no further candidate, because the key may have forgotten that it
      * has applied an earlier copy: see {@link Proposer#FRESH_MILLIS}. Other puts have no such limit.
      */
     private final long freshUntilNanos;
 
+    /** Set by a refusal that {@linkplain #isFinal is final}. The silent candidates are still waited for. */
     private boolean hasFinalRefusal;
+
     /** When the next candidate is tried; {@link #NEVER} if there was none left to try. */
     private long retryNanos = NEVER;
     /** The client's answer if every candidate refuses or can't be reached. */
@@ -109,6 +117,10 @@ public final class ForwardedPut extends Operation {
         tryNext(ReplicaSelector.coordinators(request, event.cluster(), context.self()), event);
     }
 
+    /**
+     * Gives the put to the first candidate that has not had it and has room for another message. If there is none,
+     * answers the client, unless a silent candidate may still reply.
+     */
     private void tryNext(List<NodeId> candidates, EventContext event) {
         retryNanos = NEVER;
 
@@ -136,8 +148,10 @@ public final class ForwardedPut extends Operation {
         }
     }
 
+    /** Coordinates the put at this node. Returns null if it has begun; else why nothing was written. */
     private PutOutcome.@Nullable Failed startHere(EventContext event) {
         if (request.isStrong()) {
+            // The flag tells the proposer that another owner may have applied the write already.
             return context.proposer().propose(request, !silent.isEmpty() || indeterminate != null, event, context);
         }
         // The table must not fill up between two records of a batch.
@@ -185,6 +199,7 @@ public final class ForwardedPut extends Operation {
         long leftMillis = Math.max(1, (request.deadlineNanos() - event.nanos()) / EventContext.NANOS_PER_MILLI);
         long crossSiteMillis = crossSiteMillis(candidate, event.cluster().sites());
         long underLoadMillis = context.latency().congestion().patienceMillis(event.nanos());
+        // Wait longer under load, but leave half of the remaining time for the next candidate.
         long waitMillis = Math.min(leftMillis / 2, Math.max(patienceMillis(), underLoadMillis) + crossSiteMillis);
         // A strong write always waits for the round trips between sites, however short its timeout. Trying the next
         // candidate sooner would only make each owner a proposer, and stall other clients too.
@@ -193,17 +208,23 @@ public final class ForwardedPut extends Operation {
         silent.add(candidate);
         context.latency().sent(candidate);
         PutCommand rest = command.withTimeoutMillis((int) leftMillis);
+        // The candidate does not carry out the put if it has restarted since (another run id), or has purged tombstones
+        // since the put began (a higher fence). In both cases a late copy could bring back a deleted value.
         long runId = event.cluster().view().runId(candidate);
         event.out().send(candidate, new Message.CoordinatePut(id, rest, fence, runId), lastSendNanos());
     }
 
-    /** A strong write must not wait in a queue until its key has forgotten an earlier copy. */
+    /**
+     * Returns when the message is dropped if it is still queued. A strong write must not wait there until its key has
+     * forgotten an earlier copy. A {@code Repeatable} action is safe to apply twice, so it has only its deadline.
+     */
     private long lastSendNanos() {
         return command.action() instanceof Action.Repeatable
                 ? request.deadlineNanos()
                 : Math.min(request.deadlineNanos(), freshUntilNanos);
     }
 
+    /** A large put is still advancing at {@code node} or on the way there, so the next candidate is tried later. */
     @Override
     public void progressed(NodeId node, EventContext event) {
         if (silent.contains(node)) {
@@ -302,6 +323,7 @@ public final class ForwardedPut extends Operation {
         }
     }
 
+    /** Tries the next candidate at once if all silent ones are suspected or down, or if none was left before. */
     @Override
     public void viewChanged(EventContext event) {
         boolean hasRunOutOfCandidates = retryNanos == NEVER;

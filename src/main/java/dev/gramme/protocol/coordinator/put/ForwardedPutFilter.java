@@ -58,7 +58,10 @@ public final class ForwardedPutFilter {
         return refusesPreviousRun(from, message, event) || refusesOutdated(from, message, event);
     }
 
-    /** The earlier run may have written the put or refused it. This run can't know, so it reports neither. */
+    /**
+     * A run lasts from the start of a process to its end; id 0 means that the sender names none. The earlier run may
+     * have written the put or refused it. This run can't know, so it answers that the outcome is indeterminate.
+     */
     private boolean refusesPreviousRun(NodeId from, Message.CoordinatePut message, EventContext event) {
         if (message.runId() == 0 || message.runId() == event.cluster().view().runId(self)) {
             return false;
@@ -74,11 +77,14 @@ public final class ForwardedPutFilter {
         return true;
     }
 
-    /** While the message was on its way, the value may have been written by another node, deleted and purged. */
+    /**
+     * Refuses a put whose fence, a number that grows with each purge of tombstones, is lower than this node accepts.
+     * While the message was on its way, the value may have been written by another node, deleted and purged.
+     */
     private boolean refusesOutdated(NodeId from, Message.CoordinatePut message, EventContext event) {
         int partition = event.cluster().partitionOf(message.key());
         PurgeFences fences = event.cluster().purgeFences();
-        fences.observe(partition, message.fence(), 0);
+        fences.observe(partition, message.fence(), /* purgedFence= */ 0);
         long minimum = event.cluster().owns(self, partition)
                 ? fences.minimumMergeFence(partition)
                 : fences.minimumHintFence(partition);

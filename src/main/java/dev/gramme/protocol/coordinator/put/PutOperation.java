@@ -38,19 +38,40 @@ import org.jspecify.annotations.Nullable;
  *       and {@link PutVerdict} whether the client can have its answer.
  * </ol>
  *
- * <p>The operation outlives its answer: it ends when each owner has the version or some node keeps a hint for it.
+ * <p>The operation outlives its answer: it ends at the deadline, or as soon as each owner has the version or some
+ * node keeps a hint for it.
+ *
+ * <p>An attempt is {@code PLANNED} until it is sent, and then {@code WAITING}. It ends as {@code STORED}, as
+ * {@code REFUSED}, or as {@code FORMER_OWNER} if a ring change has made its copy unnecessary. In two further states the
+ * plan no longer relies on it and looks for a fallback, although it may still succeed:
+ *
+ * <ul>
+ *   <li>{@code LATE}: the request is in flight without a timer, because it has timed out, its node is suspected or
+ *       down, or it is a retry.
+ *   <li>{@code NOT_YET}: the node can't take the version or can't be reached for the moment. The request is repeated
+ *       after a backoff, unless the client has its answer by then.
+ * </ul>
+ *
+ * <p>All methods run on the key's loop, one at a time. Each event must end with {@code operations().stepped(this)},
+ * which sets the timer or removes the finished operation. The caller does that for the callbacks of {@link Operation};
+ * {@link #begin} and {@link #writeEnded} must do it themselves.
  */
 final class PutOperation extends Operation implements WriteWaiter {
     private final PutRequest request;
     private final WritePlan plan;
+
+    /** The plan's own list, not a copy. {@code plan.update} appends to it, so never call that while iterating. */
     private final List<WriteAttempt> attempts;
+
     private final WriteResult.Written version;
     private final CoordinatorContext context;
     private final NodeId self;
     private final VersionSender sender;
     private final PutVerdict verdict;
 
+    /** Whether this node's write of the new version is durable. */
     private boolean isStoredHere;
+
     private boolean isAnswered;
     private boolean isPastDeadline;
 
@@ -67,6 +88,8 @@ final class PutOperation extends Operation implements WriteWaiter {
         this.version = version;
         this.context = context;
         this.self = context.self();
+        // A strict put (owners only, no fallbacks) names the ring whose owners it counts, so that a replica with a
+        // newer ring can refuse it. A sloppy put sends 0, which skips that check.
         long strictRing =
                 request.isStrict() ? event.cluster().view().topology().latest().version() : 0;
         this.sender = new VersionSender(this, request.key(), version.state(), strictRing, context);
@@ -82,6 +105,7 @@ final class PutOperation extends Operation implements WriteWaiter {
         NodeId self = context.self();
         ClusterView view = event.cluster().view();
         BucketProperties bucket = event.cluster().bucket(request.key().bucket());
+        // Some puts that need only one owner must still reach a second disk. This says where that copy may go.
         SecondCopy secondCopy = SecondCopy.of(request.quorum(), bucket);
         WritePlan plan = new WritePlan(
                 request.partition(),
@@ -92,16 +116,20 @@ final class PutOperation extends Operation implements WriteWaiter {
                 view,
                 context.latency());
         PutOutcome.Failed refusal = Admission.refusal(request, event, context);
+        // During a ring change, the old and the new owners each need their own W. Both numbers describe the set that
+        // falls short: how many nodes can be asked for it, and how many it needs.
         if (refusal == null && plan.tooFewNodes() instanceof Integer reachable) {
             refusal = Admission.tooFewNodes(request, reachable, plan.neededByLaggingSet(), event, context);
         }
         if (refusal != null) {
             return refusal;
         }
+        // The puts of one batch hold their states in memory at the same time, so their total size is limited.
         if (!context.bundleSizes().hasRoomFor(request.key())) {
             event.out().count(MetricEvent.REQUEST_REFUSED_OVERLOADED);
             return BundleSizes.FULL;
         }
+        // The owners for which this node keeps a hint. These hints go into the same write as the version.
         List<NodeId> hints = new ArrayList<>(0);
         for (WriteAttempt attempt : plan.attempts()) {
             if (attempt.isHint && attempt.node.equals(self)) {
@@ -126,21 +154,27 @@ final class PutOperation extends Operation implements WriteWaiter {
             event.out().count(MetricEvent.PUT_MADE_SIBLINGS);
         }
         event.out().await(version.token(), this);
+        // If this put changes a document without reading it first, later such changes now queue up behind it.
         context.sharedVersions().written(request);
         context.bundleSizes().written(request.write(), version.state());
         context.operations().add(this);
         for (WriteAttempt attempt : attempts) {
             if (attempt.node.equals(self)) {
+                // The write in start() has covered this attempt, so writeEnded() settles it.
                 attempt.id = version.token();
                 attempt.state = State.WAITING;
             } else {
+                // A node may be asked once for each owner. Only its first request can use this operation's id.
                 sender.ask(attempt, attempt == plan.firstAt(attempt.node), event);
             }
         }
         context.operations().stepped(this);
     }
 
-    /** Brings the plan up to date, asks the nodes that it adds, and answers the client if the put is decided. */
+    /**
+     * Brings the plan up to date, asks the nodes that it adds, and answers the client if the put is decided. It plans
+     * again if an attempt is refused at once, which happens when this node can't write a hint.
+     */
     private void step(EventContext event) {
         boolean isAnyRefused = true;
         while (isAnyRefused) {
@@ -156,6 +190,7 @@ final class PutOperation extends Operation implements WriteWaiter {
         answerIfDecided(event);
     }
 
+    /** Called when a write of this node, the version or a later hint, is durable or has failed. */
     @Override
     public void writeEnded(long token, ReplicaStatus status, EventContext event) {
         isStoredHere |= token == version.token() && status == ReplicaStatus.OK;
@@ -188,17 +223,24 @@ final class PutOperation extends Operation implements WriteWaiter {
     private State resultOf(Message.KeyReply reply, WriteAttempt attempt, EventContext event) {
         return switch (reply) {
             case Message.ReplicaPutReply put when put.status() == ReplicaStatus.OK -> State.STORED;
+            // During a ring change, the node may simply be ahead of this one or behind it.
             case Message.ReplicaPutReply put
             when put.status() == ReplicaStatus.NOT_OWNER ->
                 NonOwner.resultOf(
                         attempt, plan.quorums(), event.cluster().view().topology(), partition);
-            // A new owner does not know yet which tombstones were purged. It mostly knows within 50 ms.
+            // A fence is a number that grows with each purge of tombstones, and replicas refuse writes from before a
+            // purge. If the fence under which this put began is at least the replica's current and last purged one, the
+            // put is not too old. The replica is then a new owner that refuses writes until it has learned which
+            // tombstones were purged, usually within 50 ms.
             case Message.Outdated outdated
             when fence >= Math.max(outdated.fence(), outdated.purgedFence()) -> State.NOT_YET;
             default -> State.REFUSED;
         };
     }
 
+    /**
+     * A large request is still on its way to {@code node}, so its timer restarts. So does that of a forwarding node.
+     */
     @Override
     public void progressed(NodeId node, EventContext event) {
         for (WriteAttempt attempt : attempts) {
@@ -255,8 +297,10 @@ final class PutOperation extends Operation implements WriteWaiter {
                 continue;
             }
             if (attempt.state == State.WAITING) {
+                // Once the client has its answer, a slow node may get more time before a hint replaces it.
                 attempt.state = isAnswered && sender.extendTimer(attempt, event) ? State.WAITING : State.LATE;
             } else if (context.latency().hasRoom(attempt.node)) {
+                // The attempt is NOT_YET. Its retry is LATE from the start, so that the plan does not rely on it.
                 event.out().count(MetricEvent.PUT_ASKED_AGAIN);
                 sender.send(attempt, State.LATE, event);
             } else {
@@ -266,7 +310,10 @@ final class PutOperation extends Operation implements WriteWaiter {
         step(event);
     }
 
-    /** No reply is waited for any more, so this node keeps a hint for each owner that depends on one. */
+    /**
+     * Stops waiting. The plan has relied on the attempts that are still {@code WAITING}, so this node now keeps a hint
+     * for each of their owners.
+     */
     private void endAtDeadline(EventContext event) {
         isPastDeadline = true;
         for (WriteAttempt attempt : attempts) {
@@ -293,6 +340,7 @@ final class PutOperation extends Operation implements WriteWaiter {
         }
         isAnswered = true;
         request.answer(outcome, event);
+        // Start the changes of the same document that have queued up behind this put.
         context.sharedVersions().beginWaiting(request, event, context);
     }
 
@@ -324,6 +372,10 @@ final class PutOperation extends Operation implements WriteWaiter {
         return request.key();
     }
 
+    /**
+     * Whether {@link #writeEnded} may block on the disk, in which case it must not run on an event loop thread. That is
+     * so if the answer starts queued changes of the document, because they read its state.
+     */
     @Override
     public boolean mayWaitForDisk() {
         return context.sharedVersions().isAnyWaitingFor(request);
@@ -339,6 +391,7 @@ final class PutOperation extends Operation implements WriteWaiter {
         return isPastDeadline || (isAnswered && !plan.isAnyWaitedFor());
     }
 
+    /** Takes the unanswered requests off the count of messages in flight, which limits further ones to each node. */
     @Override
     public void release() {
         for (WriteAttempt attempt : attempts) {

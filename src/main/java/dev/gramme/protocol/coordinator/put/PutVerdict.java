@@ -40,8 +40,9 @@ final class PutVerdict {
     }
 
     /**
-     * While the ring changes, even a node that is down is waited for: a node that leaves goes down as soon as it has
-     * ended the change, and when this node has ended it too, the other owners are enough.
+     * Whether an attempt that can decide the put is unfinished at a node that may still answer. While the ring changes,
+     * even a node that is down is waited for: a node that leaves goes down as soon as it has ended the change, and when
+     * this node has ended it too, the other owners are enough.
      */
     private boolean isAnyAnswerPossible(ClusterView view) {
         for (WriteAttempt attempt : plan.attempts()) {
@@ -58,8 +59,10 @@ final class PutVerdict {
         int hints = 0;
         int formerOwners = 0;
         for (WriteAttempt attempt : plan.attempts()) {
+            // A hint at this node is reported even while it is still on its way to the disk.
             boolean isKept = attempt.node.equals(self) ? attempt.isReliedOn() : attempt.hasSucceeded();
             hints += attempt.isHint && isKept ? 1 : 0;
+            // An old owner that has completed the ring change fills its place without storing a copy.
             formerOwners += attempt.state == State.FORMER_OWNER ? 1 : 0;
         }
         int copies = plan.copies();

@@ -45,7 +45,12 @@ final class VersionSender {
         this.self = context.self();
     }
 
-    /** Carries out an attempt that is planned. */
+    /**
+     * Carries out a planned attempt. An attempt at this node is a hint, and is {@code REFUSED} at once if that can't be
+     * written. All others become {@code WAITING}.
+     *
+     * @param isFirstAtNode whether this is the put's first attempt at that node
+     */
     void ask(WriteAttempt attempt, boolean isFirstAtNode, EventContext event) {
         if (attempt.node.equals(self)) {
             attempt.id = keepHint(attempt.owner, event);
@@ -65,7 +70,10 @@ final class VersionSender {
         send(attempt, State.WAITING, event);
     }
 
-    /** Sets when the node is late. The records of a batch must be late together, so their sizes do not count. */
+    /**
+     * Sets when the node is late: after the replica timeout, which grows with the state's size and with the load. The
+     * records of a batch (values with a sort key) must go to a fallback together, so their sizes do not count.
+     */
     void startTimer(WriteAttempt attempt, EventContext event) {
         int millis = context.limits().replicaTimeoutMillis()
                 + event.cluster().sites().extraMillis(attempt.node);

@@ -36,6 +36,10 @@ import org.jspecify.annotations.Nullable;
  * W of that ring's places ({@link WriteQuorums}), so that a read from either set meets the write, but no more nodes.
  *
  * <p>A local put goes to all owners too, but only those in this site have places, and it needs a majority of them.
+ *
+ * <p>The plan sends nothing. {@link PutOperation} carries out the attempts and changes their states. A place is
+ * <i>held</i> by an attempt that has succeeded or is expected to, <i>filled</i> once it has succeeded, and otherwise
+ * <i>open</i>. Only {@link #update} notices that an attempt has failed or is late, and opens its place.
  */
 public final class WritePlan {
     private final int partition;
@@ -50,7 +54,9 @@ public final class WritePlan {
     /** The places of each set of owners that needs its own quorum. Outside a ring change there is only one. */
     private List<Places> placeSets;
 
+    /** The old and the new owners in all sites; one list outside a ring change. For a local put, the places differ. */
     private List<List<NodeId>> quorums;
+
     /** The owners in any of the quorums. */
     private List<NodeId> owners;
 
@@ -92,7 +98,7 @@ public final class WritePlan {
         return placeSets.getLast().needed;
     }
 
-    /** All attempts, oldest first. A node has at most one for each owner. */
+    /** Returns the live list of all attempts, oldest first. A node has at most one for each owner. */
     List<WriteAttempt> attempts() {
         return attempts;
     }
@@ -112,13 +118,14 @@ public final class WritePlan {
         }
     }
 
-    /** Applies the rule. The attempts that it adds are {@code PLANNED}. */
+    /** Applies the rule of the class comment. The attempts that it adds are {@code PLANNED}. */
     void update(ClusterView view) {
         choose(view::isWritable, view, /* acrossSites= */ false);
         if (sites.areApart() && tooFewNodes() != null) {
             choose(view::isWritable, view, /* acrossSites= */ true);
         }
         if (tooFewNodes() != null) {
+            // Unlike isWritable, mayStore includes the suspects.
             choose(view::mayStore, view, /* acrossSites= */ true);
         }
         if (lacksSecondCopy()) {
@@ -131,7 +138,12 @@ public final class WritePlan {
         }
     }
 
-    /** @param acrossSites whether a node may take the place of an owner in another site */
+    /**
+     * Adds an attempt for each owner that may be asked, and then, unless the quorum is strict, fallbacks for the open
+     * places.
+     *
+     * @param acrossSites whether a node may take the place of an owner in another site
+     */
     private void choose(Predicate<NodeId> mayBeAsked, ClusterView view, boolean acrossSites) {
         for (NodeId owner : owners) {
             if (find(owner, owner) == null && isUsable(owner, mayBeAsked)) {
@@ -186,6 +198,7 @@ public final class WritePlan {
                         && among.test(attempt.node));
     }
 
+    /** Whether the put needs only one place and must reach a second disk, but fewer than two nodes have stored it. */
     private boolean lacksSecondCopy() {
         return secondCopy != SecondCopy.NOWHERE && needed() == 1 && owners.size() > 1 && nodesWithCopy() < 2;
     }
@@ -279,6 +292,7 @@ public final class WritePlan {
         return false;
     }
 
+    /** Whether an attempt at {@code node} was refused, is late or awaits a retry. Such a node becomes no fallback. */
     private boolean hasFailed(NodeId node) {
         return attempts.stream().anyMatch(attempt -> attempt.node.equals(node) && !attempt.isReliedOn());
     }
@@ -292,7 +306,10 @@ public final class WritePlan {
         return placeSets.getFirst().isAnyOpen() || placeSets.getLast().isAnyOpen();
     }
 
-    /** Returns the number of nodes that hold places in a set that has too few of them; null if each has enough. */
+    /**
+     * Returns null if each set has enough held places, so that the put can succeed. Otherwise returns how many are held
+     * in the first set that has too few.
+     */
     public @Nullable Integer tooFewNodes() {
         for (Places places : placeSets) {
             if (places.held() < places.needed) {
@@ -302,7 +319,10 @@ public final class WritePlan {
         return null;
     }
 
-    /** Whether an answer of {@code node} can decide the put. */
+    /**
+     * Whether an answer of {@code node} can decide the put. For a local put, a node in another site counts only if it
+     * has a place, or if the second copy is all that is missing.
+     */
     boolean mayCount(NodeId node) {
         return quorum != Quorum.LOCAL || sites.isNear(node) || hasPlace(node) || (isWritten() && lacksSecondCopy());
     }

@@ -62,6 +62,7 @@ record WriteQuorums(int partition, Ring before, Ring after) {
         for (NodeId node : sites.zones().keySet()) {
             String from = zone(node, before, after);
             String to = zone(node, after, before);
+            // The node shares this node's site in exactly one of the two rings.
             if (from.equals(oldZone) != to.equals(newZone)) {
                 sets.add(before.ownersIn(from, partition));
                 sets.add(after.ownersIn(to, partition));

@@ -34,7 +34,9 @@ public final class PendingRequests {
     /** The shortest timeout of a large request. It outlasts the clients' writes that are queued before it. */
     static final int LARGE_TIMEOUT_MILLIS = RequestOptions.DEFAULT_TIMEOUT_MILLIS;
 
+    /** The requests in flight, and those that have timed out but whose requester accepts a late reply. */
     private final Map<Long, Request> byId = new LinkedHashMap<>();
+
     private int inFlight;
 
     /** No request times out before this. */
@@ -47,8 +49,14 @@ public final class PendingRequests {
         private final Requester requester;
         private final int sizeBytes;
         private long patienceMillis;
+
+        /** The first timeout, at which the link drops the message if it has not begun to send it. */
         private long sendByNanos;
+
+        /** The current timeout. Each report of progress moves it. */
         private long timeoutNanos;
+
+        /** False once the request has ended or timed out. It then no longer counts towards its group's limit. */
         private boolean isInFlight;
 
         Request(long id, NodeId node, Group group, Requester requester, int sizeBytes) {
