@@ -42,8 +42,9 @@ final class DifferenceSearch {
     private final RepairWrites repairWrites;
     private final TreeDiff treeDiff = new TreeDiff();
     private final MissingLeaves missingLeaves = new MissingLeaves();
+    /** The differing leaves whose keys are still to be compared, in ascending order. */
     private final ArrayDeque<Integer> leaves = new ArrayDeque<>();
-    /** The last key of the first leaf that was compared; null at the leaf's beginning. */
+    /** The key up to which the first of the {@link #leaves} has been compared; null at that leaf's beginning. */
     private @Nullable Key after;
 
     private long compared;
@@ -86,6 +87,8 @@ final class DifferenceSearch {
     RepairRequest nextRequest(long ring, EventContext event) {
         if (!treeDiff.isOver()) {
             long id = event.out().nextId(RequestOrigin.BACKGROUND);
+            // The first question carries our root hash, so that an equal peer can end the search at once. All carry the
+            // number of our last purge of tombstones, so that the peer notices if it has missed one.
             long known = treeDiff.level() == 0 ? merkleTrees.root(partition) : 0;
             long purgedFence = event.cluster().purgeFences().purgedFence(partition);
             return new RepairRequest.TreeNodes(
@@ -154,8 +157,9 @@ final class DifferenceSearch {
     }
 
     /**
-     * During a long rebuild, clients write a few keys into every leaf, so none is empty. A scan costs the peer far
-     * less than a read for each key. The leaves are compared afterwards, to find what the peer lacks.
+     * Fetches the next leaves whole although they are not empty here. During a long rebuild, clients write a few keys
+     * into every leaf, and a scan costs the peer far less than a read for each key. The leaves stay in {@link #leaves}
+     * and are compared afterwards, to find what the peer lacks.
      */
     private void copyNextLeaves() {
         List<Integer> next = leaves.stream()
@@ -169,6 +173,10 @@ final class DifferenceSearch {
         }
     }
 
+    /**
+     * Compares the leaves in order, and queues their differences. Stops at a leaf that either side has listed only in
+     * part, or when enough keys wait to be fetched. Returns whether there was any progress.
+     */
     private boolean compareEach(TreeReply.LeafDigests reply, List<Message.Leaf> own) {
         boolean isUseful = false;
         for (int i = 0; i < own.size(); i++) {

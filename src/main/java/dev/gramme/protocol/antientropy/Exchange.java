@@ -57,6 +57,7 @@ public final class Exchange {
         WAITING_FOR_PEER,
         /** Another thread reads this node's keys of the leaves that the peer has listed. */
         READING,
+        /** Fetched states are being made durable here; {@link #proceedIfDurable} continues. */
         WAITING_FOR_DISK,
         OVER
     }
@@ -67,8 +68,8 @@ public final class Exchange {
     final ExchangeSchedule.@Nullable Request requested;
 
     /**
-     * The number of the partition's loss at this node when the exchange began; see {@link
-     * dev.gramme.protocol.core.IncompletePartitions}.
+     * Identifies the loss of data from which this node's partition was recovering when the exchange began;
+     * {@link IncompletePartitions#NONE} if the partition was complete.
      */
     final long loss;
 
@@ -79,12 +80,15 @@ public final class Exchange {
     private final DifferenceSearch search;
     private final long beganNanos;
 
+    /** This node's writes of fetched states that are not durable yet. {@link #repairWrites} go to the peer instead. */
     private final AwaitedWrites ownWrites;
     private final PendingRequests.Group requests;
     private final Requester requester;
 
     private Step step = Step.READY;
+    /** The question that the peer has yet to answer; null if there is none. Repair writes are tracked separately. */
     private @Nullable RepairRequest request;
+    /** The number of consecutive steps that have failed or brought no progress. */
     private int attempts;
     private ExchangeStatus exchangeStatus = ExchangeStatus.EQUAL;
     private boolean receivedAll;
@@ -164,7 +168,10 @@ public final class Exchange {
         return step == Step.READY;
     }
 
-    /** Does what can be done now. */
+    /**
+     * Takes the next step if the exchange is not waiting. It ends as BUSY if this node's Merkle tree is not built, and
+     * as BROKEN if the store can't be read.
+     */
     void proceed(EventContext event) {
         try {
             if (step == Step.READY && !merkleTrees.isReady(partitionPeer.partition())) {
@@ -178,6 +185,9 @@ public final class Exchange {
         }
     }
 
+    /**
+     * Sends the queued repair writes if no key is left to fetch. Unless it must then wait, it asks the next question.
+     */
     private void next(EventContext event) {
         if (fetches.remaining() == 0 && !repairWrites.isEmpty()) {
             if (!repairWrites.areNextInMemory(event)) {
@@ -248,6 +258,7 @@ public final class Exchange {
         }
     }
 
+    /** Handles a request without an answer. A timeout is retried, but an unreachable peer ends the exchange. */
     void failed(long id, Requester.NoReply why, EventContext event) {
         if (why == Requester.NoReply.UNDELIVERABLE) {
             end(ExchangeStatus.SILENT);
@@ -265,6 +276,7 @@ public final class Exchange {
         request = null;
         bytes += MessageCodec.sizeHint(reply);
         if (reply instanceof TreeReply.TreeHashes hashes) {
+            // Learns of the peer's last purge of tombstones, which this node may have missed. 0: present fence unknown.
             event.cluster().purgeFences().observe(partitionPeer.partition(), 0, hashes.purgedFence());
         }
         if (reply.status() != ReplicaStatus.OK && !isIncompleteAndNeeded(reply)) {
@@ -287,6 +299,8 @@ public final class Exchange {
                                 search.ownLeaves(digests),
                                 event,
                                 (own, at) -> compare(() -> search.compareLeaves(digests, own.get()), at),
+                                // The topology or the partition changed during the read, which counts as a failed
+                                // attempt.
                                 at -> compare(() -> false, at));
             }
         }
@@ -305,8 +319,8 @@ public final class Exchange {
     }
 
     /**
-     * Whether the peer is about to fetch what it has lost of the partition, and the exchange goes on all the same: this
-     * node needs what the peer has, or an operator has asked for the exchange.
+     * Whether the peer's partition is incomplete (it answers LACKING), and the exchange goes on all the same: this
+     * node's is incomplete too and needs what the peer has, or an operator has asked for the exchange.
      */
     private boolean isIncompleteAndNeeded(TreeReply reply) {
         return reply.status() == ReplicaStatus.LACKING && (loss != IncompletePartitions.NONE || requested != null);

@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Exchanges come from three sources, in this order of priority: the rebuild of partitions of which this node has
  * lost data ({@link PartitionRebuild}), an operator's request, and the regular {@link ExchangeSchedule}. A rebuild
  * first tries to fetch the partition's file as a {@linkplain BulkCopies bulk copy}.
+ *
+ * <p>A <em>pair</em> is a partition and one other owner of it. An exchange only marks itself as over, so every callback
+ * that may end one must call {@link #removeEnded} afterwards, which reports the result and frees its place.
  */
 public final class ExchangeInitiator {
     private final NodeId self;
@@ -72,6 +75,7 @@ public final class ExchangeInitiator {
         this.backgroundBudget = backgroundBudget;
     }
 
+    /** Passes a new view to the schedule, and ends the exchanges that the ring no longer permits. */
     private void adoptView(ClusterView next, long nowNanos) {
         if (view == next) {
             return;
@@ -143,7 +147,7 @@ public final class ExchangeInitiator {
                 if (!backgroundBudget.isOpen(event.nanos())) {
                     return;
                 }
-                begin(next, null, true, event);
+                begin(next, /* requested= */ null, /* isReadable= */ true, event);
             }
         }
     }
@@ -178,6 +182,7 @@ public final class ExchangeInitiator {
                 || active.stream().anyMatch(exchange -> exchange.partitionPeer.partition() == partition);
     }
 
+    /** Whether this node's tree is ready for a rebuild. If not, has it built, and postpones the pair for a moment. */
     private boolean isBuilt(PartitionPeer partitionPeer, EventContext event) {
         if (!merkleTrees.isReady(partitionPeer.partition())) {
             // The tree of a partition without a file is ready at once.
@@ -201,6 +206,8 @@ public final class ExchangeInitiator {
                 return;
             }
             boolean isReadable = !treeBuildQueue.takeFailed(partitionPeer.partition());
+            // Only a tree that is still to be built postpones the pair. An exchange that can't succeed is begun all the
+            // same, so that it ends at once and is reported and rescheduled like any other.
             if (!isReadable
                     || merkleTrees.isReady(partitionPeer.partition())
                     || !mayBegin(partitionPeer, event.cluster().view().topology())) {
@@ -216,7 +223,13 @@ public final class ExchangeInitiator {
         }
     }
 
-    /** @param isReadable whether this node's own data can be read */
+    /**
+     * Creates an exchange and takes its first step, or ends it at once if it can't run. Does nothing if the pair has an
+     * active exchange already.
+     *
+     * @param requested the operator's request; null for any other exchange
+     * @param isReadable whether this node's own data can be read
+     */
     private void begin(
             PartitionPeer partitionPeer,
             ExchangeSchedule.@Nullable Request requested,

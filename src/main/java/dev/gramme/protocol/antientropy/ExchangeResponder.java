@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Answers the exchanges that other owners begin: their questions about trees, keys and states. Remembers nothing
  * between two questions. Not thread-safe.
+ *
+ * <p>Questions and answers also carry <em>fences</em>, the numbers of purges of tombstones, by which either side
+ * notices that one of them has missed a purge and may hold deleted values.
  */
 public final class ExchangeResponder {
     /** About the most bytes of states in one answer. */
@@ -96,6 +99,7 @@ public final class ExchangeResponder {
         int partitions = event.cluster().view().topology().settled().partitions();
         int maxBytes = backgroundBudget.sliceBytes(MAX_PAGE_BYTES);
         PurgeFences fences = event.cluster().purgeFences();
+        // Taken before the read: a page must not claim to be newer than a purge that happens while it is read.
         long fence = fences.fence(partition);
         Function<OwnedStates.Page, Message> withFences = page -> page.answering(request, fence, fences);
         switch (request) {
@@ -108,6 +112,10 @@ public final class ExchangeResponder {
         }
     }
 
+    /**
+     * Runs {@code read} on another thread, and sends the answer from the loop. If the topology or the partition's data
+     * is replaced meanwhile, the request is answered anew.
+     */
     private <P> void read(
             NodeId from, RepairRequest request, Supplier<P> read, Function<P, Message> toAnswer, EventContext event) {
         readsInFlight++;
@@ -143,6 +151,10 @@ public final class ExchangeResponder {
         event.out().send(to, answer);
     }
 
+    /**
+     * Returns NOT_OWNER unless both nodes own the partition in the same ring, and OVERLOADED ("ask again") while this
+     * node's tree has yet to be built, which this call requests.
+     */
     private ReplicaStatus statusFor(NodeId from, RepairRequest request, Topology topology) {
         if (request.ring() != topology.settled().hash()
                 || !PartitionPeer.mayRebuild(topology, request.partition(), self, from)) {
@@ -165,6 +177,7 @@ public final class ExchangeResponder {
     }
 
     private Message hashes(NodeId from, RepairRequest.TreeNodes m, long purgedFence) {
+        // LACKING tells the peer that this node is going to fetch the differences itself, in its own rebuild.
         ReplicaStatus status =
                 exchangeInitiator.willFetch(m.partition(), from) ? ReplicaStatus.LACKING : ReplicaStatus.OK;
         if (m.level() == 0 && m.knownRoot() == merkleTrees.root(m.partition())) {

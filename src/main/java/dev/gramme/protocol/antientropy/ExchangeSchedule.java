@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * Decides when a partition is compared with which of its other owners. This node begins the exchanges of some pairs,
  * each once in an interval, evenly spread. A pair also comes soon after the peer or this node is back, after growing
  * pauses when an exchange has failed, and at once when an operator asks for it.
+ *
+ * <p>A <em>pair</em> is a partition and one other owner of it. A <em>site</em> is a zone that is far from the others,
+ * and a peer in this node's site is <em>near</em>.
  */
 final class ExchangeSchedule {
     /**
@@ -62,7 +65,12 @@ final class ExchangeSchedule {
     private final int loops;
     private final long intervalNanos;
     private final long maxBackoffMillis;
+    /** All pairs whose regular exchanges this node begins. */
     private final SortedMap<PartitionPeer, Entry> entries = new TreeMap<>();
+    /**
+     * The {@link #entries} by due time. {@link #takeDue} removes a pair, and its rescheduling or a new view adds it
+     * again.
+     */
     private final SortedSet<Due> queue = new TreeSet<>();
     private final ArrayDeque<Request> requested = new ArrayDeque<>();
     /** Requested exchanges whose peer was building its tree. They are all tried again at the same time. */
@@ -153,7 +161,10 @@ final class ExchangeSchedule {
         return full.contains(node) && view.isWritable(node);
     }
 
-    /** With several sites, near peers have the first half of the time, so that little is left to cross the link. */
+    /**
+     * Returns the pair's delay within {@link #SOON_MILLIS}. With several sites, near peers have the first half of that
+     * time, so that little is left to cross the link between the sites.
+     */
     private long soon(PartitionPeer partitionPeer) {
         long span = Math.min(SOON_MILLIS * EventContext.NANOS_PER_MILLI, intervalNanos) / (sites.areApart() ? 2 : 1);
         return (sites.isNear(partitionPeer.peer()) ? 0 : span) + partitionPeer.spread(self, span);

@@ -72,6 +72,7 @@ record LeafComparison(
         return until == null || entry.key().compareTo(until) <= 0 ? entry : null;
     }
 
+    /** The last key of a partial list, beyond which nothing can be compared; null if there is no such limit. */
     private static @Nullable Key endOf(List<KeyDigest> entries, boolean complete) {
         return complete || entries.isEmpty() ? null : entries.getLast().key();
     }

@@ -53,7 +53,7 @@ public final class LeafScan {
     /**
      * Reads a page.
      *
-     * @param partitions Q
+     * @param partitions Q, the number of partitions of the ring
      * @param leaves in order
      * @param after the last key of the page before; null for the first page
      * @param maxBytes about how many, of which each key counts {@link BackgroundBudget#KEY_COST_BYTES} or more

@@ -21,10 +21,10 @@ final class MissingLeaves {
     private @Nullable Key after;
 
     /**
-     * Takes those leaves in which this node holds nothing.
+     * Queues those of the differing leaves in which this node holds nothing.
      *
      * @param differing leaves that differ, in order
-     * @return the other ones
+     * @return the other ones, whose keys must be compared
      */
     List<Integer> take(List<Integer> differing, int partition, MerkleTrees merkleTrees) {
         BitSet held = heldLeaves(partition, merkleTrees);
@@ -76,7 +76,7 @@ final class MissingLeaves {
     /**
      * Notes that a page of the ranges from {@link #next} has arrived.
      *
-     * @param partitions Q
+     * @param partitions Q, the number of partitions of the ring
      * @return false if it had nothing, so that the request must be repeated
      */
     boolean received(Message.StatesPage page, int partitions) {

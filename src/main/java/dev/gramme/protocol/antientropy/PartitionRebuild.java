@@ -54,13 +54,18 @@ final class PartitionRebuild {
 
     /** The rebuild of one partition after one loss, among the owners of one ring. */
     private static final class Rebuild {
+        /** The number of the loss. After a further loss, earlier comparisons no longer count. */
         final long loss;
+        /** The hash of the settled ring. */
         final long ring;
         final long epoch;
         final Set<NodeId> comparedWith = new HashSet<>();
         final Set<NodeId> askedForBulkCopy = new HashSet<>();
         final Map<NodeId, Backoff> backoffs = new HashMap<>();
-        /** The write that is durable only after everything that the exchanges have brought; 0 while they continue. */
+        /**
+         * The token of the barrier in flight; 0 if there is none. A barrier is an empty write to the log that follows
+         * all that the exchanges have brought, so these are durable when it is.
+         */
         long barrierToken;
 
         Rebuild(long loss, Topology topology) {
@@ -153,7 +158,8 @@ final class PartitionRebuild {
         Rebuild rebuild = rebuild(partition, view.topology());
         boolean complete = true;
         boolean awaitsNear = false;
-        // Other sites come last, so that they only send what this site lacks.
+        // An owner in another site is asked only when no reachable owner in this site is left, so that it only sends
+        // what this site lacks.
         for (NodeId peer : view.sites().nearFirst(view.topology().settled().owners(partition))) {
             if (!peer.equals(self) && !rebuild.comparedWith.contains(peer)) {
                 complete = false;
@@ -164,6 +170,8 @@ final class PartitionRebuild {
                 }
             }
         }
+        // Two cases must wait although no owner is left: see isOnlyOwnerInTransition, and mustStayIncomplete, which
+        // holds while new owners may have decided strong keys that the old ones know nothing of.
         if (complete
                 && !isOnlyOwnerInTransition(partition, view.topology())
                 && !cluster.mustStayIncomplete(partition)
@@ -198,7 +206,10 @@ final class PartitionRebuild {
         return rebuild;
     }
 
-    /** Returns true once for each peer of a rebuild. */
+    /**
+     * Whether to try a bulk copy of the partition's file from this peer: once for each, and never after one is
+     * installed.
+     */
     boolean takeBulkAttempt(PartitionPeer pair, Topology topology) {
         return rebuild(pair.partition(), topology).askedForBulkCopy.add(pair.peer());
     }

@@ -86,12 +86,15 @@ final class RepairFetches {
             return ExchangeStatus.of(page.status());
         }
         PurgeFences purgeFences = event.cluster().purgeFences();
+        // A fence is the number of a purge of tombstones. This learns of the peer's last purge; the 0 stands for
+        // "present fence unknown".
         purgeFences.observe(partition, 0, page.purgedFence());
         if (page.fence() < purgeFences.purgedFence(partition)) {
             // The peer has missed a purge, so its states could bring deleted values back. The next exchange tells it.
             event.out().count(MetricEvent.OUTDATED_REFUSED);
             return ExchangeStatus.REFUSED;
         }
+        // Null means that the store can't be read. With a full disk nothing is merged.
         List<Long> pendingTokens =
                 ownedStates.isWritable() ? ownedStates.merge(partition, page.entries(), event) : List.of();
         if (pendingTokens == null) {

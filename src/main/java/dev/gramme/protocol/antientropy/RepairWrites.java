@@ -31,7 +31,9 @@ final class RepairWrites {
 
     private final PartitionPeer partitionPeer;
     private final OwnedStates ownedStates;
+    /** The writes that are still to be sent. */
     private final ArrayDeque<Write> waiting = new ArrayDeque<>();
+    /** The writes that the peer has yet to answer, by request id. */
     private final Map<Long, Write> sent = new LinkedHashMap<>();
     private final PendingRequests.Group requests;
     private final Requester requester;
@@ -71,6 +73,7 @@ final class RepairWrites {
         return waiting.isEmpty() && sent.isEmpty();
     }
 
+    /** Whether any write was sent and is not answered yet. This is not about the queue {@link #waiting}. */
     boolean isWaiting() {
         return !sent.isEmpty();
     }
@@ -117,8 +120,9 @@ final class RepairWrites {
                 long id = event.out().nextId(RequestOrigin.BACKGROUND);
                 sent.put(id, write);
                 bytes += StateCodec.sizeHint(state) + write.key().sizeBytes();
+                // The fence lets the peer refuse a state that is older than its last purge of tombstones.
                 long fence = event.cluster().purgeFences().fence(partitionPeer.partition());
-                Message put = new Message.ReplicaPut(id, write.key(), state, null, fence);
+                Message put = new Message.ReplicaPut(id, write.key(), state, /* hintFor= */ null, fence);
                 requests.send(partitionPeer.peer(), id, put, Exchange.TIMEOUT_MILLIS, requester, event);
             }
         }

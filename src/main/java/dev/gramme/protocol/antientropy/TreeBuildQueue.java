@@ -76,6 +76,7 @@ public final class TreeBuildQueue {
         failed.clear(partition);
         try {
             if (!merkleTrees.isReady(partition)) {
+                // Another thread first reads the next part from the disk. Null means that it has not finished yet.
                 if (prefetch.poll(partition, () -> merkleTrees.prefetch(partition), event) == null) {
                     return false;
                 }

@@ -91,6 +91,7 @@ public final class BulkCopies {
         return true;
     }
 
+    /** Called when a copy shows that this node has missed a purge of tombstones, to check the other partitions too. */
     void purgeWasMissed(EventContext event) {
         survey.begin(event);
     }

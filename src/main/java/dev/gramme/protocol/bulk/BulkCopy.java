@@ -28,6 +28,9 @@ import java.util.function.Supplier;
  *
  * <p>After a failure it starts over, up to {@link #ATTEMPTS} times. Giving up is harmless, because a bulk copy only
  * saves work: see the essay of this package.
+ *
+ * <p>A <em>fence</em> is the number of a purge of tombstones; later purges have higher ones. A file that was opened
+ * before the latest purge could bring deleted values back, so such a copy starts over. All methods run on the loop.
  */
 final class BulkCopy implements Requester {
     /** How long a source may take to answer. It flushes its memtable before the first piece. */
@@ -78,7 +81,9 @@ final class BulkCopy implements Requester {
     /** The purge fence that the source had when it opened the file. */
     private long fence;
 
+    /** How often the copy has started over. */
     private int failedCopies;
+    /** The number of consecutive requests that timed out or were put off. */
     private int unanswered;
     private long patienceEndsNanos;
 
@@ -106,7 +111,10 @@ final class BulkCopy implements Requester {
         return step == Step.OVER;
     }
 
-    /** Whether this node still needs the partition, and can get it. */
+    /**
+     * Whether to go on with the copy. The ring must be the same, and this node an owner. Besides, the copy must be able
+     * to proceed with attempts left, or else have received a piece and made progress within {@link #PATIENCE_MILLIS}.
+     */
     boolean isWanted(EventContext event) {
         ClusterView view = event.cluster().view();
         return view.topology().settled().hash() == route.ring
@@ -115,6 +123,7 @@ final class BulkCopy implements Requester {
                         || (copy != BulkRequest.NEW_COPY && event.nanos() - patienceEndsNanos < 0));
     }
 
+    /** Whether this node's disk takes writes and, if a request is next, the source is up. */
     private boolean isPossible(ClusterView view) {
         return receiver.isWritable() && (step != Step.READY_TO_ASK || view.isReadable(route.from));
     }
@@ -166,6 +175,8 @@ final class BulkCopy implements Requester {
             giveUp(event);
             return;
         }
+        // NOT_OWNER: the source may not know the ring change yet. OUTDATED: it has closed or replaced the file.
+        // LACKING: it declines, because its partition is incomplete or not worth a bulk copy.
         switch (piece.status()) {
             case OK -> write(piece, event);
             case OVERLOADED, NOT_OWNER -> askAgain(event);
@@ -176,6 +187,7 @@ final class BulkCopy implements Requester {
 
     private void write(BulkPiece piece, EventContext event) {
         PurgeFences fences = event.cluster().purgeFences();
+        // The source has carried out a purge that this node never agreed to, so this node has missed it.
         if (piece.purgedFence() > fences.promisedFence(partition)) {
             copies.purgeWasMissed(event);
         }
@@ -201,6 +213,7 @@ final class BulkCopy implements Requester {
         proceed(event);
     }
 
+    /** Checks the next part of the received file, and removes the states that can't be installed without a merge. */
     private void check(EventContext event) {
         step = Step.CHECKING;
         BiPredicate<Key, VersionSet> plain = receiver.plainStates(event.now().wallMillis());
@@ -210,6 +223,7 @@ final class BulkCopy implements Requester {
         event.out().reads().runBulk(() -> checked.check(plain, CHECKS_PER_COST * costBytes), this::checked);
     }
 
+    /** @param isAtEnd whether the whole file has been checked; empty if it could not be read */
     private void checked(Optional<Boolean> isAtEnd, EventContext event) {
         patienceEndsNanos = event.nanosIn(PATIENCE_MILLIS);
         if (isAtEnd.isEmpty() || fence < event.cluster().purgeFences().minimumMergeFence(partition)) {
@@ -250,6 +264,7 @@ final class BulkCopy implements Requester {
         discard(at -> end(0, at), event);
     }
 
+    /** Deletes the partial file, which exists only once a piece has arrived, and then continues. */
     private void discard(Consumer<EventContext> then, EventContext event) {
         if (copy == BulkRequest.NEW_COPY) {
             then.accept(event);
@@ -259,6 +274,7 @@ final class BulkCopy implements Requester {
         }
     }
 
+    /** @param keys the number of keys that were installed; 0 if the copy was given up */
     private void end(long keys, EventContext event) {
         step = Step.OVER;
         listener.ended(keys, event);

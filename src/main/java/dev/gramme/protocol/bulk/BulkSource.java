@@ -36,8 +36,11 @@ public final class BulkSource {
 
     private static final class Session {
         final BulkStore.Outgoing file;
+        /** The store's generation of the partition when the file was opened. It changes if the data is replaced. */
         final int generation;
+        /** The purge fence when the file was opened, by which the receiver tells whether a later purge outdates it. */
         final long fence;
+        /** When the file is closed unless another request comes. */
         long idleNanos;
 
         Session(BulkStore.Outgoing file, int generation, long fence) {
@@ -92,6 +95,10 @@ public final class BulkSource {
         }
     }
 
+    /**
+     * Returns LACKING to decline the copy, upon which the receiver copies key by key, and NOT_OWNER if the two nodes
+     * disagree about the ring, upon which it asks again.
+     */
     private ReplicaStatus statusFor(NodeId from, BulkRequest request, EventContext event) {
         Topology topology = event.cluster().view().topology();
         int partition = request.partition();
@@ -164,6 +171,7 @@ public final class BulkSource {
                 request.id(), ReplicaStatus.OK, copy, piece.parts(), piece.next(), session.fence, purgedFence);
     }
 
+    /** Even a refusal names this node's last purge of tombstones, on which {@link FenceSurvey} relies. */
     private static BulkPiece refusal(BulkRequest request, ReplicaStatus status, EventContext event) {
         boolean exists = request.partition() < event.cluster().view().ring().partitions();
         return BulkPiece.refusal(

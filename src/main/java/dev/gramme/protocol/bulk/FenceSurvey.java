@@ -28,6 +28,7 @@ final class FenceSurvey implements Requester {
     private final IntPredicate isWanted;
     private final PendingRequests.Group requests;
     private boolean hasBegun;
+    /** The partition that is being asked about. The survey asks about one at a time, in ascending order. */
     private int asked = -1;
 
     FenceSurvey(NodeId self, IntPredicate isWanted, PendingRequests.Group requests) {

@@ -65,6 +65,7 @@ public final class CompatibilityCheck {
             return "its version (" + sender.program()
                     + ") does not support the pending change of N or of a zone. Upgrade that node";
         }
+        // Both nodes are configured members of a new cluster, and neither has a ring yet (version 0).
         boolean areFounding =
                 isListed && mine.settled().version() == 0 && sender.progress().settled() == 0;
         int replicas = mine.settled().replicas();

@@ -12,6 +12,9 @@ import java.util.TreeMap;
  * introduced themselves. It contacts seeds, which are addresses of unknown nodes, until any member has answered.
  *
  * <p>Now and then it contacts a seed again, so that two halves of a cluster that have forgotten each other meet again.
+ *
+ * <p>To contact a node is to send it an <em>exchange</em>, a message in which this node introduces itself and asks for
+ * the same in return. A <em>bridge</em> is the address at which a node listens to other nodes.
  */
 public final class Discovery {
     /** The most seeds that are used. One name may stand for many nodes. */
@@ -34,12 +37,14 @@ public final class Discovery {
 
     private static final int MAX_RETRIES = 30;
 
+    /** @param atNanos when to send the exchange again; {@code Long.MAX_VALUE} once that is done */
     private record Retry(int tries, long atNanos) {}
 
     private final Swim swim;
     private final MembershipEffects out;
     private final SortedMap<NodeId, String> bridges;
     private final SortedMap<NodeId, String> formerAddresses;
+    /** By member, the exchanges sent since it was last heard or a message to it could not be sent. */
     private final SortedMap<NodeId, Integer> unanswered = new TreeMap<>();
     private final SortedMap<NodeId, Retry> retries = new TreeMap<>();
     private final long periodNanos;
@@ -173,17 +178,17 @@ public final class Discovery {
         for (int i = 0; i < count; i++) {
             NodeId id = unknown.get(nextMember++ % unknown.size());
             unanswered.merge(id, 1, Integer::sum);
-            out.exchange(id, false);
+            out.exchange(id, /* everything= */ false);
             String before = formerAddresses.get(id);
             if (before != null) {
-                out.contact(before, false);
+                out.contact(before, /* everything= */ false);
             }
         }
     }
 
     private void contactSeeds(int count) {
         for (int i = 0; i < Math.min(count, seeds.size()); i++) {
-            out.contact(seeds.get(nextSeed++ % seeds.size()), false);
+            out.contact(seeds.get(nextSeed++ % seeds.size()), /* everything= */ false);
         }
     }
 
@@ -193,7 +198,7 @@ public final class Discovery {
             if (nowNanos >= retry.atNanos()) {
                 // If this one can't be sent either, {@link #undeliverable} schedules the next try.
                 retries.put(id, new Retry(retry.tries(), Long.MAX_VALUE));
-                out.exchange(id, false);
+                out.exchange(id, /* everything= */ false);
             }
         });
     }

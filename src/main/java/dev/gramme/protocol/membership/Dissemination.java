@@ -45,6 +45,7 @@ final class Dissemination {
         }
     }
 
+    /** @param number grows with each added rumour, so that of two that were sent equally often the newer goes first */
     private record QueuedRumour(Rumour rumour, int bytes, int timesSent, long number) {
         static final Comparator<QueuedRumour> LEAST_SENT_FIRST = Comparator.comparingInt(QueuedRumour::timesSent)
                 .thenComparing(Comparator.comparingLong(QueuedRumour::number).reversed());
@@ -77,6 +78,9 @@ final class Dissemination {
         put(Subject.of(rumour), new QueuedRumour(rumour, GossipCodec.size(rumour), 0, ++number));
     }
 
+    /**
+     * A higher incarnation supersedes a lower one. Within one incarnation, only "down" supersedes other accusations.
+     */
     private static boolean supersedes(Rumour fresh, Rumour old) {
         if (old.incarnation() != fresh.incarnation()) {
             return old.incarnation() < fresh.incarnation();

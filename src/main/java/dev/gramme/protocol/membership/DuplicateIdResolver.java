@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  *       the earlier one.
  *   <li>A second process, started by mistake, is refused, because the first one answers.
  * </ul>
+ *
+ * <p>Each process has a <em>run id</em> of its own. A <em>rival</em> is a process that uses a member's id with another
+ * run id than the known one. A <em>dispute</em> lasts while the known address is being pinged.
  */
 final class DuplicateIdResolver {
     /** After this many pings without an answer, each lasting {@link Timings#probeMillis}, nobody is there. */
@@ -73,7 +76,7 @@ final class DuplicateIdResolver {
         members.learn(new Rumour.Alive(record));
         SenderKind senderKind = senderKind(record.id(), record.runId());
         if (senderKind == SenderKind.RIVAL) {
-            out.contact(record.bridge(), true);
+            out.contact(record.bridge(), /* everything= */ true);
         }
         return senderKind;
     }
@@ -107,7 +110,7 @@ final class DuplicateIdResolver {
             acceptRival(dispute.record);
         } else {
             // The rival answers at the member's address, but its record has not arrived.
-            out.exchange(from, false);
+            out.exchange(from, /* everything= */ false);
         }
         return true;
     }
@@ -149,7 +152,7 @@ final class DuplicateIdResolver {
 
     private void acceptRival(MemberRecord rival) {
         if (takePlace(rival) == SenderKind.MEMBER) {
-            out.exchange(rival.id(), true);
+            out.exchange(rival.id(), /* everything= */ true);
         }
     }
 

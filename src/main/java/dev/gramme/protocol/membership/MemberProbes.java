@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A member that was asked to ping a target and gets no answer says so (Lifeguard's nack). If a node does not even
  * get nacks, it has reason to doubt itself.
+ *
+ * <p>The other members are called <em>proxies</em>. A probe is identified by its sequence number, which acks and nacks
+ * repeat. {@link LocalHealth} is that self-doubt: the worse it is, the more it stretches this node's timeouts.
  */
 final class MemberProbes {
     /** SWIM's k: how many other members are asked. */
@@ -31,11 +34,15 @@ final class MemberProbes {
 
         final TreeSet<NodeId> askedProxies = new TreeSet<>();
         long sentNanos;
+        /** When the direct ping counts as missed, and proxies are asked. */
         long indirectNanos;
         long timeoutNanos;
         int nacks;
+        /** Whether the direct ping was given up. Also set if no proxy was asked. */
         boolean indirectSent;
+        /** Whether the transport has reported that it could not send the ping to the target. */
         boolean undelivered;
+        /** The target is alive and will not be suspected. The probe stays open for its direct answer. */
         boolean answeredByProxy;
         /** Later answers are ignored. */
         final long ignoreAfterNanos;
@@ -247,11 +254,13 @@ final class MemberProbes {
         if (probe.reachabilityOnly || probe.answeredByProxy) {
             return;
         }
+        // A proxy that sent neither ack nor nack suggests that the fault is this node's. A ping that could not be sent
+        // says nothing about this node's speed.
         int missedNacks = probe.askedProxies.size() - probe.nacks;
         if (!probe.undelivered) {
             health.worsen(probe.askedProxies.isEmpty() ? 1 : missedNacks);
         }
-        members.accuse(probe.target, false);
+        members.accuse(probe.target, /* down= */ false);
     }
 
     /** Extends all deadlines, because this node was paused. */

@@ -18,9 +18,12 @@ import java.util.function.Predicate;
  * The members as this node knows them. Each rumour that brings news changes the table and is passed on. An accusation
  * against another member also starts a suspicion, which marks that member as down if it is not refuted in time. An
  * accusation against this node is refuted at once.
+ *
+ * <p>An <em>incarnation</em> is a counter that only the member itself raises, to override older rumours about it. A
+ * <em>run id</em> tells apart the processes that have used one node id.
  */
 final class Members {
-    /** After a pause of this length, connections may have ended. They are made again first. */
+    /** After this process was paused for so long, connections may have ended. They get time to be made again. */
     private static final long RECONNECT_NANOS = 2_000_000_000L;
 
     /** The most members that are accepted, because a broken or hostile node can invent ids. */
@@ -251,6 +254,7 @@ final class Members {
         return unknownSince.containsKey(id);
     }
 
+    /** Counts a further accuser of a suspect, which shortens the suspicion (Lifeguard), and passes that on. */
     private void confirm(Rumour.Accused accused) {
         boolean suspected = membershipTable.status(accused.member()) == MemberStatus.SUSPECT;
         Suspicion suspicion = suspicions.get(accused.member());
@@ -301,9 +305,10 @@ final class Members {
                 .filter(suspect -> suspect.getValue().isExpired(nowNanos))
                 .map(Map.Entry::getKey)
                 .toList()
-                .forEach(id -> accuse(id, true));
+                .forEach(id -> accuse(id, /* down= */ true));
     }
 
+    /** Extends all deadlines, because this process was paused for {@code nanos} and could hear no refutation. */
     void extendDeadlines(long nanos) {
         suspicions.values().forEach(suspicion -> suspicion.extendDeadlines(nanos));
         reachability.extendDeadlines(nanos);

@@ -21,6 +21,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Not thread-safe. Randomness comes from a seed, and the time from {@link #advanceTime}, which must be called first
  * in each event.
+ *
+ * <p>In an <em>exchange</em>, two nodes send each other their own records, or all that they know. A member is
+ * <em>doubtful</em> if it missed this node's last ping or could not be sent a message; unlike a suspicion, that is not
+ * gossiped.
  */
 public final class Swim {
     /**
@@ -105,6 +109,8 @@ public final class Swim {
     /** Sets the current time. If a tick has long been due, this process was paused and received nothing. */
     public void advanceTime(long now) {
         long gap = now - nowNanos;
+        // Both must be long: the time since the last event, and the delay of the tick. The first alone is normal when
+        // idle, and the second alone means that events are still being handled.
         boolean wasPaused = Math.min(gap, now - dueNanos()) > LATE_NANOS;
         nowNanos = now;
         members.setNow(now);
@@ -151,10 +157,11 @@ public final class Swim {
         }
     }
 
+    /** Probes the next member, skipping those with a full probe (one that may end in a suspicion) in flight. */
     private void beginPeriod() {
         NodeId target = members.order().next(id -> isProbed(id) && !probes.isProbing(id, false));
         if (target != null) {
-            probes.probe(target, false, nowNanos);
+            probes.probe(target, /* reachabilityOnly= */ false, nowNanos);
         }
     }
 
@@ -162,17 +169,18 @@ public final class Swim {
     private void retryUnavailable() {
         NodeId doubtful = members.order().randomOf(members.reachability().doubtful(), this::isDoubtful);
         if (doubtful != null) {
-            probes.probe(doubtful, true, nowNanos);
+            probes.probe(doubtful, /* reachabilityOnly= */ true, nowNanos);
         }
         NodeId away = members.order()
                 .randomOf(
                         members.downOrRestarting(),
                         id -> members.membershipTable().record(id) != null);
         if (away != null) {
-            out.exchange(away, false);
+            out.exchange(away, /* everything= */ false);
         }
     }
 
+    /** Whether the member is doubtful, may be probed, and no probe of its reachability is in flight yet. */
     private boolean isDoubtful(NodeId id) {
         return members.reachability().doubtful().contains(id) && isProbed(id) && !probes.isProbing(id, true);
     }
@@ -304,6 +312,7 @@ public final class Swim {
     public void handleGossip(NodeId from, Gossip gossip) {
         members.reachability().peer(from).recordMessage(nowNanos);
         boolean wasDown = members.membershipTable().status(from) == MemberStatus.DOWN;
+        // A sender that is down, or was a moment ago, may have been cut off, so its accusations are ignored.
         boolean isCredible = members.reachability().peer(from).isCredible(nowNanos);
         for (Rumour rumour : gossip.rumours()) {
             // An accusation against this node always counts, because this node can refute it.
@@ -314,18 +323,18 @@ public final class Swim {
             }
         }
         if (isDoubtful(from)) {
-            probes.probe(from, true, nowNanos);
+            probes.probe(from, /* reachabilityOnly= */ true, nowNanos);
         }
         if (wasDown && members.membershipTable().status(from) == MemberStatus.DOWN) {
             // The member does not know that this node takes it for down.
-            out.exchange(from, false);
+            out.exchange(from, /* everything= */ false);
         } else if (gossip.membersHash() != membersHash()
                 && nowNanos >= nextExchangeNanos
                 && nowNanos - members.changedNanos() >= QUIET_NANOS) {
             // A member with the same digest does not delay this. Otherwise two halves of a cluster, each in agreement
             // with itself, would never tell each other.
             nextExchangeNanos = nowNanos + Timings.nanos(timings.exchangeMillis());
-            out.exchange(from, true);
+            out.exchange(from, /* everything= */ true);
         }
     }
 
@@ -333,7 +342,7 @@ public final class Swim {
     public void receive(NodeId from, Message.Control message, Gossip gossip) {
         switch (senderKind(from, gossip.runId())) {
             case MEMBER -> handleGossip(from, gossip);
-            case UNKNOWN -> out.exchange(from, false);
+            case UNKNOWN -> out.exchange(from, /* everything= */ false);
             case RIVAL -> {
                 boolean answers = message instanceof Message.Ack ack
                         && duplicateIdResolver.answered(from, gossip.runId(), ack.sequence());
@@ -377,11 +386,12 @@ public final class Swim {
         }
     }
 
+    /** Probes a member at once to which a message could not be sent, unless that is known or being probed already. */
     private void handleSendFailure(NodeId id) {
         boolean fresh = !members.reachability().peer(id).isUnreachable() && !probes.isProbing(id, false);
         if (fresh && members.membershipTable().record(id) != null && isProbed(id)) {
             members.reachability().recordSendFailure(id);
-            probes.probe(id, false, nowNanos);
+            probes.probe(id, /* reachabilityOnly= */ false, nowNanos);
         }
     }
 }

@@ -23,6 +23,8 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>The table is a CRDT in which each new secret is identified by a dot, so any node may change it. {@link
  * dev.gramme.protocol.node.admin.KeyAgreement} checks whether a majority has the same table.
+ *
+ * <p>The table is <em>open</em> if the cluster has never had a key. Requests then need none.
  */
 final class AccessKeyRegistry {
     /** How long a key is still listed after it has expired. Then the next new key takes its place. */
@@ -35,12 +37,13 @@ final class AccessKeyRegistry {
     private final boolean isSaved;
 
     private AccessKeyTable table;
+    /** The digest of {@link #table}, which may be ahead of the disk. */
     private long hash;
     /** The digest of the table that is on the disk. */
     private long savedHash;
 
     private boolean isPublished;
-    /** The counter of the last dot that this run had created when it forgot its own changes. */
+    /** The counter of this run's last dot at {@link #forgetOwnChanges}, so that no dot is used twice afterwards. */
     private long forgottenCounter;
 
     AccessKeyRegistry(long runId, StoredAccessKeys stored) {
@@ -101,6 +104,8 @@ final class AccessKeyRegistry {
             case AccessKeyChange.Remove remove -> remove(remove.name(), now, effects);
             case AccessKeyChange.Rotate rotate -> rotate(rotate, now, effects);
             case AccessKeyChange.Install install -> {
+                // An operator has put a key on this node's disk. If the operator also declares most members lost, all
+                // other admin keys are removed.
                 AccessKeyTable kept = install.areMembersLost()
                         ? table.without(key -> key.grant().rights().contains(Right.ADMIN)
                                 && !key.id().equals(install.key().id()))
@@ -142,6 +147,7 @@ final class AccessKeyRegistry {
                     + " already: choose another name, remove that key first, or give it a new secret with"
                     + " gramme key rotate " + name);
         }
+        // Makes room: drops an expired key of the same name, and all keys that expired long ago.
         AccessKeyTable kept = table.without(
                 key -> key.name().equals(name) || !key.isValid(now.wallMillis() - LISTED_AFTER_END_MILLIS));
         if (kept.keys().size() >= AccessKeyTable.MAX_KEYS) {
@@ -194,6 +200,7 @@ final class AccessKeyRegistry {
         if (!key.isValid(now.wallMillis())) {
             return ClusterCommandOutcome.refused("the key " + key.name() + " has expired: add it again");
         }
+        // The old secret stays valid for keepMillis. The comparison avoids an overflow.
         long formerEndMillis = rotate.keepMillis() >= Grant.NEVER - now.wallMillis()
                 ? Grant.NEVER
                 : now.wallMillis() + rotate.keepMillis();

@@ -130,7 +130,7 @@ final class BucketRegistry {
             SortedSet<NodeId> ringMembers,
             Now now,
             List<Effect> effects) {
-        Effect.BucketSet answer = prepare(set, 0, members, ringMembers, now);
+        Effect.BucketSet answer = prepare(set, /* after= */ 0, members, ringMembers, now);
         if (answer.error().isEmpty()) {
             changes.addAll(publish(List.of(answer.properties()), effects));
         }
@@ -144,7 +144,12 @@ final class BucketRegistry {
         return prepare(new Event.SetBucket(draft.request(), asked), asked.time(), members, ringMembers, now);
     }
 
-    /** @param after the change gets a later time than this */
+    /**
+     * Validates a change and computes the resulting properties, without storing them. The answer has these, or else the
+     * requested ones and the first objection.
+     *
+     * @param after the change gets a later time than this; 0 if there is no such bound
+     */
     private Effect.BucketSet prepare(
             Event.SetBucket set,
             long after,
@@ -154,8 +159,8 @@ final class BucketRegistry {
         BucketProperties asked = set.properties();
         BucketProperties present = table.catalogue()
                 .getOrDefault(asked.bucket(), BucketProperties.defaults(asked.bucket(), replicas.getAsInt()));
-        // Later than the present time, even if that came from a clock too far ahead to follow: no change may be without
-        // effect. The reading in between is for TableAgreement.emptied.
+        // The later time wins a merge, so the change must be later than the present properties, even if their time came
+        // from a clock that is far ahead. Adding 2 leaves one time in between, which TableAgreement.emptied uses.
         long time = Math.max(clock.tick(now.wallMillis()), Math.max(after, present.time()) + 2);
         boolean changesPolicy = set.named().contains(Property.POLICY) && asked.policy() != present.policy();
         // Under another conflict policy, readers see other values in the same states.
@@ -213,8 +218,8 @@ final class BucketRegistry {
     }
 
     /**
-     * Applies the named properties. An unchanged stream is not set again: that could override its concurrent end at
-     * another node, and leave a gap in it.
+     * Applies the properties that the request names, and keeps the others. An unchanged change stream is not set again:
+     * that could override its concurrent end at another node, and leave a gap in it.
      */
     private BucketProperties merged(BucketProperties present, BucketProperties asked, Set<Property> named) {
         ChangeStream stream = asked.stream();
@@ -272,8 +277,9 @@ final class BucketRegistry {
     }
 
     /**
-     * A member that this node has not heard of may run an older version. One that does not know {@code resolve} only
-     * answers with all siblings, but one that does not know documents could not come back: see {@link #objectionTo}.
+     * Objects to a feature that needs a newer format if this node has not heard from every member of the ring since it
+     * started; empty if it has. Such a member may run an older version, and {@link #objectionTo} would then refuse it
+     * when it comes back.
      */
     private static String objectionToUnknown(
             SortedMap<NodeId, MemberRecord> members, SortedSet<NodeId> ringMembers, BucketProperties asked) {
@@ -312,11 +318,12 @@ final class BucketRegistry {
         return "";
     }
 
-    /** Returns whether anything has changed. */
+    /** Merges properties that another node has sent or agreed to. Returns whether anything has changed. */
     boolean merge(Message.BucketTable other, Now now, List<Effect> effects) {
         List<BucketProperties> changed = publish(other.buckets(), effects);
         observe(changed, now);
-        // The other members have most of a page already.
+        // A message with segments is part of a comparison of whole catalogues. The other members have most of that
+        // already, so only the changes in other messages are passed on.
         if (other.segments().isEmpty()) {
             changes.addAll(changed);
         }

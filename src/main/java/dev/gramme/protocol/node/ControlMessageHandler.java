@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An <em>exchange</em> here is a {@link Message.Exchange}, by which two nodes introduce themselves and compare their
  * tables. It has nothing to do with anti-entropy.
+ *
+ * <p>A <em>run id</em> identifies one process, so it tells a restarted or duplicate node from another with the same
+ * node id. A <em>bridge</em> is the address at which a node listens to other nodes. Ring version 0 means "no ring yet".
  */
 final class ControlMessageHandler implements MembershipEffects {
     /**
@@ -153,7 +156,7 @@ final class ControlMessageHandler implements MembershipEffects {
         clusterJoin.tick(discovery, now);
         ringConfirmation.membersToAsk(ring.topology().settled().memberIds(), now.nanos()).stream()
                 .filter(swim::isAlive)
-                .forEach(id -> exchange(id, false));
+                .forEach(id -> exchange(id, /* withAllMembers= */ false));
     }
 
     void receive(NodeId from, Message.Control message) {
@@ -175,8 +178,10 @@ final class ControlMessageHandler implements MembershipEffects {
         }
     }
 
+    /** Checks the sender of an exchange, and merges the exchange if the sender is accepted as a member. */
     private void receive(NodeId from, Message.Exchange exchange) {
         long runId = exchange.gossip().runId();
+        // Either a seed address leads back to this very process, or a second process uses this node's id.
         if (from.equals(settings.self())) {
             if (runId == settings.runId()) {
                 discovery.contactReachedSelf();
@@ -258,6 +263,7 @@ final class ControlMessageHandler implements MembershipEffects {
         swim.undeliverable(to, message);
     }
 
+    /** Handles another node's refusal of a process with this node's id, which may be this process or a duplicate. */
     private void refused(NodeId from, Message.Refusal refusal) {
         if (refusal.runId() != settings.runId()) {
             memberWarnings.warnAboutMember(
@@ -322,6 +328,6 @@ final class ControlMessageHandler implements MembershipEffects {
     @Override
     public void refuse(NodeId id, long runId, String reason) {
         warn(id, "refused: " + reason);
-        send(id, new Message.Refusal(settings.self(), runId, true, reason));
+        send(id, new Message.Refusal(settings.self(), runId, /* fatal= */ true, reason));
     }
 }

@@ -53,6 +53,7 @@ public final class ControlPlane {
     private final ControlSettings settings;
     private final BucketRegistry buckets;
     private final AccessKeyRegistry accessKeys;
+    /** The value of {@link #mayLackKeys()} at the start. */
     private final boolean mayLackKeys;
     private final RingAgreement ring;
     private final RingConfirmation ringConfirmation;
@@ -64,6 +65,7 @@ public final class ControlPlane {
     private @Nullable ControlMessageHandler controlMessageHandler;
     private boolean hasStarted;
     private boolean stopping;
+    /** The value of {@link #changes} when the ring was last given the members' records. */
     private long memberChangesSeenByRing = -1;
     private long startedNanos;
 
@@ -219,6 +221,7 @@ public final class ControlPlane {
     }
 
     private void administer(Event.Administer asked, ControlMessageHandler messages, Now now, List<Effect> effects) {
+        // A node that already knows the ring need not look for a cluster. For it, "join" just stages its own join.
         ClusterCommand command =
                 asked.command() instanceof ClusterCommand.Join && isOutside() ? stageOwnJoin() : asked.command();
         if (command instanceof ClusterCommand.Join join) {
@@ -235,6 +238,8 @@ public final class ControlPlane {
      * The claim that {@code command} would have to compute; null if there is none. A caller can compute it on another
      * thread and hand it over with {@link #cacheClaim} before it sends the command, so that this loop does not fall
      * silent for so long. Otherwise, or if another change is staged meanwhile, this loop computes it.
+     *
+     * <p>A claim is the assignment of partitions to the members of a new ring, which can take long to compute.
      */
     public @Nullable ClaimRequest claimRequest(ClusterCommand command, Now now) {
         boolean plans = command instanceof ClusterCommand.Plan
@@ -259,7 +264,10 @@ public final class ControlPlane {
         return new ClusterCommand.Stage(StagedChange.Kind.JOIN, settings.self(), 0, null);
     }
 
-    /** Updates this node's member record, the ring and the published snapshots after an event. */
+    /**
+     * Updates this node's member record, the ring and the published snapshots after an event. The first two depend on
+     * each other, so they are updated in turn until no record changes any more.
+     */
     private void publishChanges(ControlMessageHandler messages, Now now, List<Effect> effects) {
         for (int round = 0; round < MAX_ROUNDS; round++) {
             Topology topology = ring.topology();

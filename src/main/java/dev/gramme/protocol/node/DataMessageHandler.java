@@ -85,6 +85,7 @@ final class DataMessageHandler {
             }
             case Message.Replies replies ->
                 coordinator.together(() -> replies.all().forEach(each -> received(from, each, context, out)));
+            // A node that has left the ring sends this unasked, so it can't be routed by its id like other replies.
             case ListReply.Dots last
             when last.id() == ListReply.Dots.FAREWELL -> replica.heardFarewell(from, last, context);
             case PurgeReply reply -> purge.replied(from, reply, context);
@@ -130,6 +131,8 @@ final class DataMessageHandler {
 
     /** Hands a reply to the part of this plane that has sent the request. */
     private void replied(NodeId from, Message.KeyReply reply, EventContext context) {
+        // The request was refused as older than a purge of tombstones. The refusal brings the newer fences, the numbers
+        // that order such purges, and this node must learn them before it retries.
         if (reply instanceof Message.Outdated outdated) {
             context.cluster().purgeFences().observe(outdated.partition(), outdated.fence(), outdated.purgedFence());
         }

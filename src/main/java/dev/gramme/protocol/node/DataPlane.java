@@ -46,6 +46,7 @@ public final class DataPlane {
 
     private final NodeId self;
     private final int loop;
+    /** The source of this loop's version ids (dots). Here its actors only seed the request ids. */
     private final DotSource dots;
     private final ReplicaStore store;
     private final IncompletePartitions incompletePartitions;
@@ -146,12 +147,17 @@ public final class DataPlane {
         return nextTick.dueNanos(nowNanos);
     }
 
-    /** Handles one event. The caller carries out the effects in order before the next event. */
+    /**
+     * Handles one event. The caller carries out the effects in order before the next event.
+     *
+     * @param arrived if this is an {@link Event.Resumed}, the parked event that it names is handled in its place
+     */
     public List<Effect> handle(Event arrived, Now now) {
         Event event = unwrap(arrived);
         foreground.eventBegins(arrived, nextTick.dueNanos(now.nanos()), now.nanos());
         PlaneEffects out = eventBegins(event, now);
         EventContext context = new EventContext(clusterState, now, out);
+        // Decided before the dispatch, in which a joined write that has ended is forgotten.
         boolean isBundle = isBundle(event);
         boolean isReady = arrived instanceof Event.Resumed resumed
                 ? parts.parked.resume(resumed.id(), context)
@@ -162,7 +168,10 @@ public final class DataPlane {
         return eventEnds(event, isBundle, context, out);
     }
 
-    /** Whether the event concerns several records of one key, so that its replies are sent together too. */
+    /**
+     * Whether the event concerns a batch of records (items with a sort key) beneath one key: a message with several
+     * requests, or the end of their joined write. Its replies are then sent together too; see {@link RecordBundles}.
+     */
     private boolean isBundle(Event event) {
         return (event instanceof Event.Received received && received.message() instanceof Message.Requests)
                 || (event instanceof Event.Persisted persisted && parts.bundles.isJoined(persisted.token()))
@@ -274,6 +283,9 @@ public final class DataPlane {
     /**
      * Tells the control plane, once for each topology, that all requests begun under an older one have been answered. A
      * ring transition waits for this report from every loop.
+     *
+     * <p>The epoch numbers the topologies. The report also waits until this loop knows the purge fences, by which it
+     * recognizes states that are older than a purge of tombstones.
      */
     private void reportCaughtUp(PlaneEffects out) {
         long epoch = clusterState.view().topology().epoch();
@@ -295,6 +307,7 @@ public final class DataPlane {
         clusterChanged();
     }
 
+    /** Tells those who wait for a write that it is durable or has failed. A joined write ends each of its parts. */
     private void writeEnded(long token, ReplicaStatus status, EventContext context) {
         if (parts.bundles.isJoined(token)) {
             parts.bundles.ended(token).forEach(part -> writeEnded(part, status, context));

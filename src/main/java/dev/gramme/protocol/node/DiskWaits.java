@@ -50,6 +50,7 @@ final class DiskWaits {
         this.bundles = bundles;
     }
 
+    /** Whether handling the event may block on the disk. Unless a case below knows better, it may. */
     boolean arePossible(Event event, ClusterState clusterState) {
         return switch (event) {
             case Event.Get get -> isNeededFor(get.command().key(), clusterState);
@@ -78,7 +79,12 @@ final class DiskWaits {
         };
     }
 
-    /** @param key null if the states of other keys may be needed too */
+    /**
+     * Whether a request about this key may need the disk: to reserve more dots (version ids), or to read hints, outbox
+     * entries or the key's own state.
+     *
+     * @param key null if the states of other keys may be needed too
+     */
     private boolean isNeededFor(@Nullable Key key, ClusterState clusterState) {
         if (key == null || dots.mayWait()) {
             return true;
@@ -96,7 +102,10 @@ final class DiskWaits {
                         || !clusterState.bucket(key.bucket()).indexes().isEmpty());
     }
 
-    /** Whether this node has missed a purge. It then sets the partition's data aside. */
+    /**
+     * Whether the reply shows that this node has missed a purge of tombstones: the sender has carried out a later one
+     * than this node has agreed to. This node then moves the partition's data to quarantine, which needs the disk.
+     */
     private static boolean tellsOfPurge(Message.ReplicaGetReply reply, Key key, ClusterState clusterState) {
         return reply.purgedFence() > clusterState.purgeFences().promisedFence(clusterState.partitionOf(key));
     }

@@ -23,6 +23,7 @@ final class LocalMemberRecord {
     private static final long MIN_CHANGE_BYTES = 64 * 1024;
 
     private final ControlSettings settings;
+    /** False while this node is about to restart. */
     private boolean ready = true;
     private boolean writable = true;
     private long storedBytes;
@@ -36,6 +37,7 @@ final class LocalMemberRecord {
         return new MemberRecord(
                 settings.self(),
                 settings.runId(),
+                // The first incarnation is the time of day, so that it is normally above those of earlier runs.
                 Math.max(1, now.wallMillis()),
                 Standing.IDLE,
                 settings.bridge(),

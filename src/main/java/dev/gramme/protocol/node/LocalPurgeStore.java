@@ -35,6 +35,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Besides delegating, this class decides which states are old enough to be purged: those that hold only tombstones
  * or expired values, and take part in no undecided proposal or transaction.
+ *
+ * <p>A <em>fence</em> is the number of a purge, and begins with its time. A <em>ballot</em> numbers a proposal in the
+ * consensus on a strong key, and has a time too. An <em>actor</em> is the identity under which this node creates
+ * versions.
  */
 final class LocalPurgeStore implements PurgeStore {
     /** The least that an entry counts towards the size of a page. It is low, because candidates are only inspected. */
@@ -158,6 +162,11 @@ final class LocalPurgeStore implements PurgeStore {
         }
     }
 
+    /**
+     * Picks the purgeable keys among {@code entries}.
+     *
+     * @param last the key after which the next page begins; null if none follows
+     */
     private Page purgeable(List<ReplicaStore.Entry> entries, @Nullable Key last, long wallMillis, long ageMillis) {
         List<KeyDigest> keys = new ArrayList<>();
         long latestMillis = 0;
@@ -173,8 +182,9 @@ final class LocalPurgeStore implements PurgeStore {
     }
 
     /**
-     * Whether no restore can undo the purge of this key. Either restores leave it out, or it only carries the ballots
-     * of requests that found no value. The record of a transaction is restored, but only until it expires.
+     * Whether the key holds nothing that restoring a backup could bring back. Either restores leave the key out, or it
+     * only carries the ballots of requests that found no value. The record of a transaction is restored, but only until
+     * it expires.
      */
     private static boolean isInternal(ReplicaStore.Entry entry) {
         return !BackupContents.isOfClient(entry.key())

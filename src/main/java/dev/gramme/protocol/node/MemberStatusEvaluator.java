@@ -51,7 +51,10 @@ public final class MemberStatusEvaluator {
         return livenessOfAll;
     }
 
-    /** The liveness of every member of the ring, for routing. */
+    /**
+     * The liveness of every member of the ring, for routing. Unlike in {@link #livenessOfAll}, another member also
+     * counts as down if a ring change excludes it, or if it has not announced that it is serving.
+     */
     public SortedMap<NodeId, Liveness> livenessForRouting() {
         SortedMap<NodeId, Liveness> livenessForRouting = new TreeMap<>();
         SortedSet<NodeId> serving = topology.requiredMembers();
@@ -111,6 +114,7 @@ public final class MemberStatusEvaluator {
         return new ClusterSnapshot(states, lines, ring);
     }
 
+    /** Describes a node for operators. It has no record if this process has not heard of it yet. */
     private MemberState state(NodeId id, String bridge, String problem) {
         MemberRecord record = swim.records().get(id);
         long lastHeardMillis = lastHeardMillis(id);

@@ -208,8 +208,11 @@ final class PlaneComponents {
     }
 
     /**
-     * The outbox and its consumers come before any state is written, or they could drop an entry that the state has
-     * renewed. The indexes are the first task that may write states.
+     * Lists the tasks of a tick, each with an optional test of whether it needs frequent ticks now.
+     *
+     * <p>The order matters. The outbox has an entry for each write that indexes, change streams or the sweep have yet
+     * to process. It and these consumers must run before the tick writes any state, or they could drop an entry that
+     * such a write has just renewed. The indexes are the first task that may write states.
      */
     private Tasks tasksInOrder() {
         return new Tasks()

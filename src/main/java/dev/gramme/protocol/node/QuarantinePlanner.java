@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each record is small enough for the queue of a busy log. A larger one might be refused again and again, and the
  * outdated data would stay in use.
+ *
+ * <p>To <em>mint</em> a version is to create it as its coordinator. A <em>fence</em> is the number of a purge; later
+ * purges have higher ones.
  */
 final class QuarantinePlanner {
     private static final System.Logger LOG = System.getLogger(QuarantinePlanner.class.getName());
@@ -67,7 +70,10 @@ final class QuarantinePlanner {
         }
     }
 
-    /** See {@link PurgeStore#ownVersionsToKeep}. */
+    /**
+     * Returns the mutations that write back, after the quarantine, the versions that this process has minted: as many
+     * as fit into one record. Null if the store can't be read. See {@link PurgeStore#ownVersionsToKeep}.
+     */
     @Nullable
     List<Mutation> mintedInThisRun(int partition) {
         BoundedMutations kept = new BoundedMutations();
@@ -103,7 +109,13 @@ final class QuarantinePlanner {
         }
     }
 
-    /** See {@link PurgeStore#hintDrops}. */
+    /**
+     * Returns the mutations that drop the partition's outdated hints, and whether these are all that are needed. See
+     * {@link PurgeStore#hintDrops}.
+     *
+     * @param fence a hint with a state of its own stays if it is known to be no older than this fence
+     * @param keepsMinted whether older hints keep the versions that this process has minted
+     */
     PurgeStore.HintDrops withoutHints(int partition, long fence, boolean keepsMinted) {
         BoundedMutations drops = new BoundedMutations();
         boolean all = !hints.mayReappear(partition);

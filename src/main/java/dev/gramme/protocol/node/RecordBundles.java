@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * event, {@link DataPlane} passes the effects through {@link #bundle}, which joins their mutations into one record of
  * the log, and their messages to each node into one message. When the joined write ends, {@link #ended} says which puts
  * were waiting for it.
+ *
+ * <p>"Record" alone means an item with a sort key; the records <em>beneath</em> one key differ only in that. A
+ * <em>token</em> identifies a write to the log. A joined write takes the token of its last part.
  */
 final class RecordBundles {
     /** A frame between two nodes holds 12 MiB. More than this is sent in several messages. */
@@ -42,7 +45,12 @@ final class RecordBundles {
         return Objects.requireNonNull(joinedTokens.remove(token));
     }
 
-    /** @param withReplies whether the event was about a bundle, so that its replies belong together too */
+    /**
+     * Returns the effects with the writes and messages of each batch joined. Writes keep their order among each other,
+     * and joined messages come last.
+     *
+     * @param withReplies whether the event was about a bundle, so that its replies belong together too
+     */
     List<Effect> bundle(List<Effect> effects, boolean withReplies) {
         if (!withReplies && !hasSeveralRecords(effects)) {
             return effects;
@@ -55,6 +63,7 @@ final class RecordBundles {
         for (Effect effect : effects) {
             Key record = recordOf(effect);
             if (effect instanceof Effect.Persist write) {
+                // Only consecutive writes beneath the same key are joined. Any other write ends the run.
                 Key before = writes.isEmpty() ? null : recordOf(writes.getFirst());
                 if (record == null || before == null || !record.isBeside(before)) {
                     join(writes, bundled);
@@ -128,6 +137,7 @@ final class RecordBundles {
         writes.clear();
     }
 
+    /** Adds the requests to the effects, in as few messages as {@link #MAX_MESSAGE_BYTES} allows. */
     private static void send(NodeId to, List<Message.KeyRequest> requests, long deadlineNanos, List<Effect> effects) {
         for (int from = 0, end = 0; from < requests.size(); from = end) {
             long bytes = MessageCodec.sizeHint(requests.get(end++));

@@ -56,9 +56,9 @@ final class RingAccess {
     }
 
     /**
-     * Whether the request delivers a hint that a former member kept for this node. Such a hint is merged. But ring
-     * transitions do not wait for former members, and this one may not know that this node is giving the partition
-     * away; the hint has to wait then until the transition is done.
+     * Whether the request delivers a hint that a former member kept for this node, and may be merged now. It may not
+     * while this node is giving the partition away (it has successors): ring transitions do not wait for former
+     * members, so the new owner could miss the hint. The hint then waits until the transition is done.
      */
     private boolean isHintFromFormerMember(Message.KeyRequest request, ClusterView view) {
         return request instanceof Message.ReplicaPut put

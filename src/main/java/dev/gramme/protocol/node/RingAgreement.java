@@ -48,6 +48,10 @@ import org.jspecify.annotations.Nullable;
  * <p>The data planes use a proposal, or its withdrawal, only when it is on this node's disk, and only then do others
  * hear of it. This node publishes the proposal that it uses, not the highest that it has heard of. So a node with an
  * empty disk learns from a LOCKED member the proposal that can still succeed.
+ *
+ * <p>The <em>settled</em> ring is the last one that all members completed; version 0 means that there is none yet. A
+ * <em>proposal</em> is a committed change to it. A member in phase LOCKED keeps its proposal unless another member has
+ * left it. The <em>lineage</em> is a number that identifies the cluster by its first ring.
  */
 public final class RingAgreement {
     private final ControlSettings settings;
@@ -61,10 +65,14 @@ public final class RingAgreement {
     /** The addresses of the other members, which are stored with the ring so that a restarted node finds them. */
     private SortedMap<NodeId, String> bridges;
 
+    /**
+     * The topology in use. It lags behind {@code transition.topology()} until a new ring or proposal is on the disk.
+     */
     private Topology topology;
     /** The highest competing proposal that this node could not switch to. Each {@link #advance} tries it again. */
     private @Nullable Proposal rival;
 
+    /** The metrics since the last call of {@link #effects}. {@link #hasLostItsRing} reads them too. */
     private final List<Effect> observed = new ArrayList<>();
 
     public RingAgreement(ControlSettings settings, @Nullable PersistedTopology persisted, Supplier<Catalogue> buckets) {
@@ -169,6 +177,7 @@ public final class RingAgreement {
         if (initial != null && transition.settled().version() == 0) {
             settle(initial);
             adoption.founded(initial);
+            // A restart would derive the same ring from the configuration, so it may be used before it is stored.
             if (Objects.equals(initial, settings.initial())) {
                 persister.assumeDurable(currentState());
             }
@@ -369,7 +378,11 @@ public final class RingAgreement {
         return due;
     }
 
-    /** Whether the present event has shown that this node lost its disk as a member, and took the others' ring. */
+    /**
+     * Whether the present event has shown that this node lost its disk as a member, and took the others' ring.
+     *
+     * <p>Valid only until {@link #effects} is called.
+     */
     boolean hasLostItsRing() {
         return observed.contains(new Effect.Observed(MetricEvent.RING_FORGOTTEN, 1));
     }

@@ -29,7 +29,9 @@ final class RingConfirmation {
     private static final int ASKED_AT_ONCE = 64;
 
     private final NodeId self;
+    /** The nodes that have used the same ring as this node at any time since it started. */
     private final SortedSet<NodeId> sameRing = new TreeSet<>();
+    /** Stays true once it is set, as does {@link #siteHeard}. */
     private boolean majorityHeard;
     private boolean siteHeard;
     private boolean started;
@@ -61,6 +63,7 @@ final class RingConfirmation {
         return siteHeard && !isOutdated(topology, records);
     }
 
+    /** Whether another member reports a later settled ring than the one by which this node reads. */
     private boolean isOutdated(Topology topology, Collection<MemberRecord> records) {
         return records.stream()
                 .anyMatch(record ->
@@ -76,6 +79,7 @@ final class RingConfirmation {
         return members.size() <= 1 || majorityHeard;
     }
 
+    /** The other members that have not confirmed the ring yet. */
     private List<NodeId> silent(Collection<NodeId> members) {
         return members.stream()
                 .filter(id -> !id.equals(self) && !sameRing.contains(id))

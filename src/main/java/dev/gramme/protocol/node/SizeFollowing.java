@@ -25,6 +25,7 @@ final class SizeFollowing implements SizeFollower.Out {
     private final RingAgreement ring;
     private final List<Effect> effects = new ArrayList<>();
     private @Nullable SizeFollower follower;
+    /** Whether discovery was told to keep contacting the seeds, which it should exactly while there is no ring. */
     private boolean isSearching;
 
     SizeFollowing(ControlSettings settings, RingAgreement ring) {

@@ -19,6 +19,8 @@ import dev.gramme.protocol.core.MetricEvent;
  * <p>The guard trusts no other node's clock. It does not notice a put that the network delayed as long, nor a suspended
  * machine, whose monotonic clock stands still. The time of day would tell, but a clock that is set right must not make
  * the node refuse puts.
+ *
+ * <p>Each data plane has its own guard, which takes any long gap between two of the plane's events for a pause.
  */
 public final class StaleRequestGuard {
     /**
@@ -37,6 +39,7 @@ public final class StaleRequestGuard {
 
     private static final long LONG_RECOVERY_NANOS = 3_000_000_000L;
 
+    /** The writes that are refused, in ascending order of strictness, on which {@link #alsoRefuse} relies. */
     public enum Refused {
         NOTHING,
         STRONG_WRITES,
@@ -46,7 +49,9 @@ public final class StaleRequestGuard {
     private Refused refused = Refused.NOTHING;
     private boolean started;
     private long lastNanos;
+    /** Until then all writes are refused. */
     private long recoveredNanos;
+    /** Until then writes of strong keys are refused. */
     private long strongRecoveredNanos;
 
     /** Must be called with the time of each event. */
@@ -74,7 +79,10 @@ public final class StaleRequestGuard {
         return refused;
     }
 
-    /** Applies to the current event, which has been parked and is no younger for it. */
+    /**
+     * Refuses more in the current event only. This is for an event that was parked until its keys were read from the
+     * disk: it is still too old if it arrived just after a pause, even though the guard has recovered since.
+     */
     public void alsoRefuse(Refused more) {
         if (more.compareTo(refused) > 0) {
             refused = more;
@@ -82,6 +90,7 @@ public final class StaleRequestGuard {
     }
 
     boolean refuses(ClientWrite write) {
+        // Terms is the mode of a put to a strong key. A strong read also travels as such a put, and is no write.
         boolean isStrong = write instanceof PutCommand put
                 && put.mode() instanceof Terms
                 && !(put.action() instanceof Action.Read);

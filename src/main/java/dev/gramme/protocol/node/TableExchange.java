@@ -56,6 +56,7 @@ final class TableExchange {
     private final MembershipEffects out;
     private final SortedMap<NodeId, Long> lastExchangeNanos = new TreeMap<>();
     private final SortedMap<NodeId, Conflict> conflicts = new TreeMap<>();
+    /** The digest of the ring table at the last {@link #push}; likewise {@link #pushedBucketsHash}. */
     private long pushedRingHash;
     private long pushedBucketsHash;
     private long lastPushNanos;
@@ -113,6 +114,7 @@ final class TableExchange {
         return hasOlderMembers;
     }
 
+    /** The digest of the buckets and the access keys together. Gossip has one field for both, named after buckets. */
     private long bucketsHash() {
         return buckets.hash() ^ accessKeys.hash();
     }
@@ -136,8 +138,10 @@ final class TableExchange {
             receivedRingHash = gossip.ringHash();
             clusterJoin.answered(theirs.settled().version() > 0);
         }
+        // Asked again, because answered() ends a join if the sender has a ring.
         if (theirs != null && !clusterJoin.isInProgress()) {
             mergeRing(from, exchange, theirs, now);
+            // The ring is that of a cluster that this node did not know, so its own changes to the keys are void.
             if (joins || ring.hasLostItsRing()) {
                 accessKeys.forgetOwnChanges();
                 keyAgreement.forget();
@@ -152,7 +156,9 @@ final class TableExchange {
         if (table != null && !isOfAnotherRing(from, gossip)) {
             boolean hasNews = buckets.merge(table, now, effects);
             if (!table.segments().isEmpty()) {
-                // A large catalogue arrives in pages. One more round trip follows while they bring news.
+                // A large catalogue arrives in pages, along with segments: digests of parts of the sender's catalogue.
+                // While these differ from ours, one more round trip follows if this page brought news, or if the
+                // exchange is still going on and has brought only digests so far.
                 boolean isFetchingBuckets =
                         (hasNews || (answers > 0 && table.buckets().isEmpty()))
                                 && buckets.table().differsFrom(table.segments());
@@ -190,11 +196,15 @@ final class TableExchange {
         return true;
     }
 
+    /** Whether the sender has the same buckets and access keys, whether or not it may have forgotten keys. */
     private boolean hasSameBuckets(Gossip gossip) {
         return isOurs(gossip.bucketsHash()) || isOurs(gossip.bucketsHash() ^ MAY_LACK_KEYS);
     }
 
-    /** The sender may not know of an older member that this node knows. Then it uses the newer hash. */
+    /**
+     * Whether the digest is that of our buckets and keys, without {@link #MAY_LACK_KEYS}. With an older member in the
+     * cluster, either form of the buckets' hash counts, because the sender may not know of that member.
+     */
     private boolean isOurs(long digest) {
         long ofBuckets = digest ^ accessKeys.hash();
         return ofBuckets == buckets.hash() || (hasOlderMembers() && ofBuckets == buckets.hashOfOlderMembers());
@@ -283,6 +293,11 @@ final class TableExchange {
         return theirs.ringHash() != ring.tableHash();
     }
 
+    /**
+     * Returns what to send of the catalogue; null if the receiver has the same buckets and keys.
+     *
+     * @param theirs what the receiver has just sent of its catalogue; null if nothing
+     */
     private Message.@Nullable BucketTable differences(
             NodeId to, Gossip gossip, Message.@Nullable BucketTable theirs, long nowNanos) {
         if (hasSameBuckets(gossip)) {
@@ -298,7 +313,14 @@ final class TableExchange {
         return record != null && BucketRegistry.isOlder(record);
     }
 
-    /** @param table null if the receiver has the same buckets and keys */
+    /**
+     * Builds an exchange. While this node is joining another cluster, it sends none of its tables.
+     *
+     * @param withAllMembers whether to send all member records, or only this node's own
+     * @param answers how many messages are to follow, from each side in turn
+     * @param lacksRing whether the receiver needs our ring table
+     * @param table null if the receiver has the same buckets and keys. Otherwise the access keys are sent with it
+     */
     private Message.Exchange message(
             @Nullable NodeId to,
             boolean withAllMembers,
@@ -340,7 +362,8 @@ final class TableExchange {
         if (!ringChanged && !bucketsChanged) {
             return;
         }
-        // A stream of changes of buckets must not put off the exchange with a member that has missed one.
+        // compare() begins no exchange for one interval after lastPushNanos. Changes of buckets move it at most every
+        // second interval, so that a stream of them can't put off the exchange with a member that has missed one.
         if (ringChanged || nowNanos - lastPushNanos >= 2 * EXCHANGE_INTERVAL_NANOS) {
             lastPushNanos = nowNanos;
         }

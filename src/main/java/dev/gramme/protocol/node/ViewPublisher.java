@@ -26,6 +26,7 @@ final class ViewPublisher {
     private Effect.PublishPeers peers = new Effect.PublishPeers(new TreeMap<>());
     private ClusterView view;
     private Sites sites;
+    /** The count of changes to the members when the peers were last computed; likewise for the view. */
     private long lastPeersChange = -1;
     private long lastViewChange = -1;
 

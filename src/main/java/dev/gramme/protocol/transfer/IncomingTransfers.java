@@ -43,7 +43,9 @@ public final class IncomingTransfers {
     private final BulkCopies bulkCopies;
     private final TreeBuildQueue trees;
     private final BackgroundBudget backgroundBudget;
+    /** The ring change for which partitions are copied; null if none is in progress. */
     private Proposal.@Nullable Id proposal;
+    /** Whether the partitions of this change were queued, which happens once all members are prepared for it. */
     private boolean started;
     /** Partitions of which this node held data before the change began. */
     private final BitSet heldBefore = new BitSet();
@@ -150,6 +152,7 @@ public final class IncomingTransfers {
                 PartitionTransfer transfer =
                         new PartitionTransfer(self, partition, id, selection, heldBefore.get(partition), transferStore);
                 active.put(partition, transfer);
+                // Only a new owner tries to fetch the whole file first. An owner that stays has most of the data.
                 if (topology.gains(self, partition)
                         && bulkCopies.start(
                                 partition, transfer.source(), backgroundBudget, new Copy(transfer), event)) {
@@ -188,6 +191,10 @@ public final class IncomingTransfers {
         pulls.send(transfer.source(), id, pull, PULL_TIMEOUT_MILLIS, new Pull(transfer), event);
     }
 
+    /**
+     * Whether the transfer is no longer active, as after a cancelled change. Its requests were cancelled then, but its
+     * disk writes and its bulk copy still call back, so those callbacks must check this.
+     */
     private boolean isAbandoned(PartitionTransfer transfer) {
         return active.get(transfer.partition) != transfer;
     }

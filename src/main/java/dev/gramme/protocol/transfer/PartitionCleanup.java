@@ -31,7 +31,10 @@ public final class PartitionCleanup {
      */
     static final int PAGE_GAP_MILLIS = 50;
 
-    /** Switches to a new actor for owned keys, because versions of the current one were dropped. */
+    /**
+     * Switches to a new actor, the identity under which this node creates versions of owned keys, because versions of
+     * the current one were dropped.
+     */
     public interface ActorRenewal {
         void renewActor(ClusterState clusterState, Effects out);
     }
@@ -53,6 +56,7 @@ public final class PartitionCleanup {
     private @Nullable Topology topology;
     private long resumeNanos;
     private long nextPageNanos = Long.MIN_VALUE;
+    /** Whether a drop has failed, so that all work rests until {@link #resumeNanos}. */
     private boolean failed;
 
     public PartitionCleanup(
@@ -85,6 +89,7 @@ public final class PartitionCleanup {
         }
     }
 
+    /** Whether this node knows a ring, no change is in progress, and it does not own the partition. */
     private boolean isDroppable(int partition) {
         return topology != null
                 && topology.target() == null
@@ -100,6 +105,8 @@ public final class PartitionCleanup {
         int dropped = 0;
         boolean isPageHandedOff = false;
         for (int p = toDrop.nextSetBit(0); p >= 0 && dropped < DROPS_PER_TICK; p = toDrop.nextSetBit(p + 1)) {
+            // A partition is dropped once its owners have its data and no hint is left. Until they have it, it is
+            // handed off: at most one page per tick, and only when the reachable owners have received the last one.
             boolean isHandedOff = filledByOwners.get(p)
                     || handoffBeforeDrop.isDone(p, event.cluster().purgeFences());
             if (isHandedOff && !hints.hasAny(p)) {

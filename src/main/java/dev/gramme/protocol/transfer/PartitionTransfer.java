@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  * next page is requested when the last one is durable. If this node holds little of the partition, a page has whole
  * states. Otherwise it has digests, and this node then fetches the states that differ. In a large partition, the source
  * sends digests only for the Merkle leaves that differ.
+ *
+ * <p>Each page carries <em>fences</em>, the numbers of purges of tombstones; later purges have higher ones. If either
+ * node has missed a purge, it may hold deleted values, and the page is requested again later.
  */
 final class PartitionTransfer {
     private enum Step {
@@ -50,7 +53,8 @@ final class PartitionTransfer {
     private final TransferStore transferStore;
 
     /**
-     * The number of the partition's {@linkplain IncompletePartitions#lossOf loss} when the first page was requested.
+     * Identifies the latest loss of data in this node's partition when the transfer began, or began again;
+     * {@link IncompletePartitions#NONE} if the partition was complete. If it changes, received data may be gone.
      */
     private long loss;
 
@@ -65,7 +69,10 @@ final class PartitionTransfer {
 
     private Step step = Step.READY_TO_ASK;
     private final Backoff backoff = new Backoff(FIRST_BACKOFF_MILLIS, MAX_BACKOFF_MILLIS);
-    /** The keys of the current page that this node must still fetch. */
+    /**
+     * The keys of the current page of digests that this node must still fetch. While there are any, requests ask for
+     * their states instead of the next page.
+     */
     private List<Key> missing = List.of();
 
     /** The last key of the current page. */
@@ -111,7 +118,7 @@ final class PartitionTransfer {
         return step == Step.READY_TO_ASK && backoff.isDue(nowNanos);
     }
 
-    /** Ends the pause, so that the source is asked at once when it is back. */
+    /** Clears the backoff, so that the source is asked at once when it is back. */
     void sourceIsDown() {
         backoff.reset();
     }
@@ -133,7 +140,10 @@ final class PartitionTransfer {
         digestsFirst |= copiedKeys > 0;
     }
 
-    /** Whether the next request should name this node's leaves. */
+    /**
+     * Whether the next request should carry this node's Merkle leaves, so that the source can skip equal ones. Not
+     * after a failed write here, because the leaves may then include states that are not durable.
+     */
     boolean wantsLeaves(ClusterView view) {
         return digestsFirst
                 && missing.isEmpty()
@@ -142,7 +152,11 @@ final class PartitionTransfer {
                 && view.understands(source(), Formats.BULK_COPIES);
     }
 
-    /** Returns the next request for the source, and waits for its answer. */
+    /**
+     * Returns the next request for the source, and waits for its answer.
+     *
+     * @param leaves the hashes of this node's Merkle leaves if {@link #wantsLeaves}; empty to skip nothing
+     */
     Message ask(long id, int pageBytes, List<Long> leaves, EventContext event) {
         step = Step.WAITING_FOR_SOURCE;
         skipsLeaves = !leaves.isEmpty();
@@ -218,6 +232,7 @@ final class PartitionTransfer {
             retrySoon(event);
             return false;
         }
+        // LACKING means that the source's own partition is incomplete. Its page counts only if all owners are read.
         boolean usable = page.status() == ReplicaStatus.OK
                 || (sources.acceptsIncomplete() && page.status() == ReplicaStatus.LACKING);
         // Such a source has missed a purge, and may hold deleted values. The next request tells it so.
@@ -248,6 +263,10 @@ final class PartitionTransfer {
         }
     }
 
+    /**
+     * Merges a page of states, or compares a page of digests and notes the {@link #missing} keys. Returns the tokens of
+     * the writes to wait for; null if this node's store can't be read.
+     */
     private @Nullable List<Long> accept(Message.StatesPage page, EventContext event) {
         List<Long> pendingTokens;
         if (digestsFirst) {
@@ -265,6 +284,7 @@ final class PartitionTransfer {
         return pendingTokens;
     }
 
+    /** Like {@link #accept}, for the answer to a request for the {@link #missing} keys. */
     private @Nullable List<Long> acceptKeys(Message.StatesPage page, EventContext event) {
         List<Long> pendingTokens = transferStore.merge(partition, page.entries(), event);
         if (pendingTokens != null) {

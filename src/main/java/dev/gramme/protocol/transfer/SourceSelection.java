@@ -91,6 +91,11 @@ final class SourceSelection {
         return true;
     }
 
+    /**
+     * Returns the nodes to read instead; empty if there are none. An incomplete source (LACKING) is replaced by all
+     * remaining owners, and any other by the other owners. If a replacement can't read its store, the first sources are
+     * tried again.
+     */
     private List<NodeId> replacementAfter(ReplicaStatus reason) {
         // By identity, because a replacement may name the same nodes.
         boolean wereReplaced = sources != firstSources;

@@ -99,6 +99,10 @@ public final class TransferSource {
         event.out().send(from, refused(request.id(), ReplicaStatus.OVERLOADED));
     }
 
+    /**
+     * Whether the request carries the new owner's Merkle leaves, and this node must first build its tree to compare
+     * them. This call requests the build.
+     */
     private boolean waitsForTree(Message.TransferRequest request, EventContext event) {
         return request instanceof Message.PullPartition pull
                 && !pull.knownLeaves().isEmpty()
@@ -112,6 +116,7 @@ public final class TransferSource {
 
     private void answer(NodeId from, Message.TransferRequest request, EventContext event) {
         if (request instanceof Message.PullPartition pull) {
+            // Learns of the last purge of tombstones that the new owner knows of, which this node may have missed.
             event.cluster().purgeFences().observe(pull.partition(), 0, pull.purgedFence());
             if (pull.digestsOnly()) {
                 event.out().count(MetricEvent.RANGE_OFFERED);
@@ -130,6 +135,7 @@ public final class TransferSource {
 
     private void read(NodeId from, Message.TransferRequest request, EventContext event) {
         int partition = request.partition();
+        // Taken before the read: a page must not claim to be newer than a purge that happens while it is read.
         long fence = event.cluster().purgeFences().fence(partition);
         boolean wasIncomplete = isIncomplete(partition, event);
         int maxBytes = backgroundBudget.sliceBytes(MAX_PAGE_BYTES);
@@ -152,6 +158,8 @@ public final class TransferSource {
                         },
                         at -> {
                             readsInFlight--;
+                            // The topology or the partition's data was replaced during the read, so everything is
+                            // checked again.
                             answer(from, request, at);
                         });
     }
@@ -188,6 +196,7 @@ public final class TransferSource {
                 && !comparisons.includeAllButExcluded(partition, event.cluster().view());
     }
 
+    /** Marks a page as coming from an incomplete partition. It keeps its entries, which the receiver may still use. */
     private static Message.StatesPage lacking(Message.StatesPage page) {
         return new Message.StatesPage(
                 page.id(), ReplicaStatus.LACKING, page.entries(), page.complete(), page.fence(), page.purgedFence());

@@ -45,6 +45,9 @@ import java.util.function.Supplier;
  *
  * <p>The reader remembers nothing between pages. Each page shows the state of one moment, and a write made between two
  * pages may be on a later one or missing.
+ *
+ * <p>Every answer carries a <em>fence</em>, a number that tells which purges of tombstones precede the page. A restore
+ * uses it to recognize values that may have been deleted and purged since.
  */
 public final class BackupReader {
     /** The approximate size of the states in one page; a single state may be larger. */
@@ -99,6 +102,7 @@ public final class BackupReader {
     /** Answers at once if the work is admitted, otherwise at one of the next {@link #tick}s. */
     public void asked(Event.BackUp asked, EventContext context, PlaneEffects out) {
         waiting.add(asked);
+        // If earlier requests wait, they were held back, and the next tick tries again in order.
         if (waiting.size() == 1) {
             tick(context, out);
         }
@@ -246,6 +250,7 @@ public final class BackupReader {
             complete &= kept.all();
             for (Hints.Hint hint : kept.hints()) {
                 VersionSet state = hint.state();
+                // A hint without a state refers to the state in this node's own store.
                 if (state.isEmpty()) {
                     state = store.read(partition, hint.key());
                 }

@@ -25,6 +25,10 @@ import org.jspecify.annotations.Nullable;
  * <p>A ring is changed in three steps. The operator <em>stages</em> changes, such as a join or a leave, looks at the
  * <em>plan</em> that {@link RingPlanner} makes of them, and <em>commits</em> it. The commit becomes a {@link Proposal},
  * which {@code node.transition} carries out. It can be cancelled until a member has reached {@link Phase#LOCKED}.
+ *
+ * <p>A LOCKED member keeps its proposal, so that the change can complete. A lock is <em>assumed</em> if this node
+ * adopted the proposal with an empty disk and may have been LOCKED before; it is <em>seen</em> if this node or a
+ * required member is known to be LOCKED. A <em>withdrawal</em> is a proposal without a ring, which cancels a lower one.
  */
 public final class ClusterAdmin {
     /** The share of a disk's free space that a plan may fill if no operator has reviewed it. Merges need the rest. */
@@ -187,6 +191,8 @@ public final class ClusterAdmin {
         }
         Proposal mine = transition.proposal();
         Ring target = mine == null ? null : mine.target();
+        // The plan has the same ring as the change in progress, so it can only add exclusions. A locked proposal is
+        // amended with them; any other is replaced by a new proposal below.
         if (mine != null && target != null && plan.after().equals(target)) {
             if (mine.excluded().containsAll(plan.excluded())) {
                 return ClusterCommandOutcome.refused("this change is already in progress: see `gramme cluster status`");
@@ -200,6 +206,7 @@ public final class ClusterAdmin {
         return answer;
     }
 
+    /** Plans and commits in one step, without an operator, the changes that follow the size of a StatefulSet. */
     private ClusterCommandOutcome follow(ClusterCommand.Follow follow, Consumer<Proposal> propose) {
         if (transition.settled().version() != follow.base()
                 || transition.topology().target() != null) {
@@ -251,6 +258,7 @@ public final class ClusterAdmin {
                         "nothing is staged and no change is in progress: there is nothing to cancel");
     }
 
+    /** A number above those of all proposals known here, so that the new one supersedes them. */
     private long nextNumber() {
         Proposal mine = transition.proposal();
         return 1 + Math.max(mine == null ? 0 : mine.number(), rival == null ? 0 : rival.number());

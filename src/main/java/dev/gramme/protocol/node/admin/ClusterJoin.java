@@ -25,7 +25,9 @@ public final class ClusterJoin {
     private final NodeId self;
     private final RingAgreement ring;
     private final List<Effect> answers = new ArrayList<>();
+    /** Whether a join has begun and is not answered yet. */
     private boolean isRunning;
+    /** Whether discovery is still in its joining mode. The first tick after the join has ended switches that off. */
     private boolean isSeeking;
     private long request;
     private List<String> seeds = List.of();

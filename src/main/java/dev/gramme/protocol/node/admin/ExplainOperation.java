@@ -23,8 +23,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Explains keys: asks the owners and the next members clockwise what they hold, and waits for their answers for a
- * second, or for as long as these are arriving.
+ * Shows an operator what each node holds of a key. It asks the owners and the next members clockwise, which may keep
+ * hints, and waits for their answers for a second, or for as long as these are arriving.
  */
 public final class ExplainOperation {
     /** Owners and possible fallbacks that are asked for one key. */
@@ -80,7 +80,7 @@ public final class ExplainOperation {
                 pending.set(node, isDown ? "down" : NO_ANSWER, null, false, context);
                 if (!isDown && hasRoom) {
                     long id = effects.nextId(RequestOrigin.BACKGROUND);
-                    Message get = new Message.ReplicaGet(id, key, 0);
+                    Message get = new Message.ReplicaGet(id, key, /* knownDigest= */ 0);
                     pending.questions.send(
                             node, id, get, TIMEOUT_MILLIS, new Question(pending, node, effects), context);
                 }

@@ -47,7 +47,12 @@ public final class KeyAgreement {
     /** @param since the first wave of pings whose answers count */
     private record Question(long request, boolean toAll, long since, long deadlineNanos) {}
 
-    /** All else that this node knows of the members now. */
+    /**
+     * All else that this node knows of the members now.
+     *
+     * @param isRingCurrent whether a majority has confirmed this node's ring; otherwise it may count the wrong members
+     * @param areKeysSaved whether this node's present keys are on its disk
+     */
     public record Situation(
             Topology topology,
             SortedMap<NodeId, MemberRecord> records,
@@ -67,10 +72,14 @@ public final class KeyAgreement {
     private final List<Question> waiting = new ArrayList<>();
     /** The last wave in which each member had the same keys. */
     private final SortedMap<NodeId, Long> agreed = new TreeMap<>();
-    /** The members that have had the same keys as this node since its start, and those of them that lack none. */
+    /** The members that have had the same keys as this node at some time since its start or {@link #forget}. */
     private final SortedSet<NodeId> compared = new TreeSet<>();
 
+    /**
+     * Those of {@link #compared} that can't have forgotten keys with their disk. Only they count towards a majority.
+     */
     private final SortedSet<NodeId> remembering = new TreeSet<>();
+    /** The number of the last wave. Its pings have the sequence number {@code firstSequence + wave}. */
     private long wave;
     private long nextWaveNanos;
     private boolean mayLack;
@@ -149,6 +158,8 @@ public final class KeyAgreement {
         List<Effect> answers = new ArrayList<>();
         waiting.removeIf(question -> {
             KeyComparison result = compare(question, voters, situation);
+            // A majority decides. A question to all also waits until no live member is missing, unless most members
+            // were declared lost.
             boolean isDecided = result.isMajority()
                     && (!question.toAll()
                             || areMembersLost
@@ -184,6 +195,7 @@ public final class KeyAgreement {
     }
 
     private void askAgain(KeyVoters voters, Now now) {
+        // The next wave goes out at once if only new questions wait, and otherwise after REPEAT_NANOS.
         boolean isWaveAnswered = waiting.stream().noneMatch(question -> question.since() <= wave);
         if (waiting.isEmpty() || !isWaveAnswered && now.nanos() < nextWaveNanos) {
             return;

@@ -51,6 +51,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Most states are merged ({@link BackupRestore}), and are restored when they are durable at this node. A key of a
  * strong bucket goes to its proposer, like a client's write, and is restored when its owners have agreed. Only if all
  * of them run an older version, which knows no such command, is its state merged too.
+ *
+ * <p>The <em>proposer</em> is the owner that runs the consensus for a strong key. A backup carries a <em>fence</em>, a
+ * number that tells which purges of tombstones precede it. It is refused if it is older than a purge here, because it
+ * could bring deleted values back.
  */
 public final class RestoreOperation {
     /** The most keys whose writes or reads are in flight, so that clients' requests find room. */
@@ -121,6 +125,7 @@ public final class RestoreOperation {
         tick(context);
     }
 
+    /** Returns why the page can't be stored now; null if it can. */
     private @Nullable RestoreOutcome refusal(List<Message.KeyState> records, long fence, EventContext context) {
         ClusterState cluster = context.cluster();
         if (!replica.isWritable()) {
@@ -149,6 +154,7 @@ public final class RestoreOperation {
         return new RestoreOutcome(null, true, detail);
     }
 
+    /** Begins the writes of a page, each as one of its open parts. RESTORED means only that they have begun. */
     private RestoreOutcome store(Page page, List<Message.KeyState> records, EventContext context) {
         List<Message.KeyState> merged = new ArrayList<>();
         for (Message.KeyState each : records) {
@@ -169,7 +175,10 @@ public final class RestoreOperation {
         return RestoreOutcome.RESTORED;
     }
 
-    /** A cluster with members that are too old for transactions can't store their records. */
+    /**
+     * Queues the records of those transactions whose outcome a client's retry may still ask for. Does nothing if a
+     * member is too old for transactions.
+     */
     private void storeTransactions(Page page, List<Message.KeyState> records, EventContext context) {
         if (context.cluster()
                 .view()

@@ -16,7 +16,12 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Makes a {@link RingPlan} of staged changes: the members afterwards, the next ring, and what it costs. */
+/**
+ * Makes a {@link RingPlan} of staged changes: the members afterwards, the next ring, and what it costs.
+ *
+ * <p>A <em>claim</em> assigns the partitions to the members of the next ring. A <em>place</em> is one replica of one
+ * partition.
+ */
 final class RingPlanner {
     private final Ring settled;
     private final SortedMap<NodeId, MemberRecord> records;
@@ -84,11 +89,16 @@ final class RingPlanner {
         return new ClusterCommandOutcome("", plan(after, draft.changes(), excluded, warnings));
     }
 
+    /**
+     * Validates the changes and applies them to the members. An impossible join, or an impossible change of a node
+     * outside the ring, is left out with a warning. Any other objection refuses the whole plan.
+     */
     private Draft draft(List<StagedChange> staged) {
         List<String> warnings = new ArrayList<>();
         List<StagedChange> changes = new ArrayList<>();
 
         for (StagedChange change : staged) {
+            // A node that replaces a member enters the ring by that change, so its own join is skipped.
             if (change.kind() == StagedChange.Kind.JOIN
                     && staged.stream().anyMatch(other -> change.node().equals(other.successor()))) {
                 continue;

@@ -75,12 +75,16 @@ public final class BackgroundController implements BackgroundAdmission {
     /** Counts the admitted slices. The waiting budget whose last slice is the oldest goes next. */
     private long turns;
 
+    /** When the current window began. Latency and background bytes are collected per window of a quarter second. */
     private long windowNanos;
     private long windowBytes;
+    /** Whether the rate has made any work wait since {@link #judgedNanos}. If not, there is no reason to raise it. */
     private boolean isWorkHeldBack;
+    /** When {@link #adjustRate} last ran. The two counts of answers to clients below begin then. */
     private long judgedNanos;
     private int answers;
     private int unusualAnswers;
+    /** The number of consecutive windows without background work, up to {@link #QUIET_WINDOWS}. */
     private int quietWindows = QUIET_WINDOWS;
 
     private long lowered;
@@ -180,6 +184,7 @@ public final class BackgroundController implements BackgroundAdmission {
         private static final long WAITING_NANOS = 50_000_000;
 
         private final BackgroundWork work;
+        /** Whether its last request was refused, other than for its own debt. It then takes part in the round-robin. */
         private boolean isHeldBack;
         private long askedNanos;
         private long usedNanos;
@@ -202,6 +207,8 @@ public final class BackgroundController implements BackgroundAdmission {
                 return true;
             }
             start(nowNanos);
+            // A slice needs three things: the shared rate allows one, this budget has waited out its own oversized
+            // steps, and it is this budget's turn.
             boolean isFree = nowNanos - nextSliceNanos >= 0;
             boolean isInDebt = debtNanos(nowNanos) > 0;
             boolean isOpen = isFree && !isInDebt && hasTurn(nowNanos);
@@ -216,6 +223,7 @@ public final class BackgroundController implements BackgroundAdmission {
             return isOpen;
         }
 
+        /** Whether there is enough for all, or no waiting budget had its last turn before this one's. */
         private boolean hasTurn(long nowNanos) {
             return nowNanos - nextSliceNanos >= AMPLE_CREDIT_NANOS
                     || budgets.stream().noneMatch(other -> other.isWaiting(nowNanos) && other.turn < turn);
@@ -237,6 +245,8 @@ public final class BackgroundController implements BackgroundAdmission {
             slices++;
             bytes += usedBytes;
             windowBytes += usedBytes;
+            // The bytes are converted to time at the present rate. All budgets wait for ofAllNanos of it; the rest, if
+            // any, is this budget's own debt.
             long nanos = (long) (usedBytes * (double) SECOND_NANOS / bytesPerSecond(nowNanos));
             long ofAllNanos = OF_FILES.contains(work) ? Math.min(nanos, SECOND_NANOS / SLICES_A_SECOND) : nanos;
             long from = Math.max(nextSliceNanos, nowNanos - MAX_CREDIT_NANOS);

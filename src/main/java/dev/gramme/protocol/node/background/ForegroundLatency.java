@@ -31,6 +31,7 @@ public final class ForegroundLatency {
     private record FromPeer(NodeId from, long id) {}
 
     private final BackgroundAdmission control;
+    /** When each unanswered request of a client arrived, by its id; likewise {@link #writes} for other nodes. */
     private final Map<Long, Long> requests = new HashMap<>();
     private final Map<FromPeer, Long> writes = new LinkedHashMap<>() {
         @Override

@@ -34,7 +34,7 @@ final class SlowSamples {
         this.p99 = signal.initialLimit / (double) SLOW_FACTOR;
     }
 
-    /** Takes a sample as usual. */
+    /** Adds a sample that shows the usual latency to the estimate of the percentile. */
     void learn(long sample) {
         learnt = Math.min(learnt + 1, MIN_SAMPLES);
         p99 = Math.max(leastP99, p99 * (sample > p99 ? RISE : FALL));
@@ -62,7 +62,7 @@ final class SlowSamples {
         return isSlow;
     }
 
-    /** Whether the sample is more than halfway to being slow. */
+    /** Whether the sample is above half of the {@link #limit}, which is normally the usual 99th percentile. */
     boolean isUnusual(long sample) {
         return sample > limit() / SLOW_FACTOR;
     }

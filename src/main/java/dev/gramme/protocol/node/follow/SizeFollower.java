@@ -31,10 +31,14 @@ public final class SizeFollower {
     private final NodeId self;
     private final PodSet pods;
     private final FollowTimers timers;
+    /** The nodes that have yet to answer the current poll; empty if no poll is in progress. */
     private final SortedSet<NodeId> awaited = new TreeSet<>();
     private final SortedMap<NodeId, PodStatus> answers = new TreeMap<>();
 
-    /** Nodes that have asked for their turn to restart during this poll, perhaps after they answered it. */
+    /**
+     * Pods that restart before this one, and have asked for their turn during this poll, perhaps after they answered it
+     * as running. They count as waiting, so that two pods do not stop at once.
+     */
     private final SortedSet<NodeId> rivals = new TreeSet<>();
 
     private PodObservation own =
@@ -67,6 +71,7 @@ public final class SizeFollower {
         timers.observed(observation, ResizeRules.movedPods(pods, cluster), nowNanos);
         PodStatus.Stage before = stage;
         if (observation.isTerminating()) {
+            // A pod beyond the wanted size leaves the ring. Any other waits for its turn to restart.
             stage = pods.isSurplus(self, timers.size()) ? PodStatus.Stage.LEAVING : PodStatus.Stage.WAITING;
         }
         // Answers count only if the question has announced the present stage.

@@ -37,7 +37,11 @@ final class StopRules {
                 .orElse("");
     }
 
-    /** An uninstall deletes the Role with the StatefulSet, so the pods may never be told that the latter is gone. */
+    /**
+     * Whether the size is 0, or the StatefulSet seems to be uninstalled: this pod may no longer read it, and no pod
+     * answers that it is running. An uninstall deletes the Role too, so the pods may never be told that the set is
+     * gone.
+     */
     private static boolean isWholeSetStopping(Situation situation) {
         boolean isAnyRunning = situation.answers().entrySet().stream()
                 .anyMatch(answer -> situation.pods().contains(answer.getKey())
@@ -77,7 +81,10 @@ final class StopRules {
                 && Objects.equals(theirs.progress().proposal(), own.progress().proposal());
     }
 
-    /** A surplus pod is never started again, so it must not take a missing or stale size for a restart. */
+    /**
+     * Whether this pod could be surplus after all: a permitted size would make it so, and the size is unknown, has just
+     * changed, or makes it surplus as another pod reads it. It must not take a missing or stale size for a restart.
+     */
     private static boolean mayBeSurplus(Situation situation) {
         boolean isDoubtful = !situation.own().size().isKnown()
                 || !situation.elapsed().isSizeStable()
@@ -102,6 +109,7 @@ final class StopRules {
         return owners;
     }
 
+    /** Returns why this pod must wait for another owner before it restarts; empty if it need not. */
     private static String obstacleToRestart(NodeId owner, Situation situation) {
         PodStatus answer = situation.answers().get(owner);
         if (!situation.cluster().isPresent(owner, answer)) {

@@ -85,12 +85,18 @@ public final class KeyLoads {
 
     private final class Load extends DiskRead {
         private final int partition;
+        /** Changes in the store if the partition is dropped or loses data. The state is then not cached. */
         private final int generation;
         private final Key key;
         private final List<Listener> listeners = new ArrayList<>(1);
         private ReadLane lane = ReadLane.SMALL;
+        /**
+         * Set by {@link #run} on another thread. Null afterwards if the read failed, or the state is too large for the
+         * lane.
+         */
         private ReplicaStore.@Nullable Fetched fetched;
         private boolean hasFailed;
+        /** Whether the loop has written or purged the key during the read, so that the result is stale. */
         private boolean isOvertaken;
 
         Load(int partition, Key key) {
@@ -119,6 +125,7 @@ public final class KeyLoads {
         public void ended(EventContext event, PlaneEffects out) {
             if (!isOvertaken && !hasFailed) {
                 if (fetched == null) {
+                    // Too large for the lane of small reads: read it again in the other lane.
                     lane = ReadLane.LARGE;
                     out.add(new Effect.Read(this));
                     return;

@@ -26,6 +26,10 @@ import org.jspecify.annotations.Nullable;
  * <p>A parked event has not begun. It is checked against the ring and the purge fences when it resumes, as if the
  * network had delayed it, so neither a ring change nor a purge waits for it. A client's request resumes only while its
  * client still waits, because the client may have written something newer afterwards.
+ *
+ * <p>{@link #admits} parks an event and starts a {@link KeyWait}. When its keys are loaded, the runtime delivers an
+ * {@link Event.Resumed}, for which the plane calls {@link #unwrap} and then {@link #resume}. Requests for one key
+ * resume in order of arrival. Background work is parked too, but is neither ordered nor timed out.
  */
 public final class ParkedEvents {
     /** Beyond this, clients get the answer "overloaded", and messages are dropped. */
@@ -44,8 +48,10 @@ public final class ParkedEvents {
 
     private static final class Parked {
         private final KeyWait wait;
+        /** The keys for which later requests must queue behind this one; empty for background work. */
         private final List<Key> orderedKeys;
         private final long sinceNanos;
+        /** The writes that were being refused, after a pause of the process, when the event arrived. */
         private final StaleRequestGuard.Refused refused;
         private final int messageBytes;
 
@@ -80,7 +86,10 @@ public final class ParkedEvents {
         this.maxMessageBytes = MAX_MESSAGE_BYTES / loops;
     }
 
-    /** Whether this is a request that must not be handled now. */
+    /**
+     * Whether this is a request that must not be handled now, because one of its keys is only on the disk or has an
+     * earlier request parked. A message is not held back if the parked messages are too large already.
+     */
     public boolean holdsBackRequest(Event event, ClusterState cluster) {
         List<Key> keys = EventKeys.ofRequest(event);
         for (int i = 0; i < keys.size(); i++) {

@@ -27,7 +27,13 @@ public final class PlaneReads implements DiskReads {
     /** While so many pages are in flight, the loop reads further ones itself, and its queue holds back new requests. */
     static final int MAX_PAGES = 1_024;
 
-    /** These must stay the same while a page is read. */
+    /**
+     * These must stay the same while a page is read.
+     *
+     * @param epoch changes with the topology
+     * @param generation changes when the store drops or replaces the partition's data
+     * @param loss changes when the partition loses data or becomes complete again
+     */
     private record Conditions(long epoch, int generation, long loss) {}
 
     private final ReplicaStore store;

@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>The ring shows that this node was a member before it lost its disk, so its partitions lack acknowledged writes.
  *   <li>The ring shows that this node was removed by force, so it may hold writes that no owner has.
  * </ul>
+ *
+ * <p>Ring version 0 means "no ring". READY is the last phase of a transition, in which a member reads from the new
+ * owners.
  */
 public final class RingAdoption {
     /** The decision about another member's ring. */
@@ -104,6 +107,7 @@ public final class RingAdoption {
         if (!shapeObjection.isEmpty()) {
             return new Verdict.Refuse("its ring " + shapeObjection + ": it belongs to another cluster");
         }
+        // A wiped founder that restarts with another N derives another lineage, although the cluster is the same.
         if (lineage != theirLineage && wipedFirstNode.isRefoundedWithLaterReplicas(mine, theirs, theirLineage)) {
             lineage = theirLineage;
         }

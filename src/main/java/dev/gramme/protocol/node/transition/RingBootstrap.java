@@ -55,6 +55,8 @@ public final class RingBootstrap {
 
     /** The same after the records of members have changed. */
     public @Nullable Ring membersChanged(SortedMap<NodeId, MemberRecord> records) {
+        // The listed ring must not be used if some member has a ring, nor before any member has answered, because one
+        // might have.
         boolean isRingKnown = hasReceivedRing || !hasMemberAnswered;
         for (MemberRecord record : records.values()) {
             isRingKnown |= record.progress().settled() > 0 && !record.id().equals(self);
@@ -79,8 +81,8 @@ public final class RingBootstrap {
     }
 
     /**
-     * Whether this node may adopt a transition that {@code from} has sent, though it may have been LOCKED with a rival
-     * before its disk was wiped.
+     * Whether this node, which remembers no transition, may adopt the one that {@code from} has sent. The danger is
+     * that before its disk was wiped, it had locked a rival (a competing proposal), which others may then complete.
      *
      * <p>It may if the transition needs {@code from}, a member of the settled ring: as long as that member has not left
      * for a rival, nobody reads from the rival's owners. If this node was the only member, there is no other one to

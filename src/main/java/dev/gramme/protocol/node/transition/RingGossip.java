@@ -104,6 +104,8 @@ public final class RingGossip {
         if (ours.isEmpty() || theirs.isEmpty()) {
             return "";
         }
+        // Two first rings with a common member are not told apart by lineage: their lists of members probably just
+        // differ, which RingAdoption reports with a more helpful text.
         boolean first = other.version() == 1 && mine.version() == 1;
         boolean isOtherLineage = !first && lineage != 0 && theirLineage != 0 && lineage != theirLineage;
         if (!isOtherLineage && !Collections.disjoint(theirs, ours)) {

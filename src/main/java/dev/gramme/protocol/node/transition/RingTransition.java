@@ -21,6 +21,11 @@ import org.jspecify.annotations.Nullable;
  * the phases.
  *
  * <p>This state is in memory and may be ahead of the disk. Other members hear of a phase only once it is stored.
+ *
+ * <p>In short, the phases are PREPARED (writes go to old and new owners), RECEIVED (the gained partitions are copied),
+ * LOCKED (the member keeps this proposal) and READY (reads use the new owners); then the new ring settles. A
+ * <em>withdrawal</em> is a proposal without a ring, which cancels a lower one. A proposal <em>excludes</em> the dead
+ * members that it does not wait for.
  */
 public final class RingTransition {
     private final NodeId self;
@@ -30,9 +35,12 @@ public final class RingTransition {
 
     private Ring settled;
     private @Nullable Proposal proposal;
+    /** Null without a proposal, and until this node is PREPARED for it. */
     private @Nullable Phase phase;
     private BitSet received = new BitSet();
+    /** Whether this node has begun to copy partitions, which it does once all members are PREPARED. */
     private boolean isTransferring;
+    /** Whether new reads use the new owners. The phase stays LOCKED until the earlier reads have ended. */
     private boolean isReadingNew;
     private boolean isLockAssumed;
     /** Grows whenever requests must go to other owners than before. */
@@ -139,6 +147,7 @@ public final class RingTransition {
         if (other.base() != settled.version()) {
             return false;
         }
+        // The same change: only further exclusions are news. They are added, and the phase is kept.
         if (mine != null && mine.id().isSameChange(other.id())) {
             if (mine.excluded().containsAll(other.excluded()) || mine.isWithdrawal()) {
                 return false;

@@ -25,6 +25,7 @@ public final class StagedChanges {
     static final int MAX_CHANGES = 2 * Ring.MAX_MEMBERS;
 
     private final TreeMap<NodeId, StagedChange> byNode = new TreeMap<>();
+    /** The version of the settled ring for which the changes are staged. */
     private long base;
 
     public StagedChanges(long base, Collection<StagedChange> changes) {
@@ -57,7 +58,10 @@ public final class StagedChanges {
         merge(List.of(next.withNumber(number)));
     }
 
-    /** Returns whether there was anything to cancel. */
+    /**
+     * Replaces every change by one of kind NONE, because gossip would bring a removed one back. Returns whether there
+     * was anything to cancel.
+     */
     public boolean cancel() {
         List<StagedChange> wanted = wanted();
         wanted.forEach(change -> stage(StagedChange.Kind.NONE, change.node(), 0, null));

@@ -14,15 +14,18 @@ public final class TopologyWriteTracker {
     static final int RETRY_MILLIS = 1_000;
 
     private PersistedTopology durable;
+    /** The topology that is being written; null if no write is in flight. */
     private @Nullable PersistedTopology pending;
     private long sequence;
     private String error = "";
     private long failedNanos;
     private boolean isBackingOff;
+    /** False after {@link #assumeDurable}, until a write has succeeded. */
     private boolean isDurableWritten = true;
     /** If not 0, everything that topologies before this epoch held is lost, and the disk does not say so yet. */
     private long incompleteBefore;
 
+    /** The {@link #incompleteBefore} of the write in flight, which is put back if that write fails. */
     private long pendingIncompleteBefore;
 
     /** @param durable what is on the disk already, or is not worth a write */

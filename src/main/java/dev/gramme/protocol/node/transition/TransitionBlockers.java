@@ -47,7 +47,9 @@ public final class TransitionBlockers {
         return lines;
     }
 
-    /** 0 for a member that has published no phase of the proposal. */
+    /**
+     * The number of phases that a member has published for the proposal: 0 for none, 1 for PREPARED, up to 4 for READY.
+     */
     private static int reached(@Nullable TransitionProgress progress, Proposal proposal) {
         Phase phase = progress == null ? null : progress.phase();
         return phase == null || progress == null || !proposal.id().equals(progress.proposal())

@@ -53,6 +53,8 @@ public class TransitionRules {
     record Work(boolean caughtUp, boolean receivedAll) {}
 
     /**
+     * Returns the next step. A member leaves a phase only when all needed members have reached it.
+     *
      * @param isTransferring it has begun to copy partitions
      * @param isReadingNew it reads from the new owners, though some reads may still wait for the old ones
      * @param leastPhase the lowest phase of all needed members, this one included; null if one has published none
@@ -110,6 +112,9 @@ public class TransitionRules {
 
     /**
      * Whether this member may leave {@code proposal}, which it uses, for a higher one.
+     *
+     * <p>Before it is LOCKED it always may, and once it reads from the new owners it never may. In between it may only
+     * if a required member has switched to a higher proposal, so that this one can no longer complete.
      *
      * @param isLocked it is LOCKED, or may have been before it lost its disk
      */

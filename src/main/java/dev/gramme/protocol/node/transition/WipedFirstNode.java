@@ -93,6 +93,10 @@ public final class WipedFirstNode {
                 && earlierMembers.stream().anyMatch(inProgress.target().members()::containsKey);
     }
 
+    /**
+     * Whether another member has received partitions for this change. Copying begins only when all members are
+     * PREPARED, so this node must have been.
+     */
     private boolean isAhead(MemberRecord record, Proposal inProgress) {
         TransitionProgress progress = record.progress();
         Proposal.Id theirs = progress.proposal();
