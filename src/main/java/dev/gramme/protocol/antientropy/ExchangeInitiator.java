@@ -205,6 +205,11 @@ public final class ExchangeInitiator {
             if (partitionPeer == null) {
                 return;
             }
+            // The active exchange may cover another bucket, or have passed the keys that the operator wants repaired.
+            if (requested != null && isActive(partitionPeer)) {
+                schedule.putBack(requested);
+                return;
+            }
             boolean isReadable = !treeBuildQueue.takeFailed(partitionPeer.partition());
             // Only a tree that is still to be built postpones the pair. An exchange that can't succeed is begun all the
             // same, so that it ends at once and is reported and rescheduled like any other.
@@ -258,11 +263,15 @@ public final class ExchangeInitiator {
         } else if (bulkCopies.isCopying(partitionPeer.partition())) {
             exchange.end(ExchangeStatus.BUSY);
         }
-        if (active.stream().noneMatch(other -> other.partitionPeer.equals(partitionPeer))) {
+        if (!isActive(partitionPeer)) {
             active.add(exchange);
             proceed(exchange, event);
             removeEnded(event);
         }
+    }
+
+    private boolean isActive(PartitionPeer partitionPeer) {
+        return active.stream().anyMatch(exchange -> exchange.partitionPeer.equals(partitionPeer));
     }
 
     private void proceed(Exchange exchange, EventContext event) {

@@ -45,6 +45,26 @@ class ExchangeTest {
     }
 
     @Test
+    void a_requested_repair_waits_for_an_earlier_exchange_of_the_same_replicas() {
+        TwoOwners slow = new TwoOwners(new ExchangeLimits(2 * TwoOwners.PARTITIONS, 3_600_000));
+        for (int i = 0; i < 50; i++) {
+            slow.b.put("k" + i, 1, i + 1, "v");
+        }
+        slow.isLost = message -> true;
+        slow.a.askNow("another bucket");
+        slow.pass(TwoOwners.TICK_MILLIS);
+        List<Message> delayed = List.copyOf(slow.sent);
+        slow.isLost = message -> false;
+
+        slow.a.askNow("b");
+        slow.pass(TwoOwners.TICK_MILLIS);
+        slow.redeliver(delayed);
+        slow.pass(200);
+
+        assertTrue(slow.areEqual());
+    }
+
+    @Test
     void each_learns_what_only_the_other_knows() {
         both(50);
         a.put("only at a", 2, 1, "x");
