@@ -22,8 +22,9 @@ final class LocalHealth {
         score = Math.max(0, score - 1);
     }
 
+    /** @param by the points to add. It is negative if the network has duplicated the nacks of a probe */
     void worsen(int by) {
-        score = enabled ? Math.min(MAX, score + by) : 0;
+        score = enabled ? Math.clamp(score + by, 0, MAX) : 0;
     }
 
     long stretch(long nanos) {
