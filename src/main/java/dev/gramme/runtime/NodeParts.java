@@ -258,7 +258,7 @@ final class NodeParts {
                 () -> loops.changesLagMillis() / 1e3);
     }
 
-    /** Stops the timers and background jobs, then the loops, the bridge, and last the storage. */
+    /** Stops the seed resolver, the follow loop and the watches, then the loops, the bridge, and last the storage. */
     void close() {
         seeds.close();
         following.ifPresent(FollowLoop::close);

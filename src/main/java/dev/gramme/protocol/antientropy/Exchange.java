@@ -82,6 +82,7 @@ public final class Exchange {
 
     /** This node's writes of fetched states that are not durable yet. {@link #repairWrites} go to the peer instead. */
     private final AwaitedWrites ownWrites;
+
     private final PendingRequests.Group requests;
     private final Requester requester;
 
@@ -90,6 +91,7 @@ public final class Exchange {
     private @Nullable RepairRequest request;
     /** The number of consecutive steps that have failed or brought no progress. */
     private int attempts;
+
     private ExchangeStatus exchangeStatus = ExchangeStatus.EQUAL;
     private boolean receivedAll;
 

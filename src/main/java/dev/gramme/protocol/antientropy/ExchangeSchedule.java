@@ -72,6 +72,7 @@ final class ExchangeSchedule {
      * again.
      */
     private final SortedSet<Due> queue = new TreeSet<>();
+
     private final ArrayDeque<Request> requested = new ArrayDeque<>();
     /** Requested exchanges whose peer was building its tree. They are all tried again at the same time. */
     private final ArrayDeque<Request> waitingForTrees = new ArrayDeque<>();

@@ -58,6 +58,7 @@ final class PartitionRebuild {
         final long loss;
         /** The hash of the settled ring. */
         final long ring;
+
         final long epoch;
         final Set<NodeId> comparedWith = new HashSet<>();
         final Set<NodeId> askedForBulkCopy = new HashSet<>();

@@ -35,6 +35,7 @@ final class RepairWrites {
     private final ArrayDeque<Write> waiting = new ArrayDeque<>();
     /** The writes that the peer has yet to answer, by request id. */
     private final Map<Long, Write> sent = new LinkedHashMap<>();
+
     private final PendingRequests.Group requests;
     private final Requester requester;
     private final PolledLoad load = new PolledLoad();

@@ -85,6 +85,7 @@ final class BulkCopy implements Requester {
     private int failedCopies;
     /** The number of consecutive requests that timed out or were put off. */
     private int unanswered;
+
     private long patienceEndsNanos;
 
     BulkCopy(

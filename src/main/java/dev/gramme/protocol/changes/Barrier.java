@@ -44,6 +44,7 @@ final class Barrier {
 
     /** The id of this round's requests, by which answers to earlier rounds are ignored. */
     private long round;
+
     private Topology topology;
 
     /** @param onIdle runs when nobody waits any more; nobody may wait here afterwards */

@@ -120,6 +120,7 @@ public final class ChangeStreams {
     private boolean isBeginningReads;
     /** The number of changed keys that owners have sent, and that have no answer yet. */
     private int notices;
+
     private boolean isStopping;
 
     /** @param run names this process and no other */

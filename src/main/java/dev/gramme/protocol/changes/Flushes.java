@@ -51,6 +51,7 @@ public final class Flushes {
 
         /** The last entry that was listed in the first unsearched partition; null at its beginning. */
         private @Nullable Key searchedEntry;
+
         private boolean isComplete;
         private long forgetNanos;
 

@@ -48,6 +48,7 @@ final class HeadWatch {
 
     /** Counts the reads of the head. One is in flight while this differs from {@link #endedReads}. */
     private long begunReads;
+
     private long endedReads;
     /** When the head was last read. */
     private long readNanos;

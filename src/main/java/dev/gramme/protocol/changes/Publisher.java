@@ -76,6 +76,7 @@ final class Publisher {
      * keys</em>, which only names the keys that have changed.
      */
     private final boolean isHistory;
+
     private final Requests requests;
     private final PageMemory.Share memory;
     private final Backpressure backpressure;

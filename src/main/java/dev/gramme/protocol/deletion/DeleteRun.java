@@ -53,11 +53,13 @@ final class DeleteRun {
     private final BackgroundBudget budget;
     /** The progress so far. Both loops replace it, and the stored record lags behind it until the next save. */
     private BackgroundDelete delete;
+
     private int inFlight;
     /** Why a delete of the current page has failed; empty if none has. */
     private String failure = "";
     /** Whether the deleting loop has started, which it does after the first successful save. */
     private boolean isDeleting;
+
     private boolean isStopped;
 
     /** @param partitions Q */

@@ -65,6 +65,7 @@ final class EntryDelivery {
         private int waiting;
         /** Whether the owners that were asked are a majority, during a ring change in both rings. */
         private boolean hasMajority;
+
         private boolean hasFailed;
 
         /**
@@ -75,6 +76,7 @@ final class EntryDelivery {
 
         /** The time of the latest state by which an owner has contradicted the update; 0 if none has. */
         private long contradictedAt;
+
         private long readNanos;
 
         Attempt(PendingUpdate update, EntryState state, ClusterView view) {

@@ -46,6 +46,7 @@ public final class Discovery {
     private final SortedMap<NodeId, String> formerAddresses;
     /** By member, the exchanges sent since it was last heard or a message to it could not be sent. */
     private final SortedMap<NodeId, Integer> unanswered = new TreeMap<>();
+
     private final SortedMap<NodeId, Retry> retries = new TreeMap<>();
     private final long periodNanos;
     private List<String> seeds = List.of();

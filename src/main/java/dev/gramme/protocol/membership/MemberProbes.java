@@ -36,6 +36,7 @@ final class MemberProbes {
         long sentNanos;
         /** When the direct ping counts as missed, and proxies are asked. */
         long indirectNanos;
+
         long timeoutNanos;
         int nacks;
         /** Whether the direct ping was given up. Also set if no proxy was asked. */

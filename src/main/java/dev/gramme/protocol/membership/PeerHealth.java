@@ -31,6 +31,7 @@ final class PeerHealth {
     private long downSinceNanos;
     /** Whether the peer has ever come back after being down; {@link #returnedNanos} is the last time. */
     private boolean returned;
+
     private long returnedNanos;
     private long roundTripNanos;
 

@@ -55,6 +55,7 @@ public final class ControlPlane {
     private final AccessKeyRegistry accessKeys;
     /** The value of {@link #mayLackKeys()} at the start. */
     private final boolean mayLackKeys;
+
     private final RingAgreement ring;
     private final RingConfirmation ringConfirmation;
     private final LocalMemberRecord self;
@@ -67,6 +68,7 @@ public final class ControlPlane {
     private boolean stopping;
     /** The value of {@link #changes} when the ring was last given the members' records. */
     private long memberChangesSeenByRing = -1;
+
     private long startedNanos;
 
     /**

@@ -48,6 +48,7 @@ public final class DataPlane {
     private final int loop;
     /** The source of this loop's version ids (dots). Here its actors only seed the request ids. */
     private final DotSource dots;
+
     private final ReplicaStore store;
     private final IncompletePartitions incompletePartitions;
     private final PlaneComponents parts;

@@ -25,6 +25,7 @@ final class LocalMemberRecord {
     private final ControlSettings settings;
     /** False while this node is about to restart. */
     private boolean ready = true;
+
     private boolean writable = true;
     private long storedBytes;
     private long updatedNanos;

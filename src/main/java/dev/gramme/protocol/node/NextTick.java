@@ -37,6 +37,7 @@ final class NextTick {
     private boolean started;
     /** Whether a budget has refused background work during the current event. */
     private boolean isWorkHeldBack;
+
     private long awakeUntilNanos;
     private long dueNanos;
 

@@ -33,6 +33,7 @@ final class RingConfirmation {
     private final SortedSet<NodeId> sameRing = new TreeSet<>();
     /** Stays true once it is set, as does {@link #siteHeard}. */
     private boolean majorityHeard;
+
     private boolean siteHeard;
     private boolean started;
     private long nextQuestionNanos;

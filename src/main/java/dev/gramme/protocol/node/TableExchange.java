@@ -58,6 +58,7 @@ final class TableExchange {
     private final SortedMap<NodeId, Conflict> conflicts = new TreeMap<>();
     /** The digest of the ring table at the last {@link #push}; likewise {@link #pushedBucketsHash}. */
     private long pushedRingHash;
+
     private long pushedBucketsHash;
     private long lastPushNanos;
 

@@ -28,6 +28,7 @@ final class ViewPublisher {
     private Sites sites;
     /** The count of changes to the members when the peers were last computed; likewise for the view. */
     private long lastPeersChange = -1;
+
     private long lastViewChange = -1;
 
     ViewPublisher(ControlSettings settings, Topology topology, RingConfirmation ringConfirmation) {

@@ -49,6 +49,7 @@ public final class DeliveryQueue implements ScanTarget {
     private final ArrayDeque<PendingUpdate> ready = new ArrayDeque<>();
     /** Those that are settled and wait for {@link #dropDelivered}. */
     private final List<PendingUpdate> delivered = new ArrayList<>();
+
     private long keyBytes;
     private long nextRoundNanos = Long.MIN_VALUE;
 

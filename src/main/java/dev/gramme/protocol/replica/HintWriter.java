@@ -89,7 +89,8 @@ final class HintWriter {
     Long merge(int partition, Key key, VersionSet state, NodeId owner, ClusterState clusterState, Effects out) {
         ConflictPolicy policy = clusterState.policy(key);
         VersionSet existing = stateView.hint(partition, key, owner);
-        VersionSet merged = hint(partition, key, owner, state, /* pointer= */ false, policy).applyPolicy(policy);
+        VersionSet merged =
+                hint(partition, key, owner, state, /* pointer= */ false, policy).applyPolicy(policy);
         // Nothing is new, and no write of this hint has failed. An earlier write may still be pending.
         if (existing != null && existing.equals(merged) && stateView.isStored(key, owner)) {
             out.count(MetricEvent.REPLICA_WRITE_CHANGED_NOTHING);

@@ -55,6 +55,7 @@ public final class LoopSnapshot {
     private long id;
     /** Why there is no snapshot; empty while there is one. */
     private String failure = "it has no snapshot";
+
     private long epoch;
     private long generations;
     private long maxBytes;

@@ -82,6 +82,7 @@ final class LaggingOwners {
          * follows.
          */
         private Ballot missed = Ballot.NONE;
+
         private long endNanos;
         private boolean over;
 

@@ -49,6 +49,7 @@ final class Poll {
 
     /** The merge of this node's state with those in the granted votes, in which the highest accepted ballot wins. */
     private VersionSet latest;
+
     private Ballot outbidBy = Ballot.NONE;
 
     /** Whether full disks are the only reason for the refusals so far. */

@@ -72,6 +72,7 @@ final class Round extends Operation {
      * The answer for each command of the proposal, at the same index. Clients get it only once a majority has accepted.
      */
     private final List<PutOutcome> outcomes = new ArrayList<>();
+
     private final RoundTimers timers;
 
     /**

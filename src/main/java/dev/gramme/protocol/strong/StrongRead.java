@@ -53,9 +53,11 @@ final class StrongRead extends Operation {
 
     /** The owners that were asked and have not answered. This node is among them until its own state is durable. */
     private final List<NodeId> waiting = new ArrayList<>(3);
+
     private final List<NodeId> agreeing = new ArrayList<>(3);
     /** The acceptor's identity when the read began. It changes if this node may have lost data. */
     private final long actor;
+
     private final long beganNanos;
     private final long giveUpNanos;
     /** This node's state, which is the answer if a majority agrees; empty once {@link #changes} holds the answer. */
@@ -68,6 +70,7 @@ final class StrongRead extends Operation {
     private long ownDigest;
     /** When to ask all remaining candidates too, because the first ones are slow. */
     private long hedgeNanos;
+
     private boolean over;
 
     private StrongRead(PutRequest request, LocalProposer proposer, EventContext event, CoordinatorContext context) {

@@ -42,12 +42,14 @@ final class Heartbeats {
      * The work in progress at this node. An {@link Attempt} without a dot stands for all attempts of its transaction.
      */
     private final Set<Heartbeat> own = new LinkedHashSet<>();
+
     private final Map<NodeId, Heard> heard = new TreeMap<>();
     /**
      * The list that was sent last. When the work ends, one empty list follows, so that others need not wait for the
      * lapse.
      */
     private List<Attempt> announced = List.of();
+
     private long announceNanos = Long.MIN_VALUE;
 
     Heartbeats(NodeId self, Transactions.Node node) {

@@ -43,6 +43,7 @@ final class Locking {
     private final Steps untilDeadline;
     /** Sends cleanup commands, which get at least the default timeout however late it is. */
     private final Steps beyondDeadline;
+
     private final ValueMemory.Reservation memory;
     private final long deadlineNanos;
     private final Listener listener;

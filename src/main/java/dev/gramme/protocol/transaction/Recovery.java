@@ -68,10 +68,12 @@ final class Recovery {
      * The decided record, kept so that a further try need not read its values again; null if the next try must read.
      */
     private TransactionRecord.@Nullable Stored decided;
+
     private Heartbeats.@Nullable Heartbeat heartbeat;
     private long timeoutMillis = RequestOptions.DEFAULT_TIMEOUT_MILLIS;
     /** When the recovery ends, unless another report comes first. */
     private long forgetNanos;
+
     private long beganNanos;
 
     Recovery(

@@ -88,6 +88,7 @@ final class TransactionQueue {
     private int usedSlots;
     /** The moving average of the time from a transaction's start to its answer. */
     private long averageNanos;
+
     private long heldUntilNanos = Long.MIN_VALUE;
 
     TransactionQueue(Transactions.Node node) {

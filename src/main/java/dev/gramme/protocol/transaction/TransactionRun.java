@@ -57,6 +57,7 @@ final class TransactionRun implements TransactionQueue.Entry, Locking.Listener {
     private final Steps untilDeadline;
     /** Sends the commit and the cleanup, which get at least the default timeout however late it is. */
     private final Steps beyondDeadline;
+
     private final ValueMemory.Reservation memory;
     private final Listener listener;
     private final Consumer<Transaction.Outcome> client;
@@ -77,6 +78,7 @@ final class TransactionRun implements TransactionQueue.Entry, Locking.Listener {
     private Dot attempt = Register.NEVER_WRITTEN;
     /** Tells other nodes that this one is at work on the transaction, so that they do not start its recovery. */
     private Heartbeats.@Nullable Heartbeat heartbeat;
+
     private int releaseTries;
 
     TransactionRun(

@@ -82,6 +82,7 @@ public final class Transactions {
     private long writes;
     /** The id of the snapshot that has asked for the latest {@link #hold}. */
     private long lastHold;
+
     private boolean isTickScheduled;
 
     /** @param runId differs from that of this node's other runs */

@@ -80,7 +80,8 @@ public final class CommitLog implements AutoCloseable {
     private boolean wasWritable = true;
 
     /**
-     * @param mustSlowDown whether memtables take too much memory, so that the log must pause
+     * @param mustSlowDown whether the log must pause, because memtables take too much memory or merges have fallen
+     *     behind
      * @param onStatusChange called when the log becomes writable, full or broken
      */
     public CommitLog(

@@ -57,7 +57,7 @@ public final class StateUpdater {
      * Replaces the key's state. Readers see it when this returns.
      *
      * @param entry the encoded form of that state
-     * @param drop an earlier drop in the same log record, if there is one. If the drop is undone, so is this change
+     * @param drop an earlier quarantine in the same log record, if there is one. If that is undone, so is this change
      */
     public void set(Mutation.SetState set, MemtableEntry entry, @Nullable Drop drop) {
         int partition = set.partition();

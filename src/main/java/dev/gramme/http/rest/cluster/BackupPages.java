@@ -194,7 +194,7 @@ final class BackupPages {
             }
         }
         throw ProblemKind.BAD_PARAMETER.exception(
-                "part must be leaves, states, digests, root or hints, not '" + name + "'");
+                "part must be leaves, states, snapshot, digests, root or hints, not '" + name + "'");
     }
 
     /** Each leaf in eight bytes. */

@@ -29,6 +29,7 @@ public final class ClusterJoin {
     private boolean isRunning;
     /** Whether discovery is still in its joining mode. The first tick after the join has ended switches that off. */
     private boolean isSeeking;
+
     private long request;
     private List<String> seeds = List.of();
     private long startedNanos;

@@ -81,6 +81,7 @@ public final class KeyAgreement {
     private final SortedSet<NodeId> remembering = new TreeSet<>();
     /** The number of the last wave. Its pings have the sequence number {@code firstSequence + wave}. */
     private long wave;
+
     private long nextWaveNanos;
     private boolean mayLack;
     private boolean areMembersLost;

@@ -77,11 +77,13 @@ public final class BackgroundController implements BackgroundAdmission {
 
     /** When the current window began. Latency and background bytes are collected per window of a quarter second. */
     private long windowNanos;
+
     private long windowBytes;
     /** Whether the rate has made any work wait since {@link #judgedNanos}. If not, there is no reason to raise it. */
     private boolean isWorkHeldBack;
     /** When {@link #adjustRate} last ran. The two counts of answers to clients below begin then. */
     private long judgedNanos;
+
     private int answers;
     private int unusualAnswers;
     /** The number of consecutive windows without background work, up to {@link #QUIET_WINDOWS}. */
@@ -186,6 +188,7 @@ public final class BackgroundController implements BackgroundAdmission {
         private final BackgroundWork work;
         /** Whether its last request was refused, other than for its own debt. It then takes part in the round-robin. */
         private boolean isHeldBack;
+
         private long askedNanos;
         private long usedNanos;
         /** How long after {@link #usedNanos} this budget stays closed, because it has used more than its slices. */

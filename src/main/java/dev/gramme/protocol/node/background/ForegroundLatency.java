@@ -33,6 +33,7 @@ public final class ForegroundLatency {
     private final BackgroundAdmission control;
     /** When each unanswered request of a client arrived, by its id; likewise {@link #writes} for other nodes. */
     private final Map<Long, Long> requests = new HashMap<>();
+
     private final Map<FromPeer, Long> writes = new LinkedHashMap<>() {
         @Override
         protected boolean removeEldestEntry(Map.Entry<FromPeer, Long> eldest) {

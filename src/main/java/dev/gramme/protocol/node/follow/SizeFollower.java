@@ -33,6 +33,7 @@ public final class SizeFollower {
     private final FollowTimers timers;
     /** The nodes that have yet to answer the current poll; empty if no poll is in progress. */
     private final SortedSet<NodeId> awaited = new TreeSet<>();
+
     private final SortedMap<NodeId, PodStatus> answers = new TreeMap<>();
 
     /**

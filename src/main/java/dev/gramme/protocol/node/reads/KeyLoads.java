@@ -87,6 +87,7 @@ public final class KeyLoads {
         private final int partition;
         /** Changes in the store if the partition is dropped or loses data. The state is then not cached. */
         private final int generation;
+
         private final Key key;
         private final List<Listener> listeners = new ArrayList<>(1);
         private ReadLane lane = ReadLane.SMALL;
@@ -95,6 +96,7 @@ public final class KeyLoads {
          * lane.
          */
         private ReplicaStore.@Nullable Fetched fetched;
+
         private boolean hasFailed;
         /** Whether the loop has written or purged the key during the read, so that the result is stale. */
         private boolean isOvertaken;

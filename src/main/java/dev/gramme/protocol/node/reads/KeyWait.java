@@ -23,9 +23,11 @@ final class KeyWait implements KeyLoads.Listener {
     private final Iterator<Key> keys;
     /** Limits the loads in flight according to the sizes of the states that were loaded so far. */
     private final ReadWindow window = new ReadWindow();
+
     private final List<KeyWait> followers = new ArrayList<>(0);
     /** The number of earlier waits that this one follows and that have not ended. */
     private int predecessors;
+
     private int loadsInFlight;
     private long loadedBytes;
     private boolean hasEnded;

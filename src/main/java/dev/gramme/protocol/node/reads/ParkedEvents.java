@@ -50,9 +50,11 @@ public final class ParkedEvents {
         private final KeyWait wait;
         /** The keys for which later requests must queue behind this one; empty for background work. */
         private final List<Key> orderedKeys;
+
         private final long sinceNanos;
         /** The writes that were being refused, after a pause of the process, when the event arrived. */
         private final StaleRequestGuard.Refused refused;
+
         private final int messageBytes;
 
         /** Null once its time is over. */

@@ -37,11 +37,13 @@ public final class RingTransition {
     private @Nullable Proposal proposal;
     /** Null without a proposal, and until this node is PREPARED for it. */
     private @Nullable Phase phase;
+
     private BitSet received = new BitSet();
     /** Whether this node has begun to copy partitions, which it does once all members are PREPARED. */
     private boolean isTransferring;
     /** Whether new reads use the new owners. The phase stays LOCKED until the earlier reads have ended. */
     private boolean isReadingNew;
+
     private boolean isLockAssumed;
     /** Grows whenever requests must go to other owners than before. */
     private long epoch = 1;

@@ -16,6 +16,7 @@ public final class TopologyWriteTracker {
     private PersistedTopology durable;
     /** The topology that is being written; null if no write is in flight. */
     private @Nullable PersistedTopology pending;
+
     private long sequence;
     private String error = "";
     private long failedNanos;
