@@ -5,7 +5,7 @@ import dev.gramme.protocol.message.Message;
 import java.util.List;
 
 /**
- * The messages of one frame.
+ * The messages that another node has sent together in one frame of a connection, after decoding.
  *
  * @param messages those that this node understands
  * @param skipped the others
@@ -13,8 +13,8 @@ import java.util.List;
  */
 record Batch(NodeId from, List<Message> messages, List<Skipped> skipped, long bytes) {
     /**
-     * A skipped message. The frame's seal was valid, so it comes from a newer version or from a bug, and the rest of
-     * the batch is good.
+     * A skipped message. The frame was authenticated with the cluster's key, so the message comes from a newer version
+     * or from a bug, and the rest of the batch is good.
      *
      * @param unsupported whether this version does not know its format or type; otherwise it is damaged or not allowed
      */

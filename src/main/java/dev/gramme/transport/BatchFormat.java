@@ -16,11 +16,14 @@ import java.util.Base64;
 import java.util.List;
 
 /**
- * Encodes a batch as text for the body of a bridge frame: base64 of the format (1 byte), sender, receiver, number of
- * messages, each message with its length, and the {@linkplain MessageSeal tag} of all that. Not thread-safe.
+ * Encodes and decodes a <i>batch</i>, the messages that one node sends to another at once. Nodes talk through the
+ * Vert.x event-bus <i>bridge</i>, whose <i>frames</i> are JSON, and a batch is the body of one frame. It is the base64
+ * of the format (1 byte, which names the kind of tag), sender, receiver, number of messages, each message with its
+ * length, and a {@linkplain MessageSeal tag} that <i>seals</i> (authenticates) all that with the cluster's shared key.
+ * Not thread-safe.
  *
  * <p>The receiver is named so that a node refuses a frame that was sent to the wrong address, by mistake or on purpose.
- * Only an {@link UnidentifiedPeer} names none.
+ * Only a <i>contact</i> names none: a batch for an address whose node is not known yet, such as a seed.
  *
  * <p>Base64 is necessary because the bridge reads a frame as JSON, and a JSON string can't hold bytes. Latin-1
  * characters look cheaper, but half of all bytes then take two bytes of UTF-8, and control characters six. Measured
@@ -80,6 +83,7 @@ final class BatchFormat {
             out.bytes(message);
         }
         if (out.size() >= MIN_GMAC_BYTES) {
+            // The size is known only now, so the kind of tag is changed in place.
             out.array()[0] = (byte) largeBatchSeal;
         }
         byte[] tag = messageSeal.of(out.array(), out.size());

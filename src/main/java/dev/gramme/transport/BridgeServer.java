@@ -29,11 +29,13 @@ import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node's event-bus bridge, which accepts messages for one address and sends none by itself.
+ * The server on which this node receives messages from other nodes. It is the TCP <i>bridge</i> of the Vert.x event
+ * bus, which reads <i>frames</i> of JSON from a socket and puts them on the local bus. Gramme permits one event-bus
+ * address, and the body of each frame is a {@link Batch} of messages, authenticated with the cluster's shared key.
  *
- * <p>A frame passes {@link InboundConnection} and the parser of the bridge. The hook of the bridge then opens and
- * checks it, because there its connection can still be cut. Finally the batch goes over the local event bus to the
- * consumer. Everything runs on one event loop.
+ * <p>A frame first passes the limits of {@link InboundConnection}, and then the parser of the bridge. The bridge's
+ * hook, {@link #frame}, authenticates and decodes the batch, because there its connection can still be cut. Finally the
+ * batch goes over the local event bus to the receiver. Everything runs on one event loop.
  */
 final class BridgeServer {
     private static final Logger LOG = Logger.getLogger(BridgeServer.class);
@@ -108,8 +110,9 @@ final class BridgeServer {
     }
 
     /**
-     * Sends a message back over every connection whose last sender was {@code to}, and so to all processes with that
-     * id. Event loop only.
+     * Sends a message back over every connection whose last sender was {@code to}, and so to all processes that claim
+     * that id. This tells a node that it is refused, even if this node has no connection of its own to it. Event loop
+     * only.
      *
      * @return whether there was such a connection
      */

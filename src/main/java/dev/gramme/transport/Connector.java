@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Connects to a host by name or address. Names are looked up on separate threads, because the JDK blocks until the name
- * service answers, which may take seconds, and the event loop carries all traffic between nodes. The connection keeps
- * the name by which it was made. Event loop only.
+ * service answers, which may take seconds, and the event loop carries all traffic between nodes. The connection's
+ * remote address keeps the host name. If TLS is configured, it is started on the new connection. Event loop only.
  */
 final class Connector {
     /** The most simultaneous lookups; others wait. */

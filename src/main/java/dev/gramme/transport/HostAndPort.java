@@ -1,7 +1,7 @@
 package dev.gramme.transport;
 
 /**
- * The address of a node's bridge. Ordered by host, then by port.
+ * The address on which a node listens for other nodes. Ordered by host, then by port.
  *
  * @param host a name or an address; an IPv6 address has no brackets here
  * @param port 1 to 65535; with 0, which is only for listening, the system chooses one

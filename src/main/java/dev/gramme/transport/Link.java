@@ -12,9 +12,10 @@ import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One TCP connection to the bridge of another node. It counts as open once the bridge has answered a first ping,
- * because the kernel of a stopped process still accepts connections. It is pinged regularly, and ends when nothing
- * comes back.
+ * One TCP connection to the <i>bridge</i> of another node, the Vert.x event-bus server on which that node receives
+ * messages. Both sides send <i>frames</i>: a length and a JSON object. The link counts as open once the bridge has
+ * answered a first ping, because the kernel of a stopped process still accepts connections. It is pinged regularly, and
+ * ends when nothing comes back.
  *
  * <p>The answers to the pings also show how far the peer has read. That limits how much the kernels on both sides
  * buffer for a slow connection, which could otherwise be megabytes, so an urgent message does not wait behind that.
@@ -48,9 +49,7 @@ final class Link {
     private static final int MAX_ANSWER_BYTES = 64 << 10;
 
     private static final int MAX_REASON_CHARS = 300;
-    /**
-     * How many pings ask how far the peer has read while one window of bytes is written. A timer sends further ones.
-     */
+    /** The pings that are sent while one {@link #window} of bytes is written, besides those of the timer. */
     private static final int PINGS_PER_WINDOW = 4;
 
     /**
@@ -173,6 +172,7 @@ final class Link {
         socket.write(BridgeFrames.ping());
     }
 
+    /** Handles the next piece from the parser, which is alternately the length of a frame and its body. */
     private void record(Buffer bytes) {
         silentSinceNanos = System.nanoTime();
         if (inHeader) {

@@ -3,7 +3,10 @@ package dev.gramme.transport;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.MessageCodec;
 
-/** Lets a {@link Batch} cross the local event bus as an object. The batch never leaves the process this way. */
+/**
+ * Lets a {@link Batch} of received messages cross the local Vert.x event bus, which requires a codec for every custom
+ * type. The batch is passed as an object and never leaves the process, so nothing is encoded.
+ */
 final class LocalBatchCodec implements MessageCodec<Batch, Batch> {
     @Override
     public void encodeToWire(Buffer buffer, Batch batch) {

@@ -9,8 +9,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes the messages for all peers. A put sends one message to several of them, one after the other, and it is
- * encoded once. Any thread.
+ * Encodes the messages for all peers. A write sends the same message object to several replicas in a row, so the last
+ * such encoding is remembered and reused. Any thread.
  */
 final class MessageEncoder {
     private record Encoded(Message message, Bytes bytes) {}
@@ -18,7 +18,7 @@ final class MessageEncoder {
     private static final int MAX_SCRATCH_BYTES = 256 << 10;
 
     private volatile @Nullable Encoded last;
-    /** For the next message; null while a thread uses it. */
+    /** A buffer that is reused for the next message; null while a thread uses it. */
     private final AtomicReference<@Nullable ByteWriter> scratch = new AtomicReference<>();
 
     Bytes encode(Message message) {

@@ -9,7 +9,11 @@ import java.util.List;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
-/** Delivers received messages one by one, and counts them. Event loop only. */
+/**
+ * Passes the messages from other nodes to this node's receiver one by one, and counts them. They arrive in batches,
+ * already authenticated (their <i>seal</i> is valid) and decoded. A large message arrives in fragments, which are
+ * joined here. Messages that could not be decoded are logged and skipped. Event loop only.
+ */
 final class MessageReceiver {
     private static final Logger LOG = Logger.getLogger(MessageReceiver.class);
 
@@ -48,9 +52,9 @@ final class MessageReceiver {
     }
 
     /**
-     * Handles a batch that came back over a connection of this node. A node answers this way only if the sender is not
-     * its peer, or is one of several processes with the same id. Such a batch may contain only messages between
-     * members.
+     * Handles a batch that came back over one of this node's outgoing connections. Normally a node replies over its own
+     * connection. It answers this way only to refuse this node, which it may not know, or may know under another
+     * address. So only control messages are accepted here.
      */
     void receiveAnswer(String body, BatchFormat format) {
         try {

@@ -8,8 +8,10 @@ import java.util.Arrays;
 import javax.crypto.Mac;
 
 /**
- * Proves that a batch was written by a node with the cluster key. The first byte of a batch says which kind of tag ends
- * it. Not thread-safe: the Mac is kept, because creating one takes longer than sealing a small batch.
+ * Authenticates a <i>batch</i>, the encoded messages that one node sends to another at once. The sender appends a
+ * <i>seal</i>, a message authentication code under the secret key that all nodes share. Nothing is encrypted. The first
+ * byte of a batch says which kind of seal ends it; older versions know fewer kinds. Not thread-safe: the Mac is kept,
+ * because creating one takes longer than sealing a small batch.
  */
 final class MessageSeal {
 

@@ -20,20 +20,23 @@ import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sending side of the connection to one other node: a queue, and a link that is opened again whenever it ends.
+ * The sending side of the connection to one other node: a queue of messages, and a {@link Link} (one TCP connection)
+ * that is opened again whenever it ends.
  *
  * <p>Senders queue encoded messages, and the first one schedules a flush on the event loop. A flush sends everything
- * that is queued by then, in as few frames as the size of batches allows, until the socket is full. So batches grow
- * when the loop is busy or the peer is slow, which lowers the cost per message.
+ * that is queued by then, packed into as few <em>batches</em> as their size limit allows, one per frame, until the
+ * socket is full. So batches grow when the loop is busy or the peer is slow, which lowers the cost per message.
  *
  * <p>Any thread may {@link #send}; connecting and writing happen on the event loop. Without a connection, a message is
- * <em>returned</em> to its sender as undeliverable at once, except for the replies of {@link #holdsReplies}.
+ * <em>returned</em> to its sender as undeliverable at once, except that replies wait for the next attempt to connect if
+ * the peer has just sent something.
  */
 final class Peer implements Link.Owner, Dialer.Target {
     /**
      * The parts that all peers of a transport share.
      *
-     * @param progress receives the reports about this node's own large requests
+     * @param progress receives reports that a large request of this node is still being sent, as if they came from the
+     *     peer, so that the request is not repeated meanwhile
      * @param answers receives the batches that come back over connections of this node
      */
     record Environment(
@@ -117,8 +120,8 @@ final class Peer implements Link.Owner, Dialer.Target {
     /**
      * Any thread.
      *
-     * @param newestFormat the newest that the peer understands, or null if it is not known yet, in which case the peer
-     *     is sent only what every member understands
+     * @param newestFormat the newest version of the message format that the peer understands, or null if it is not
+     *     known yet, in which case the peer is sent only what every member understands
      */
     void send(Message message, long deadlineNanos, @Nullable Integer newestFormat) {
         // A message is queued if the link is open, or if it may be a reply that waits for the link. holdsReplies is

@@ -20,8 +20,9 @@ import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends messages to the other nodes and receives theirs. It serves this node's event-bus bridge, and keeps one
- * connection to the bridge of each peer.
+ * Sends messages to the other nodes and receives theirs. Each node listens with the TCP <i>bridge</i> of the Vert.x
+ * event bus. This class runs that server, and keeps one outgoing connection to the bridge of each <i>peer</i>, a node
+ * whose id and address it was given.
  *
  * <p>A message is delivered at most once. It may be lost with its connection without notice to the sender. Urgent and
  * small messages overtake others: see {@link dev.gramme.protocol.link}.
@@ -113,7 +114,7 @@ public final class PeerTransport implements AutoCloseable {
     }
 
     /**
-     * Sets the newest format of messages that {@code id} understands, as its member record says. Until it is known, and
+     * Sets the newest format of messages that {@code id} understands, as gossip reports it. Until it is known, and
      * again when {@code id} is no longer a peer, this is the format of the first release. A message that needs a newer
      * format is undeliverable at once.
      */
@@ -160,8 +161,8 @@ public final class PeerTransport implements AutoCloseable {
      * Sends a message to the unknown node at {@code address}, for example to a seed. The message may be lost. {@link
      * #contacts} shows for a while why the last one was not delivered. Any thread; never blocks.
      *
-     * @throws IllegalArgumentException if the message is not a {@link Message.Control}: receivers accept nothing else
-     *     from a node that does not know them
+     * @throws IllegalArgumentException if the message is not a {@link Message.Control} (gossip and the like): receivers
+     *     accept nothing else from a node that does not know them
      */
     public void contact(HostAndPort address, Message message) {
         if (!(message instanceof Message.Control control)) {

@@ -1,13 +1,15 @@
 package dev.gramme.transport;
 
 /**
- * The limits of a transport: how much it holds, and how long it waits.
+ * The limits of the transport between nodes: how much it holds, and how long it waits. Messages for a peer wait in a
+ * queue, and are sent in <i>batches</i>. Each batch is one JSON <i>frame</i> for the peer's <i>bridge</i>, its Vert.x
+ * event-bus server. A message that can't be sent is returned to its sender as <i>undeliverable</i>.
  *
  * @param maxFrameBytes the longest frame that is sent or accepted, as JSON text. A longer one ends the connection, and
  *     a message that needs one is undeliverable
  * @param batchBytes a batch is closed when its messages have this many bytes; a longer message travels alone
- * @param maxQueuedBytes for each peer, the most queued bytes of requests and replies about keys. Transfers may use half
- *     as much in addition, and messages between members 1 MiB. Messages beyond that are
+ * @param maxQueuedBytes for each peer, the most queued bytes of requests and replies about keys. Copies of partitions
+ *     may use half as much in addition, and control messages such as gossip 1 MiB. Messages beyond that are
  *     undeliverable
  * @param maxUnansweredBytes for each peer, the most bytes that were handed to the socket and that the peer has not
  *     confirmed to have read. Beyond that, and one batch, messages wait in the queue, where urgent ones come first

@@ -8,12 +8,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings of a transport.
+ * The settings of the transport that carries messages between this node and the others.
  *
  * @param self this node
- * @param listen the address on which its bridge listens; with port 0 the system chooses one
- * @param clusterKeys the secrets that all nodes share. The first one seals messages. Those that are sealed with another
- *     one are accepted too, and all others are refused. Not empty
+ * @param listen the address on which it listens for other nodes; with port 0 the system chooses one
+ * @param clusterKeys the secrets that all nodes share. The first one authenticates outgoing messages. Incoming ones may
+ *     use any of them, so that the key can be rotated, and are refused otherwise. Not empty
  * @param tls returns the current certificates; null means plain TCP
  * @param plainToo with {@code tls}, whether peers without TLS are accepted and reached too, while a cluster moves to it
  */

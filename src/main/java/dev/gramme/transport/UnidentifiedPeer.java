@@ -12,9 +12,11 @@ import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection to an address whose node is not known. This is how a node finds its first peers. The first message opens
- * the connection, further ones use it, and it is closed when none has followed for a while. It does not reconnect by
- * itself: a node that needs an answer sends again. Event loop only, except for the status.
+ * A connection to an address whose node is not known, such as a seed. It carries only control messages, like gossip.
+ * This is how a node finds its first peers. The first message opens the connection, further ones use it, and it is
+ * closed when none has followed for a while. It does not reconnect by itself: a node that needs an answer sends again.
+ * Messages wait in a queue until the {@link Link}, the TCP connection itself, is open. Event loop only, except for the
+ * status.
  */
 final class UnidentifiedPeer implements Link.Owner {
     private static final Logger LOG = Logger.getLogger(UnidentifiedPeer.class);

@@ -9,14 +9,14 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import org.jboss.logging.Logger;
 
 /**
- * The recent connections to addresses whose nodes are not known. Their number is limited; the one that was unused for
- * longest is dropped first.
+ * The recent connections to addresses whose nodes are not known, such as the seeds that a starting node contacts to
+ * find its cluster. Their number is limited; the one that was unused for longest is dropped first.
  */
 final class UnidentifiedPeers {
     private static final Logger LOG = Logger.getLogger(UnidentifiedPeers.class);
     /**
-     * An address is no longer reported after it was unused for this many times the idle time, because its last error
-     * may be long past.
+     * An address is no longer reported after it was unused for this many times the period after which an idle
+     * connection is closed, because its last error may be long past.
      */
     private static final int IDLE_TIMES_REPORTED = 6;
 

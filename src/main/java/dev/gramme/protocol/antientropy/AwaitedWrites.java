@@ -7,8 +7,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The local writes that an {@link Exchange} waits for, by their tokens. It does not end before the states that it has
- * merged are durable.
+ * The writes to this node's disk that an anti-entropy {@link Exchange} waits for. The exchange stores the states that
+ * it fetches from its peer, and must not end before they are durable. Each write is identified by a <i>token</i>, a
+ * number that has nothing to do with the ring.
  */
 final class AwaitedWrites {
     private final WriteWaiter waiter;

@@ -13,8 +13,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the keys in which this node and the peer of an {@link Exchange} differ. The exchange sends the questions that
- * {@link #nextRequest} makes, and passes the answers back. The search has three stages:
+ * Finds the keys of a partition in which this node and another owner, the <i>peer</i>, differ during an anti-entropy
+ * {@link Exchange}. The exchange sends the questions that {@link #nextRequest} makes, and passes the answers back. The
+ * search has three stages:
  *
  * <ol>
  *   <li>{@link TreeDiff} descends both Merkle trees to the leaves that differ.
@@ -31,7 +32,7 @@ final class DifferenceSearch {
     /** If this node lacks most keys of an answer, and at least so many, it fetches the next leaves whole. */
     private static final int MIN_MISSING_KEYS = 64;
 
-    /** So many leaves are fetched whole on the evidence of one answer. */
+    /** The most leaves that are fetched whole because of one such answer. */
     private static final int LEAVES_PER_COPY = 512;
 
     private final int partition;
@@ -157,9 +158,9 @@ final class DifferenceSearch {
     }
 
     /**
-     * Fetches the next leaves whole although they are not empty here. During a long rebuild, clients write a few keys
-     * into every leaf, and a scan costs the peer far less than a read for each key. The leaves stay in {@link #leaves}
-     * and are compared afterwards, to find what the peer lacks.
+     * Fetches the next leaves whole although they are not empty here. While a node that has lost its data fetches it
+     * again, clients write a few keys into every leaf, and a scan costs the peer far less than a read for each key. The
+     * leaves stay in {@link #leaves} and are compared afterwards, to find what the peer lacks.
      */
     private void copyNextLeaves() {
         List<Integer> next = leaves.stream()

@@ -22,8 +22,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Begins the anti-entropy {@link Exchange}s of one loop and drives them, a few at a time, as far as the budget of
- * background work allows. The data plane calls it with each tick. Not thread-safe.
+ * Begins and drives anti-entropy {@link Exchange}s, in each of which this node compares a partition with another owner
+ * and repairs both copies. It runs a few at a time, as far as the budget of background work allows. Each of the node's
+ * event loops has one instance for its own partitions, and calls {@link #tick} regularly. Not thread-safe.
  *
  * <p>Exchanges come from three sources, in this order of priority: the rebuild of partitions of which this node has
  * lost data ({@link PartitionRebuild}), an operator's request, and the regular {@link ExchangeSchedule}. A rebuild
@@ -95,8 +96,8 @@ public final class ExchangeInitiator {
     }
 
     /**
-     * Whether an incomplete partition has been compared with every other owner that a change in progress does not
-     * exclude.
+     * Whether a partition that is being rebuilt has been compared with every other owner, except those that the current
+     * change of the ring removes by force.
      */
     public boolean isComparedWithAllButExcluded(int partition, ClusterView now) {
         return partitionRebuild.isComparedWithAllButExcluded(partition, now);

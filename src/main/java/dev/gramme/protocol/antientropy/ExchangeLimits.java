@@ -1,7 +1,8 @@
 package dev.gramme.protocol.antientropy;
 
 /**
- * Limits for the exchanges of a node, or of one of its loops.
+ * Limits for the anti-entropy exchanges of a node, or of one of the event loops among which it divides its partitions.
+ * In an <i>exchange</i>, two owners compare one partition and repair the differences.
  *
  * @param atOnce exchanges that are begun here and run at the same time
  * @param intervalMillis the time in which every pair of owners of a partition compares once

@@ -24,7 +24,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers the exchanges that other owners begin: their questions about trees, keys and states. Remembers nothing
+ * The answering side of anti-entropy. Another owner of a partition begins an <em>exchange</em>: it asks for hashes of
+ * the Merkle tree, then for the keys and digests in the leaves that differ, and then for the states (stored versions)
+ * of keys. Answering is throttled as background work, so a question may have to wait. This class remembers nothing
  * between two questions. Not thread-safe.
  *
  * <p>Questions and answers also carry <em>fences</em>, the numbers of purges of tombstones, by which either side

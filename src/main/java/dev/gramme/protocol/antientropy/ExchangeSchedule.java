@@ -18,12 +18,14 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when a partition is compared with which of its other owners. This node begins the exchanges of some pairs,
- * each once in an interval, evenly spread. A pair also comes soon after the peer or this node is back, after growing
- * pauses when an exchange has failed, and at once when an operator asks for it.
+ * Schedules anti-entropy: decides when a partition is compared with which of its other owners, in an <em>exchange</em>.
+ * This node begins the exchanges of some pairs, each once in an interval, evenly spread. A pair is also due soon after
+ * the peer or this node is back, after growing pauses when an exchange has failed, and at once when an operator asks
+ * for it.
  *
- * <p>A <em>pair</em> is a partition and one other owner of it. A <em>site</em> is a zone that is far from the others,
- * and a peer in this node's site is <em>near</em>.
+ * <p>A <em>pair</em> is a partition and one other owner of it. A <em>site</em> is a data centre, and a peer in this
+ * node's site is <em>near</em>. Each of the node's event loops has a schedule for the partitions {@code loop}, {@code
+ * loop + loops} and so on.
  */
 final class ExchangeSchedule {
     /**
@@ -247,8 +249,9 @@ final class ExchangeSchedule {
     /**
      * Notes the end of an exchange, and when the next one is due.
      *
-     * @param receivedAll whether this node has everything that the peer held. A peer with a full disk has nothing new
-     *     then before the next interval, and is compared soon after it has room again
+     * @param receivedAll whether this node has everything that the peer held. If so, an exchange that failed on the
+     *     peer's full disk is not retried early: that peer stores nothing new, and is compared soon after it has room
+     *     again
      */
     void ended(PartitionPeer partitionPeer, ExchangeStatus exchangeStatus, boolean receivedAll, long nowNanos) {
         Entry entry = entries.get(partitionPeer);

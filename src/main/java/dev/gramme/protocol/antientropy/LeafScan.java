@@ -11,9 +11,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the states in some leaves of a partition's Merkle tree, page by page. A leaf is a range of tokens and the store
- * is ordered by token, so each range of leaves is one scan. Exchanges, transfers and backups use it to read only the
- * leaves that differ.
+ * Reads the keys, with their stored versions, in some leaves of a partition's Merkle tree, page by page. A leaf is a
+ * range of tokens (positions on the ring) and the store is ordered by token, so each range of leaves is one scan.
+ * Exchanges, transfers and backups use it to read only the leaves that differ.
  */
 public final class LeafScan {
     /** Reads the keys between two positions, as {@link OwnedStates#page} does. Fails if it can't. */

@@ -14,10 +14,12 @@ import java.util.stream.IntStream;
  * The Merkle tree of one partition: a root, 16 and then 256 nodes, and 4,096 leaves, in 35 KB (Merkle 1987; DeCandia et
  * al. 2007, 4.7). Not thread-safe.
  *
- * <p>A leaf is the sum, modulo 2^64, of the {@linkplain #entryHash hashes} of its entries. This is one of the simplest
- * incremental hashes (AdHASH, Bellare and Micciancio 1997). So a write exchanges the old entry for the new one without
- * reading the others, in any order, and removing an entry restores the earlier sum. A node is a hash of its children in
- * order. It is computed when it is needed and a child has changed. In an empty tree everything is 0.
+ * <p>Each leaf covers an equal range of the partition's tokens (positions on the ring). An <i>entry</i> is a key with
+ * the digest of its stored versions. A leaf is the sum, modulo 2^64, of the {@linkplain #entryHash hashes} of its
+ * entries. This is one of the simplest incremental hashes (AdHASH, Bellare and Micciancio 1997). So a write exchanges
+ * the old entry for the new one without reading the others, in any order, and removing an entry restores the earlier
+ * sum. A node is a hash of its children in order. It is computed when it is needed and a child has changed. In an empty
+ * tree everything is 0.
  *
  * <p><b>Differences that the tree misses.</b> A single entry that differs always shows in its leaf. Different digests
  * of one key have different hashes (except for one value in 2^64, because no hash is 0), and a sum changes when one
@@ -26,9 +28,9 @@ import java.util.stream.IntStream;
  * read repairs what it finds. A leaf whose keys cancel to 0 looks empty to reads too.
  *
  * <p>An attacker has better chances. Somebody who can choose very many keys and knows the digests in advance could
- * compute sets that cancel (Wagner 2002). But digests depend on random actors and on counters that a writer does not
- * choose, and the only gain would be that the writer's own keys are hidden or not repaired. A sum is better than an
- * exclusive or, in which an entry that is added twice disappears.
+ * compute sets that cancel (Wagner 2002). But digests depend on the random ids of the writing replicas and on counters
+ * that a writer does not choose, and the only gain would be that the writer's own keys are hidden or not repaired. A
+ * sum is better than an exclusive or, in which an entry that is added twice disappears.
  */
 public final class MerkleTree {
     /** Children of a node. */

@@ -6,8 +6,9 @@ import dev.gramme.protocol.message.Message;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Port: the Merkle trees over the states that this node holds as an owner, one for each partition. Only the loop that
- * owns the partition calls it. Calls may wait for the disk.
+ * The Merkle trees by which anti-entropy compares this node's data with that of other owners: one for each partition,
+ * over its keys and their stored versions (<i>states</i>), without hints. Unless a method says otherwise, only the
+ * event loop that handles the partition calls it. Calls may wait for the disk.
  *
  * <p>Contract: a tree matches exactly what readers of the partition see at the same moment, including mutations that
  * are visible and not yet durable. A partition without data has an empty tree. If data can't be read, every method but

@@ -9,8 +9,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leaves of a partition in which only the peer of an exchange holds anything. This node fetches their states page
- * by page, without comparing keys first. So a node that has lost its disk gets a partition back in a few messages.
+ * The leaves of a partition's Merkle tree in which this node holds nothing, but the peer of an anti-entropy exchange
+ * does. Each leaf is a range of keys. This node fetches their states page by page, without comparing keys first. So a
+ * node that has lost its disk gets a partition back in a few messages.
  */
 final class MissingLeaves {
     /** Ranges of leaves in one request. Neighbouring leaves are one range. */

@@ -4,7 +4,11 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.model.version.Hashes;
 
-/** A partition and another owner of it, with which this node compares it. */
+/**
+ * A partition and another owner of it, with which this node compares it in anti-entropy <i>exchanges</i>.
+ *
+ * <p>While nodes join or leave there are two rings; the <i>settled</i> one is the ring from before that change.
+ */
 record PartitionPeer(int partition, NodeId peer) implements Comparable<PartitionPeer> {
     private static final long GOLDEN = 0x9E3779B97F4A7C15L;
 
@@ -47,8 +51,8 @@ record PartitionPeer(int partition, NodeId peer) implements Comparable<Partition
     }
 
     /**
-     * Whether a node may rebuild the partition from the other one: both own it by the settled ring, whatever a change
-     * in progress does with it.
+     * Whether a node that has lost data of the partition may fetch it from the other one: both own it by the settled
+     * ring, and neither was removed by force. A change in progress may be moving the partition.
      */
     static boolean mayRebuild(Topology topology, int partition, NodeId self, NodeId peer) {
         return partition < topology.settled().partitions()

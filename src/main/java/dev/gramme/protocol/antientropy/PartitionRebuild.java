@@ -25,15 +25,20 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes {@linkplain IncompletePartitions incomplete} partitions complete again, by an exchange with every other owner
- * of the settled ring, begun after the loss. This node then holds all that any of them held, and it has received every
- * later write like any owner. An acknowledged write is missing only if no owner holds it any more.
+ * Refills the partitions of which this node may have lost data, for example because a disk failed. Such a partition is
+ * {@linkplain IncompletePartitions incomplete}: it takes writes, but does not count for reads. It is complete again
+ * after an anti-entropy <i>exchange</i> with every other owner, begun after the loss. This node then holds all that any
+ * of them held, and it has received every later write like any owner. An acknowledged write is missing only if no owner
+ * holds it any more.
+ *
+ * <p>This class chooses those exchanges and records their results. While the ring changes, the owners are those of the
+ * old, <i>settled</i> ring.
  *
  * <p>No owner may be left out, however long it is down, because it may hold a write that otherwise only this node had.
- * That includes owners that a change of the ring excludes: if the change is cancelled, reads ask them again. After the
- * change there is another settled ring, and its owners are the ones to compare with. But the change itself may need the
- * data that this node still has. So this node gives it to a new owner once only excluded owners are missing ({@link
- * #isComparedWithAllButExcluded}).
+ * That includes owners that a change of the ring <i>excludes</i>, because an operator has declared them gone: if the
+ * change is cancelled, reads ask them again. After the change there is another settled ring, and its owners are the
+ * ones to compare with. But the change itself may need the data that this node still has. So this node gives it to a
+ * new owner once only excluded owners are missing ({@link #isComparedWithAllButExcluded}).
  *
  * <ul>
  *   <li>Owners that are incomplete too are compared like others. Nobody else has more of their data.
@@ -44,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>These exchanges come before all others, even if the peer normally begins them. They continue while the ring
  * changes, because no new owner may rely on an incomplete source alone. Progress is kept in memory only, and a restart
- * begins again.
+ * begins again. Each event loop has an instance for the partitions {@code loop}, {@code loop + loops} and so on.
  */
 final class PartitionRebuild {
     static final long FIRST_BACKOFF_MILLIS = 100;
@@ -90,7 +95,10 @@ final class PartitionRebuild {
     private final IncompletePartitions incompletePartitions;
     private final OwnedStates ownedStates;
     private final SortedMap<Integer, Rebuild> rebuilds = new TreeMap<>();
-    /** The partitions of which a bulk copy is installed. They come first, because little is left to do for them. */
+    /**
+     * The partitions that were fetched as a whole file (a <i>bulk copy</i>). They come first, because little is left to
+     * do for them.
+     */
     private final SortedSet<Integer> copied = new TreeSet<>();
 
     /** The partition that is checked next. */

@@ -10,11 +10,12 @@ import java.util.TreeSet;
 import java.util.function.IntPredicate;
 
 /**
- * How far a node is with the data that it lacked when it started, typically on an empty disk.
+ * The progress of a node that started without some of its data, typically on an empty disk. It <i>rebuilds</i> each
+ * such partition by fetching it from all other owners; until then the partition is <i>incomplete</i>.
  *
- * <p>The node is not ready until it {@linkplain #isDone is done}, however long that takes. An orchestrator sees only
- * readiness, and takes the next disk away as soon as all nodes are ready. A file that is damaged later does not count
- * here, because the node goes on serving everything else.
+ * <p>The node is not ready until it {@linkplain #isDone is done}, however long that takes. An orchestrator such as
+ * Kubernetes sees only readiness, and may replace the next node's disk as soon as all nodes are ready. A file that is
+ * damaged later does not count here, because the node goes on serving everything else.
  *
  * @param owned the partitions that the node owns, or will own if it is joining
  * @param left those of them that it has yet to complete
@@ -25,6 +26,7 @@ public record RebuildStatus(NodeId self, int owned, int left, SortedSet<NodeId> 
     /** @param isAwaited whether a partition has been incomplete ever since the node started or lost all its data */
     public static RebuildStatus of(NodeId self, ClusterView view, IntPredicate isAwaited) {
         Topology topology = view.topology();
+        // A joining node is only in the proposed ring, not yet in the settled one.
         Ring ring = topology.settled().members().containsKey(self) ? topology.settled() : topology.latest();
         int left = 0;
         SortedSet<NodeId> missingSources = new TreeSet<>();

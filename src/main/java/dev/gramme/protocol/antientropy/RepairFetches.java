@@ -20,8 +20,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The incoming half of an {@link Exchange}: the keys whose states must be fetched from the peer, and the merge of the
- * pages that arrive. {@link RepairWrites} is the outgoing half.
+ * The incoming half of an anti-entropy {@link Exchange}, in which this node compares a partition with another owner,
+ * the peer. It keeps the keys whose states (stored versions) must be fetched from the peer, and merges the pages that
+ * arrive. {@link RepairWrites} is the outgoing half.
  *
  * <p>A key passes through three stages. {@link DifferenceSearch} {@linkplain #add adds} it. Its state arrives and is
  * {@linkplain #merge merged}. Once that is durable, the result is {@linkplain #queueWritesBack sent back} if it differs

@@ -20,8 +20,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the peer of an exchange what it lacks, as ordinary replica writes: a few at a time, and each one again until it
- * is acknowledged.
+ * The outgoing half of an anti-entropy exchange, in which this node compares a partition with another owner, the peer.
+ * It sends the peer this node's state (all stored versions) of each key that the peer lacks or holds in an older state,
+ * as ordinary replica writes: a few at a time, and each one again until it is acknowledged.
  */
 final class RepairWrites {
     static final int MAX_UNANSWERED = 32;

@@ -9,9 +9,10 @@ import java.util.BitSet;
 import java.util.List;
 
 /**
- * Builds the Merkle trees that exchanges and transfers ask for and that are {@linkplain MerkleTrees#isReady not ready}.
- * Building reads the partition, so it is throttled as background work: each tick builds a part of one tree, after any
- * empty trees that come before it.
+ * Builds the Merkle trees of partitions on demand. A tree is not always {@linkplain MerkleTrees#isReady ready}, but
+ * anti-entropy and transfers to new owners need it to find the keys that differ, so they queue the partition here and
+ * ask again later. Building reads the partition, so it is throttled as background work: each tick builds a part of one
+ * tree, after any empty trees that come before it.
  */
 public final class TreeBuildQueue {
     /** The cost of building a part of a tree, in bytes of states. */

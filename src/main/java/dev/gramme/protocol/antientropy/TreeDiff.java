@@ -4,8 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Finds the leaves in which two trees differ: goes down from the root, level by level, a few nodes at a time, only
- * where hashes differ (DeCandia et al. 2007, 4.7).
+ * Finds the leaves in which this node's Merkle tree of a partition differs from a peer's. It goes down from the root,
+ * level by level, a few nodes at a time, only where hashes differ (DeCandia et al. 2007, 4.7). A <i>node</i> below is a
+ * node of the tree, numbered within its level. Until {@link #isOver}, the caller asks the peer for the children of
+ * {@link #next} and passes the answer to {@link #compare}.
  */
 final class TreeDiff {
     /** Nodes whose children are requested at a time: 1,024 hashes, 8 KiB. */

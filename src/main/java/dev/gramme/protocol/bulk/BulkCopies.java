@@ -16,9 +16,10 @@ import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
 
 /**
- * Starts and drives the {@link BulkCopy bulk copies} that one loop receives, at most one for each partition. A transfer
- * or a rebuild calls {@link #start} to fetch a partition as a file, which is faster than merging its keys one by one.
- * Whether or not that succeeds, it then continues key by key. Not thread-safe.
+ * Starts and drives the {@link BulkCopy bulk copies} that one event loop of this node receives, at most one for each
+ * partition. A node that becomes an owner, or has lost its data, calls {@link #start} to fetch a partition as a file,
+ * which is faster than merging its keys one by one. Whether or not that succeeds, it then continues key by key. Not
+ * thread-safe.
  */
 public final class BulkCopies {
     /** Follows one copy. */
@@ -36,7 +37,10 @@ public final class BulkCopies {
 
         boolean isWritable();
 
-        /** Tells, on any thread, the states that a merge at this time would only store. */
+        /**
+         * Returns a test, usable on any thread, for the states that may be installed directly: an ordinary merge would
+         * do nothing but store them. Others, such as those that must advance this node's clock, are left out of a copy.
+         */
         BiPredicate<Key, VersionSet> plainStates(long wallMillis);
     }
 
@@ -49,7 +53,7 @@ public final class BulkCopies {
     private final SortedMap<Integer, BulkCopy> active = new TreeMap<>();
 
     /**
-     * @param isIncomplete whether a partition belongs to this loop, and is incomplete
+     * @param isIncomplete whether a partition belongs to this loop, and this node may have lost some of it
      * @param onInstalled receives each partition that has got states without a merge
      */
     public BulkCopies(

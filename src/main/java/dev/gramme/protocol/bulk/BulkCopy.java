@@ -23,17 +23,21 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Receives one partition's file from the {@link BulkSource} of another node. It requests and writes the file piece by
- * piece, checks every state in it, and installs it. The steps that touch the disk run on another thread.
+ * Receives one partition's file from the {@link BulkSource} of another node, which is the fast way to fill a new owner
+ * or one that has lost its data. It requests and writes the file piece by piece, checks every key's state in it, and
+ * installs it. That adds the keys that this node lacks, and changes no other. The steps that touch the disk run on
+ * another thread.
  *
  * <p>After a failure it starts over, up to {@link #ATTEMPTS} times. Giving up is harmless, because a bulk copy only
- * saves work: see the essay of this package.
+ * saves work: the caller afterwards compares the partition with the source in any case, and merges what is missing key
+ * by key.
  *
  * <p>A <em>fence</em> is the number of a purge of tombstones; later purges have higher ones. A file that was opened
- * before the latest purge could bring deleted values back, so such a copy starts over. All methods run on the loop.
+ * before the latest purge could bring deleted values back, so such a copy starts over. All methods run on the
+ * partition's event loop.
  */
 final class BulkCopy implements Requester {
-    /** How long a source may take to answer. It flushes its memtable before the first piece. */
+    /** How long a source may take to answer. It writes its buffered changes to the file before the first piece. */
     static final int TIMEOUT_MILLIS = 5_000;
 
     /** How often a copy is begun, and how often its first piece is requested. */
@@ -45,10 +49,10 @@ final class BulkCopy implements Requester {
     private static final int FIRST_BACKOFF_MILLIS = 50;
     private static final int MAX_BACKOFF_MILLIS = 1_000;
 
-    /** Checking a byte costs so many times less than receiving it. */
+    /** The budget of background work is charged one byte for this many bytes that are checked. */
     private static final int CHECKS_PER_COST = 4;
 
-    /** @param ring the hash of the settled ring */
+    /** @param ring the hash of the ring, not counting a change in progress */
     record Route(int partition, NodeId from, NodeId to, long ring) {}
 
     private enum Step {
@@ -113,8 +117,9 @@ final class BulkCopy implements Requester {
     }
 
     /**
-     * Whether to go on with the copy. The ring must be the same, and this node an owner. Besides, the copy must be able
-     * to proceed with attempts left, or else have received a piece and made progress within {@link #PATIENCE_MILLIS}.
+     * Whether to go on with the copy. The ring must be unchanged, and this node an owner. In addition, either the copy
+     * can proceed now and has attempts left, or it has received a piece and last made progress less than {@link
+     * #PATIENCE_MILLIS} ago.
      */
     boolean isWanted(EventContext event) {
         ClusterView view = event.cluster().view();
@@ -192,7 +197,7 @@ final class BulkCopy implements Requester {
         if (piece.purgedFence() > fences.promisedFence(partition)) {
             copies.purgeWasMissed(event);
         }
-        fences.observe(partition, 0, piece.purgedFence());
+        fences.observe(partition, /* fence= */ 0, piece.purgedFence());
         if (piece.fence() < Math.max(piece.purgedFence(), fences.purgedFence(partition))) {
             startOver(event);
             return;
@@ -214,7 +219,10 @@ final class BulkCopy implements Requester {
         proceed(event);
     }
 
-    /** Checks the next part of the received file, and removes the states that can't be installed without a merge. */
+    /**
+     * Checks the next part of the received file, and removes the states for which an ordinary merge would do more than
+     * store them, such as advancing this node's clock. They arrive later, key by key.
+     */
     private void check(EventContext event) {
         step = Step.CHECKING;
         BiPredicate<Key, VersionSet> plain = receiver.plainStates(event.now().wallMillis());

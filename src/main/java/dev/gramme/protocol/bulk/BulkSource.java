@@ -18,9 +18,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The sending side of a {@link BulkCopy}: answers requests for the files of one loop's partitions, piece by piece, as
- * background work. It keeps each file open between requests. It declines if its own partition is incomplete, small, or
- * not much larger than what the receiver holds already. Not thread-safe.
+ * Sends the file of a partition to a new owner, or to one that has lost its data, which is faster than sending its keys
+ * one by one. The receiver ({@link BulkCopy}) requests it piece by piece, and this class answers as throttled
+ * background work, for the partitions of one event loop. It keeps each file open between requests. It declines if this
+ * node may have lost some of the partition, or if its file is small or not much larger than what the receiver holds
+ * already. Not thread-safe.
  */
 public final class BulkSource {
     private static final int MAX_PIECE_BYTES = 2 << 20;
@@ -38,7 +40,10 @@ public final class BulkSource {
         final BulkStore.Outgoing file;
         /** The store's generation of the partition when the file was opened. It changes if the data is replaced. */
         final int generation;
-        /** The purge fence when the file was opened, by which the receiver tells whether a later purge outdates it. */
+        /**
+         * The number (<i>fence</i>) of the latest purge of tombstones that this node knew of when it opened the file.
+         * After a later purge the file could bring deleted values back, so the receiver refuses it.
+         */
         final long fence;
         /** When the file is closed unless another request comes. */
         long idleNanos;
@@ -56,7 +61,7 @@ public final class BulkSource {
     private final BackgroundBudget budget;
     private final DeferredRequests<BulkRequest> deferred = new DeferredRequests<>();
 
-    /** By the numbers of their copies, which no other run of this node uses. */
+    /** By the numbers of their copies, which are not reused after a restart. */
     private final SortedMap<Long, Session> sessions = new TreeMap<>();
 
     private int readsInFlight;

@@ -15,13 +15,15 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out early in which partitions this node has missed a purge of tombstones, by asking another owner of each
- * incomplete partition for its purged fence. {@link BulkCopies} begins the survey when a copy reveals the first such
- * purge. Not thread-safe.
+ * Finds out early in which partitions this node has missed a <i>purge</i>, the permanent removal of tombstones. Purges
+ * are numbered by <i>fences</i>. A node that has missed one, typically because its disk was replaced, may hold deleted
+ * values. It must set its copy of the partition aside, and can install a partition file from another owner (a <i>bulk
+ * copy</i>) only after its storage has made the next checkpoint.
  *
- * <p>This saves time. A node that learns of a missed purge moves the partition to quarantine, and can install a copy
- * only after the next checkpoint. If it learnt of each purge only with that partition's copy, it would wait for one
- * checkpoint per partition.
+ * <p>If the node learnt of each purge only with that partition's copy, it would wait for one checkpoint per partition.
+ * So when a copy reveals the first missed purge, {@link BulkCopies} begins this survey. For each partition that the
+ * node has yet to refill, it asks another owner for the fence of its last purge, and passes that to {@code
+ * PurgeFences}, which notices a missed one. The survey only saves time, so failures are ignored. Not thread-safe.
  */
 final class FenceSurvey implements Requester {
     private final NodeId self;
@@ -70,7 +72,7 @@ final class FenceSurvey implements Requester {
     @Override
     public void replied(Message.KeyReply reply, EventContext event) {
         if (reply instanceof BulkPiece piece) {
-            event.cluster().purgeFences().observe(asked, 0, piece.purgedFence());
+            event.cluster().purgeFences().observe(asked, /* fence= */ 0, piece.purgedFence());
         }
         askNext(event);
     }

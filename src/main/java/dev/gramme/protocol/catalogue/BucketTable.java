@@ -23,9 +23,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's copy of the catalogue, which has the properties of all buckets, together with the hashes by which it is
- * compared with the copies of other nodes. Nodes that merge the same properties in any order end with the same
- * catalogue. It also checks new properties, and the limits on its size. Not thread-safe.
+ * A node's copy of the <em>catalogue</em>, the properties of all buckets, which nodes spread by gossip. It also keeps
+ * the hashes by which they compare their copies. Below, <em>table</em> means such a copy, except for the deleted tables
+ * and the definitions of tables, which are DynamoDB tables. Nodes that merge the same properties in any order end with
+ * the same catalogue. This class also checks new properties, and the limits on the catalogue's size. Not thread-safe.
  *
  * <p>The hash of a bucket's name assigns it to a <em>segment</em>. Each segment has a hash of its own, so nodes
  * exchange only the segments that differ, and the cost of a change hardly depends on the catalogue's size.
@@ -51,12 +52,15 @@ public final class BucketTable {
      * An amount of catalogue.
      *
      * @param buckets without those of deleted tables
-     * @param characters of the definitions of tables
+     * @param characters the total length of the definitions of DynamoDB tables
      */
     public record Size(int buckets, int indexes, long characters) {
         public static final Size MAX = new Size(32_768, Indexes.MAX_OF_CLUSTER, 32 << 20);
 
-        /** For versions from before format 14, which send their table in one message. */
+        /**
+         * The limits while a member runs a version from before message format 14, which sends its whole table in one
+         * message.
+         */
         public static final Size MAX_OF_OLDER = new Size(1_024, Indexes.MAX_OF_CLUSTER, 2 << 20);
 
         private Size plus(int times, @Nullable BucketProperties bucket) {
@@ -174,7 +178,8 @@ public final class BucketTable {
      * page of those that differ.
      *
      * @param theirs what the member has just sent; null if it has sent nothing, so that the differences are not known
-     * @param first any number. The page begins there, so that no segment that goes on changing hides the others
+     * @param first any number; the page begins at this segment. Varying it keeps a few segments that change constantly
+     *     from filling every page
      */
     public Message.BucketTable differences(Message.@Nullable BucketTable theirs, long first) {
         if (bytes <= SMALL_BYTES) {
@@ -231,7 +236,8 @@ public final class BucketTable {
     /**
      * Returns why these properties are invalid, as text for the client that set them; empty if they are valid.
      *
-     * @param named the properties that are being set. An R or W from earlier may exceed a lowered N
+     * @param named the properties that are being set. Only these are checked against N, because an R or W that was set
+     *     earlier may exceed an N that has been lowered since
      */
     public static String objection(BucketProperties properties, Set<Property> named, int replicas) {
         if (!NAME.matcher(properties.bucket()).matches()) {

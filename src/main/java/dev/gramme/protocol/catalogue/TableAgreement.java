@@ -28,21 +28,23 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries out one creation, update or deletion of a DynamoDB table, by compare-and-set. Each table name has a strong
- * key, which holds the properties of the table's bucket after the last change. The node reads that key, computes the
- * change, writes it unless another change came between, and only then puts it into its catalogue, from where gossip
- * spreads it.
+ * Carries out one creation, update or deletion of a DynamoDB table, by compare-and-set. A table is defined by the
+ * properties of its bucket in the <i>catalogue</i>, of which each node has a copy. Gossip alone could not order
+ * concurrent changes. So each table name also has a strong (linearizable) key, which holds the properties of the
+ * table's bucket after the last change. The node reads that key, computes the change, writes it unless another change
+ * came between, and only then puts it into its catalogue, from where gossip spreads it.
  *
  * <p>A node may stop between the write and the gossip. So every read of the key first brings the catalogue up to date,
  * and a {@link Change} that changes nothing finishes what another node has begun.
  *
- * <p>Older versions change tables in the catalogue alone. Their tables count if the key is missing or older.
+ * <p>Older versions of Gramme change tables in the catalogue alone. Such a definition is the valid one if the strong
+ * key is missing or has an earlier time.
  */
 public final class TableAgreement {
     /** Each failed attempt means that another change of the table has succeeded. */
     private static final int MAX_ATTEMPTS = 32;
 
-    /** Port: the catalogue of this node. It calls back as an {@link InternalClient} does. */
+    /** Access to the catalogue of this node. Its callbacks never run concurrently with those of the client. */
     public interface Node {
         Catalogue catalogue();
 
@@ -90,7 +92,8 @@ public final class TableAgreement {
     private int attempts;
 
     /**
-     * @param prefix the {@linkplain TableBuckets#prefix beginning} of the names of the table's buckets
+     * @param prefix the {@linkplain TableBuckets#prefix beginning} of the names of the table's buckets. A table that is
+     *     deleted and created again gets a new bucket with the same prefix
      * @param id of this change and no other
      */
     public TableAgreement(
@@ -114,7 +117,8 @@ public final class TableAgreement {
             attempt();
             return;
         }
-        // Even a read may leave a promise in the key, so all members must know strong keys first.
+        // The cluster has no strong bucket yet, so a member may be too old for strong keys, and even a read may store
+        // Paxos state in the key. Drafting a strong bucket, which is not stored, checks all members' versions.
         node.draft(
                 BucketProperties.builder(prefix)
                         .policy(ConflictPolicy.STRONG)
@@ -232,8 +236,8 @@ public final class TableAgreement {
     }
 
     /**
-     * Whether the table was last defined before this time. Its definition shares its time with the property {@code
-     * INDEXES}.
+     * Whether the table was last defined before this time. Each property of a bucket has the time of its last change,
+     * and the table's definition uses that of the property {@code INDEXES}.
      */
     private static boolean isBefore(BucketProperties table, long time) {
         return table.timeOf(BucketProperties.Property.INDEXES) < time;

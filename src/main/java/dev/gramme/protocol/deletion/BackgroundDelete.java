@@ -10,7 +10,8 @@ import dev.gramme.model.version.CausalContext;
  *
  * @param id identifies it, also in URLs
  * @param began the versions from before this moment are deleted
- * @param r the number of owners whose listings a member from before format 15 merges if it takes over
+ * @param r the read quorum for listing the keys. Only an older version (before message format 15) uses it if it takes
+ *     the delete over; newer ones compute it for each page
  * @param node the node that saved this record, and so carries the delete out
  * @param revision grows whenever the record is saved
  * @param partition the partition to continue with; those before it are done
@@ -41,7 +42,7 @@ public record BackgroundDelete(
     /**
      * Returns the first record of a delete.
      *
-     * @param partitions Q
+     * @param partitions Q, the number of partitions of the ring
      */
     static BackgroundDelete begun(String id, Moment began, int r, NodeId node, KeyRange range, int partitions) {
         long revision = 1;
@@ -54,13 +55,18 @@ public record BackgroundDelete(
         return state != State.RUNNING;
     }
 
-    /** Whether this record of a delete takes precedence over {@code other}. */
+    /**
+     * Whether this record takes precedence over another record of the same delete. The first rule that tells them apart
+     * decides: cancelled wins, then the earlier beginning, then being over, the higher revision, and the higher node
+     * id.
+     */
     boolean overrides(BackgroundDelete other) {
         if ((state == State.CANCELLED) != (other.state == State.CANCELLED)) {
             return state == State.CANCELLED;
         }
         if (began.wallMillis() != other.began.wallMillis()) {
-            // Two nodes have begun it for the same client, which may have written something in between.
+            // A retried request has begun it at two nodes. The client may have written something in between, which the
+            // earlier beginning spares.
             return began.wallMillis() < other.began.wallMillis();
         }
         if (isOver() != other.isOver()) {
@@ -73,12 +79,16 @@ public record BackgroundDelete(
         return new BackgroundDelete(id, began, r, state, saver, revision + 1, partition, range, left, deleted, problem);
     }
 
-    /** Returns the record of the finished delete, without the dots of its beginning, which are no longer needed. */
+    /**
+     * Returns the record of the finished delete, without the ids of the last writes before it began, which are no
+     * longer needed.
+     */
     BackgroundDelete over(State end) {
         Moment time = new Moment(CausalContext.EMPTY, began.wallMillis());
         return new BackgroundDelete(id, time, r, end, node, revision, partition, range, left, deleted, "");
     }
 
+    /** Returns the record after the keys up to {@code last} in the current partition are done. */
     BackgroundDelete behind(FullName last) {
         return new BackgroundDelete(
                 id, began, r, state, node, revision, partition, range, left.behind(last), deleted, "");

@@ -23,8 +23,9 @@ import java.util.function.Consumer;
 
 /**
  * The entry point for bulk deletes that run in the background, such as that of a whole bucket. It begins them with a
- * {@link DeleteRun} at this node, and shows and cancels those of all nodes through their shared {@link DeleteRecords}.
- * It also reads those records regularly, and takes over a delete whose record has stopped changing. Not thread-safe.
+ * {@link DeleteRun} at this node, and shows and cancels those of all nodes through their <i>records</i>: the progress
+ * of each delete, which its node saves regularly in a replicated key ({@link DeleteRecords}). It also reads those
+ * records regularly, and takes over a delete whose record has stopped changing. Not thread-safe.
  */
 public final class BackgroundDeletes {
     /** The key whose siblings are the {@linkplain DeleteRecords records}. */
@@ -54,7 +55,7 @@ public final class BackgroundDeletes {
     private final SortedMap<String, DeleteRun> runs = new TreeMap<>();
     private final SortedMap<String, Watched> watched = new TreeMap<>();
 
-    /** @param partitions Q */
+    /** @param partitions Q, the number of partitions of the ring */
     public BackgroundDeletes(
             NodeId self, int partitions, DeletionSettings settings, LocalClient client, BackgroundBudget budget) {
         this.self = self;
@@ -118,7 +119,7 @@ public final class BackgroundDeletes {
     /**
      * Begins a delete, unless there is one with this id already.
      *
-     * @param r see {@link BackgroundDelete#r}
+     * @param r the read quorum for listing the keys, which only older versions use if they take the delete over
      */
     public void begin(String id, KeyRange range, int r, Consumer<DeleteAnswer> then) {
         withRecords(then, entries -> {
@@ -165,7 +166,8 @@ public final class BackgroundDeletes {
      */
     private static DeleteAnswer repeated(BackgroundDelete known, KeyRange range) {
         KeyRange before = known.range();
-        // The bucket may have got its records since.
+        // Ranges of many keys are compared by bucket and prefix only. The bucket may have got sort keys since the first
+        // request, which changes the rest of the range.
         boolean isSame = range.isOfOneKey() || before.isOfOneKey()
                 ? before.equals(range)
                 : before.bucket().equals(range.bucket()) && before.prefix().equals(range.prefix());
@@ -203,7 +205,8 @@ public final class BackgroundDeletes {
 
     private void begin(
             String id, KeyRange range, int r, List<DeleteRecords.Entry> replaced, Consumer<DeleteAnswer> then) {
-        // The last dots and the time define the beginning of the delete. Only versions from before it are deleted.
+        // The beginning of the delete is defined by the time and by each member's last dot, the id of its latest write.
+        // Only versions from before it are deleted.
         client.list(new ListCommand.Dots(0), (outcome, now) -> {
             switch (outcome) {
                 case ListOutcome.Dots dots -> {

@@ -3,7 +3,7 @@ package dev.gramme.protocol.deletion;
 import dev.gramme.model.request.Failure;
 import java.util.List;
 
-/** The answer to a request about a background delete. */
+/** The answer to a request that begins, shows, lists or cancels bulk deletes that run in the background. */
 public sealed interface DeleteAnswer {
     record Found(BackgroundDelete delete) implements DeleteAnswer {}
 

@@ -10,12 +10,16 @@ import dev.gramme.model.ring.Ring;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.codec.ListCodec;
 
-/** Encodes the records of background deletes for the store. */
+/**
+ * Encodes a {@link BackgroundDelete}, the progress of a bulk delete, as the value that is stored in the cluster (its
+ * <i>record</i>). {@code hasRecords} and {@link #FORMAT_OF_RECORDS} mean something else: that the range to delete
+ * includes sorted records, the values that have a sort key.
+ */
 final class DeleteRecordCodec {
-    /** Another encoding gets another number. */
+    /** For a range of plain keys. Only the part that is left is stored; its bucket and prefix give the whole range. */
     private static final int FORMAT = 1;
 
-    /** For ranges with records. It has the whole range behind the part that is left. */
+    /** For a range with sorted records. The whole range is stored too, after the part that is left. */
     private static final int FORMAT_OF_RECORDS = 2;
 
     private DeleteRecordCodec() {}

@@ -29,8 +29,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The records of all background deletes. They are the siblings of one key, so a node finds them all with one get, and
- * each can be replaced without the others.
+ * Stores the progress of all background deletes, which are bulk deletes that any node can take over. Each has a
+ * <i>record</i>, an encoded {@link BackgroundDelete}. The records are the siblings of one ordinary key, so a node finds
+ * them all with one get, and each can be replaced without the others.
  *
  * <p>A delete that is over is forgotten when many others have followed. But a node that was cut off may still hold an
  * earlier record of it, and a client may repeat its request. So each delete that is over also has a lasting record,
@@ -38,9 +39,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class DeleteRecords {
     /**
-     * The record of one delete that counts.
+     * A delete's valid record: of several stored ones, the one that overrides the others.
      *
-     * @param versions those that hold records of this delete: several if two nodes have saved it at the same time
+     * @param versions the siblings that hold records of this delete: several if two nodes have saved it at the same
+     *     time
      */
     record Entry(BackgroundDelete delete, List<Version> versions) {
         private Entry with(Entry other) {
@@ -101,8 +103,9 @@ final class DeleteRecords {
     }
 
     /**
-     * Saves a delete that is over, first in its lasting record. That of a cancelled one is never deleted. That of
-     * another one only has to recognise a repeated request, as nodes recognise those of other writes.
+     * Saves a delete that is over, first in its lasting record. The lasting record of a cancelled delete never expires,
+     * so that no node resumes it. That of a finished delete only has to recognise a repeated request, so it expires
+     * when retries of other writes are forgotten too.
      */
     void writeOver(BackgroundDelete delete, Collection<Entry> replaced, BiConsumer<PutOutcome, Now> then) {
         boolean isCancelled = delete.state() == BackgroundDelete.State.CANCELLED;
@@ -141,8 +144,8 @@ final class DeleteRecords {
     }
 
     /**
-     * Makes an idempotency key of all that a write says, so that no other write to the same key of the store has it.
-     * Nodes on both sides of a network partition may save the same delete under the same revision.
+     * Derives an idempotency key from the write's value and context, so that different writes never share one. The
+     * delete's id and revision would not do: nodes on both sides of a network partition may save the same revision.
      */
     static Bytes idempotencyKey(String delete, Bytes value, CausalContext seen) {
         ByteWriter write = new ByteWriter(128).bytes(value);

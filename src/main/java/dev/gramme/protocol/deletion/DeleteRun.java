@@ -27,15 +27,17 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries out one {@link BackgroundDelete} at this node. Two loops run side by side. One lists a page of keys, deletes
- * the versions from before the delete began, and goes on with the next page, partition by partition. The other
- * {@linkplain #save saves} the progress regularly, and stops the run if the stored record overrides it, because the
- * delete was cancelled or another node has taken over.
+ * Carries out one {@link BackgroundDelete} at this node. That is a bulk delete of a range of keys, whose progress is
+ * stored in the cluster as its <em>record</em>, so that another node can take over. Two chains of callbacks run side by
+ * side. One lists a page of keys, deletes the versions from before the delete began, and goes on with the next page,
+ * partition by partition. The other {@linkplain #save saves} the progress regularly, and stops the run if the stored
+ * record overrides it, because the delete was cancelled or another node has taken over.
  */
 final class DeleteRun {
     /**
-     * Tombstones are dated this long before the beginning of the delete. A coordinator normally moves the time of a put
-     * past the versions that it holds, but not if the put is this old: see {@code VersionMinter}.
+     * Tombstones are dated this long before the delete began, so that under last-write-wins they lose against later
+     * writes. A coordinator normally moves the time of a put past the versions that it holds, but not if the put is
+     * this old: see {@code VersionMinter}.
      */
     private static final long LATE_MILLIS = 1_000;
 
@@ -51,18 +53,18 @@ final class DeleteRun {
     private final InternalClient client;
     private final DeleteRecords records;
     private final BackgroundBudget budget;
-    /** The progress so far. Both loops replace it, and the stored record lags behind it until the next save. */
+    /** The progress so far. Both chains replace it, and the stored record lags behind it until the next save. */
     private BackgroundDelete delete;
 
     private int inFlight;
     /** Why a delete of the current page has failed; empty if none has. */
     private String failure = "";
-    /** Whether the deleting loop has started, which it does after the first successful save. */
+    /** Whether deleting has started, which it does after the first successful save. */
     private boolean isDeleting;
 
     private boolean isStopped;
 
-    /** @param partitions Q */
+    /** @param partitions Q, the number of partitions of the ring */
     DeleteRun(
             NodeId self,
             int partitions,
@@ -152,7 +154,7 @@ final class DeleteRun {
         }
         boolean isAll = earlier.size() == versions.siblings().size();
         CausalContext seen = isAll ? versions.context() : DeleteRecords.contextOf(earlier);
-        // The same for each node that repeats it.
+        // Every node that repeats this delete computes the same idempotency key.
         Bytes idempotencyKey = DeleteRecords.idempotencyKey(delete.id(), Bytes.EMPTY, seen);
         RequestOptions options = RequestOptions.DEFAULT
                 .withTimeoutMillis(settings.requestMillis())
@@ -164,12 +166,16 @@ final class DeleteRun {
                         Content.delete().withIdempotencyKey(idempotencyKey),
                         options)
                 .withRequestTime(HybridLogicalClock.firstOf(dateOfTombstones(now)), 0);
+        // A change of a document (a CRDT) must know what it replaces, so its delete carries the state that was read.
         boolean isDocument = found.replicaState().siblings().stream()
                 .anyMatch(version -> version.content().isOfDocument());
         return isDocument ? command.withFound(found) : command;
     }
 
-    /** If the last write wins, a tombstone must not beat a later write that the listing has not found yet. */
+    /**
+     * Returns a time just before the delete began, but at most {@link #MAX_AGE_MILLIS} ago. Under last-write-wins, a
+     * tombstone with the present time would beat a later write that the listing has not found.
+     */
     private long dateOfTombstones(Now now) {
         return Math.max(delete.began().wallMillis() - LATE_MILLIS, now.wallMillis() - MAX_AGE_MILLIS);
     }

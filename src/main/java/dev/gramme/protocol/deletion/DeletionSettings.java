@@ -1,13 +1,14 @@
 package dev.gramme.protocol.deletion;
 
 /**
- * The pace of background deletes. Only tests change it.
+ * The pace of background deletes, which remove a range of keys page by page. The node that runs one regularly saves its
+ * progress in a shared <i>record</i>, so that another node can take over. Only tests change it.
  *
  * @param keysAtOnce the most keys that one delete lists, and then deletes, at once
  * @param requestMillis the deadline of each request
  * @param retryMillis the pause after a request that failed
- * @param saveMillis the time between two records of a running delete
- * @param lookMillis the time after which a node looks for deletes that need it
+ * @param saveMillis the time between two saves of a running delete's record
+ * @param lookMillis how often a node reads the records to find abandoned deletes
  * @param takeOverMillis the time after which another node carries on a delete whose record stays the same
  */
 public record DeletionSettings(

@@ -6,15 +6,26 @@ import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.Version;
 
 /**
- * The moment at which a delete began. It separates the versions that existed then from those that were written later.
+ * The moment at which a delete began. A bulk delete runs in the background for some time, and must remove the versions
+ * that existed then but spare later ones.
  *
- * @param lastDots covers the last dot that each member had given, and each node that had left the ring
- * @param wallMillis the time for versions of other nodes, in milliseconds since the epoch
+ * <p>Clocks are too inexact for that, so it uses <i>dots</i>. A dot identifies a write by an <i>actor</i>, the id under
+ * which a node numbers its writes, and a counter. A node sometimes switches to a new actor, and {@link ActorLine} tells
+ * whether one actor followed another at the same node.
+ *
+ * @param lastDots the highest counter of each actor at that moment, for the members and for nodes that had left the
+ *     ring
+ * @param wallMillis the time that decides for versions of all other nodes, in milliseconds since the epoch
  */
 public record Moment(CausalContext lastDots, long wallMillis) {
     /**
-     * Whether the version was there at this moment. The dots of its node say so, also if the node has taken another
-     * actor before or since. The version's time decides only if the node is unknown.
+     * Whether this moment is after the version, so that the version existed then.
+     *
+     * <ul>
+     *   <li>If its actor is in {@link #lastDots}, the counter decides.
+     *   <li>If its actor preceded one of those at the same node, it existed; if it only followed one, it did not.
+     *   <li>Otherwise its node is unknown, and its time decides.
+     * </ul>
      */
     boolean isAfter(Version version) {
         long actor = version.dot().actor();

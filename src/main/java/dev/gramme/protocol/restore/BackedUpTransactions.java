@@ -27,18 +27,21 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what a restore makes of the transaction records in a backup. Locks are not restored, so no transaction can
- * simply continue.
+ * Decides what a restore makes of the transactions in a backup. Each has a <i>transaction record</i>, a hidden strong
+ * key. It is <i>open</i> while the transaction locks its keys, and becomes <i>decided</i> with the commit, which stores
+ * all new values in it. Then a <i>release</i> writes and unlocks each key, and the record is <i>ended</i>. A backup may
+ * catch any of these stages. Locks are not restored, so no transaction can simply continue.
  *
  * <ul>
  *   <li>An <b>ended</b> record is restored, so that a retry gets its outcome.
  *   <li>An <b>open</b> record is left out, and a retry runs the transaction.
- *   <li>A <b>decided</b> record may be a proposal that lost against an abort. If one of its keys shows that the
- *       releases had begun, the other keys get their values from the record, which is restored as ended. Otherwise the
- *       backup has nothing of the transaction, and the record is left out.
+ *   <li>A <b>decided</b> record may have reached only a minority of its replicas, and then lost against an abort. If
+ *       one of its keys shows that the releases had begun, the other keys get their values from the record, which is
+ *       restored as ended. Otherwise the backup has nothing of the transaction, and the record is left out.
  * </ul>
  *
- * <p>Only decided records and their keys are kept in memory: those of the transactions that were in flight.
+ * <p>Only decided records and their keys are kept in memory: those of the transactions that were in flight. A parameter
+ * {@code record} of type {@code KeyState} is any key of the backup with its stored versions.
  */
 public final class BackedUpTransactions {
     /** The version that a decided transaction gives to one of its keys. */
@@ -94,7 +97,12 @@ public final class BackedUpTransactions {
         }
     }
 
-    /** A value has the time of its commit, unless the value that it replaces is later. Its outcome shows that. */
+    /**
+     * Returns the time of the version that a release writes. That is the time of the commit, unless the replaced value
+     * had a later one; the write's stored outcome then has the right time.
+     *
+     * @param lock the id of the key's lock, which is also the id (dot) of the new version
+     */
     private static long timeOf(Dot lock, TransactionRecord.Stored stored) {
         return stored.record().outcomes().stream()
                 .mapToLong(outcome -> outcome instanceof PutOutcome.Written written
@@ -121,8 +129,9 @@ public final class BackedUpTransactions {
     /**
      * Looks at a key for a sign that a decided transaction has written it.
      *
-     * @param isOfAllMembers whether all members contributed to the backup. Then it would have the abort that precedes
-     *     any other write of a locked key, so a later version is such a sign too
+     * @param isOfAllMembers whether all members contributed to the backup. If so, a later version of the key is such a
+     *     sign too: had the transaction not committed, it would have been aborted before that write, and the backup
+     *     would show the abort
      */
     public void compare(Message.KeyState record, boolean isOfAllMembers) {
         for (Write write : writes.getOrDefault(record.key(), List.of())) {

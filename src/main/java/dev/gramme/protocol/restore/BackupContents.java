@@ -16,8 +16,10 @@ import java.util.TreeSet;
 
 /**
  * A summary of the buckets in a backup, from which a {@link RestorePlan} is made. It begins with the properties in the
- * backup's manifest, and then {@linkplain #add sees} each record. The manifest dates from the moment when the backup
- * began, so the records have the last word: a bucket may have got sort keys or become strong while the backup ran.
+ * backup's manifest, and then {@linkplain #add sees} each <i>record</i> of the backup, which is a key with its stored
+ * versions. ({@code isRecord} and {@code hasRecords} are about something else: values with a sort key.) The manifest
+ * dates from the moment when the backup began, so the records have the last word: a bucket may have got sort keys or
+ * become strong while the backup ran.
  */
 public final class BackupContents {
     private final SortedMap<String, BucketProperties> declared = new TreeMap<>();
@@ -34,9 +36,10 @@ public final class BackupContents {
     }
 
     /**
-     * Whether clients write this key. Of all others, only {@linkplain BackedUpTransactions transaction records} are
-     * restored: index entries follow from the values, each cluster agrees on its own tables, and a background delete
-     * must not go on and delete what is restored.
+     * Whether clients write this key. Gramme's internal keys are not restored, except for {@linkplain
+     * BackedUpTransactions transaction records}: index entries are derived from the values again, each cluster has its
+     * own keys for agreeing on table definitions, and a bulk delete that was running must not resume and delete what is
+     * restored.
      */
     public static boolean isOfClient(Key key) {
         return !Entries.isHidden(key.bucket()) && !key.equals(BackgroundDeletes.RECORDS);
@@ -53,6 +56,7 @@ public final class BackupContents {
             withRecords.add(bucket);
         }
         if (!record.state().values().isEmpty()) {
+            // Only the keys of strong buckets have a register, which holds their Paxos state.
             (record.state().register() == null ? withPlainValues : withStrongValues).add(bucket);
         }
     }

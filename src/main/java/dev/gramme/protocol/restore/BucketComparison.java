@@ -9,7 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Plans the restore of a plain bucket, by comparing its properties in the backup with those in the cluster.
+ * Plans the restore of a bucket that is not a DynamoDB table, by comparing its properties in the backup with those in
+ * the cluster. It adds the properties to set, warnings and obstacles to the {@link Findings}. Below, {@code wanted} is
+ * from the backup, {@code present} from the cluster, and {@code next} is the result.
  *
  * <p>A bucket that the cluster has not configured gets the backup's properties. A configured one gets them only in
  * place of defaults, and only while it has no values. The indexes of both are kept. If the conflict policies still

@@ -13,16 +13,16 @@ final class Findings {
     /** In {@link #detours}, the destination of a bucket that is not restored. */
     static final String LEFT_OUT = "";
 
-    /** See {@link RestorePlan#changes}. */
+    /** The bucket properties to set before any data is sent. */
     final List<BucketProperties> changes = new ArrayList<>();
 
-    /** See {@link RestorePlan#differences}. */
+    /** The mismatches that prevent the restore, each as a line that tells the operator how to resolve it. */
     final List<String> differences = new ArrayList<>();
 
-    /** See {@link RestorePlan#notes}. */
+    /** Warnings about what will differ from the backup, although the restore can go ahead. */
     final List<String> notes = new ArrayList<>();
 
-    /** See {@link RestorePlan#detours}. */
+    /** By bucket of the backup, the bucket that receives its data instead, or {@link #LEFT_OUT}. */
     final SortedMap<String, String> detours = new TreeMap<>();
 
     /** The buckets of the backup whose records go into a strong bucket. */

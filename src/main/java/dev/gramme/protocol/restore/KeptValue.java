@@ -22,7 +22,10 @@ public record KeptValue(Key key, Reason reason) {
         NEWER,
         /** A later delete, or a later value that has expired. */
         DELETED,
-        /** An earlier version of a strong key, because the backup's could be a proposal that lost against it. */
+        /**
+         * An earlier version of a strong key. The restore kept it because the backup's later version could be a write
+         * that reached one replica but was never accepted by a majority.
+         */
         OLDER
     }
 

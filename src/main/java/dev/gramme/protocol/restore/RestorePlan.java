@@ -17,8 +17,9 @@ import java.util.TreeMap;
 
 /**
  * The plan for restoring a backup into a cluster, which {@code gramme restore} makes before it sends anything. It says
- * which {@linkplain #changes properties} the buckets need first, and {@linkplain #route into which bucket} each record
- * goes. If there are {@linkplain #differences differences} that only the operator can resolve, nothing may be restored.
+ * which {@linkplain #changes properties} the buckets need first, and {@linkplain #route into which bucket} each
+ * <i>record</i> (a key with its stored versions) goes. If there are {@linkplain #differences differences} that only the
+ * operator can resolve, nothing may be restored.
  *
  * <p>A plain bucket is matched by its name ({@link BucketComparison}). A DynamoDB table is matched by the table's name
  * ({@link TableComparison}), because its bucket has another name each time that it is created. The records of a table
@@ -44,7 +45,10 @@ public final class RestorePlan {
     private final Target target;
     private final Findings findings = new Findings();
 
-    /** The keys whose values come from the record of a committed transaction that had not written them yet. */
+    /**
+     * The keys that a committed transaction had yet to write when they were backed up, with their new values. These
+     * come from the transaction's own stored state, its <i>transaction record</i>.
+     */
     private final SortedMap<Key, Message.KeyState> completions;
 
     private final boolean restoresTransactions;
@@ -154,7 +158,10 @@ public final class RestorePlan {
         return isNameTaken;
     }
 
-    /** An ended record does not name its keys, so it can't be left out together with their bucket. */
+    /**
+     * Warns that the outcomes of transactions on a skipped bucket are still restored. The stored outcome of an ended
+     * transaction does not name its keys, so it can't be left out together with their bucket.
+     */
     private void noteSkippedTransactions(String name, BucketProperties skipped) {
         if (hasTransactions() && skipped.policy() == ConflictPolicy.STRONG) {
             findings.notes.add(name
@@ -196,7 +203,7 @@ public final class RestorePlan {
     /**
      * Returns the records to send for a page of the backup, in the order of their keys.
      *
-     * @param partitions Q of the backup
+     * @param partitions the number of partitions in the backup
      */
     public List<Message.KeyState> route(List<Message.KeyState> page, int partitions) {
         return page.stream()
@@ -210,7 +217,7 @@ public final class RestorePlan {
      * Returns the records to send after the pages of a partition: the keys that get their values from a transaction
      * record. Together they may be too large for a page.
      *
-     * @param partitions Q of the backup
+     * @param partitions the number of partitions in the backup
      */
     public List<Message.KeyState> completions(int partition, int partitions) {
         return completions.values().stream()
@@ -232,7 +239,8 @@ public final class RestorePlan {
         return Optional.of(new Message.KeyState(
                 bucket.equals(key.bucket()) ? key : Key.of(bucket, key.fullName(), partitions),
                 record.digest(),
-                // Older versions restored strong keys into any bucket, where their ballots block all writes.
+                // Outside strong buckets, drop the register (the Paxos state), which would block all writes. Keys can
+                // have one there because older versions restored strong keys into any bucket.
                 state.register() == null || findings.strong.contains(key.bucket())
                         ? state
                         : new VersionSet(state.context(), state.siblings())));

@@ -5,11 +5,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** Decides which backups of a location may be removed. */
+/**
+ * Decides which old backups may be removed from a backup location. A backup goes only if a later one is at least as
+ * good, so that a series of flawed backups never displaces the last good one.
+ */
 public final class Retention {
     /**
      * @param scope the cluster, or one of its nodes
+     * @param isComplete whether nothing is known to be missing from it
      * @param isOfAllMembers whether every member contributed
+     * @param isConsistent whether it holds every transaction either whole or not at all
      * @param isEmpty whether it has no records, which may mean that the cluster has lost everything
      */
     public record Backup(
@@ -20,6 +25,10 @@ public final class Retention {
             boolean isOfAllMembers,
             boolean isConsistent,
             boolean isEmpty) {
+        /**
+         * Whether this backup is complete, covers the other's scope, and is not worse: if the other is of all members,
+         * consistent or not empty, so is this one.
+         */
         boolean isAsGoodAs(Backup other) {
             return (scope.equals(other.scope) || isOfAllMembers)
                     && isComplete

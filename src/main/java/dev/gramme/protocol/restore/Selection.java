@@ -9,10 +9,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one bucket or table that a restore is limited to.
+ * The one bucket or DynamoDB table that the restore of a backup is limited to, and optionally a new name under which it
+ * is restored as a copy.
  *
  * @param newName the name under which it is restored; null for its own
- * @param wallMillis when the restore began. A new table's bucket is named after it
+ * @param wallMillis when the restore began. The name of a new table's bucket includes this time
  */
 public record Selection(
         String name, boolean isTable, @Nullable String newName, long wallMillis) {
@@ -29,7 +30,10 @@ public record Selection(
                 .build();
     }
 
-    /** Returns the properties of a table's copy, in a bucket that no deleted table of that name has had. */
+    /**
+     * Returns the properties of a table's copy. Its bucket's name ends with a number, which is raised until no deleted
+     * table has had that name in the target cluster.
+     */
     BucketProperties copyOf(Table original, RestorePlan.Target target) {
         Table copy = original.copyAs(Objects.requireNonNull(newName), wallMillis);
         SortedMap<String, BucketProperties> taken = new TreeMap<>();

@@ -9,7 +9,8 @@ import java.util.TreeMap;
 /** A DynamoDB table, in a backup or in a cluster, together with the bucket that holds its items. */
 record StoredTable(BucketProperties bucket, Table table) {
     /**
-     * Returns the tables among these buckets. Of several with the same name, clients see the one in the last bucket.
+     * Returns the tables among these buckets. Older versions could create a table twice, in two buckets. Clients see
+     * the one whose bucket sorts last, so that one is returned.
      */
     static SortedMap<String, StoredTable> byName(SortedMap<String, BucketProperties> buckets) {
         SortedMap<String, StoredTable> tables = new TreeMap<>();

@@ -13,6 +13,10 @@ import org.jspecify.annotations.Nullable;
  * Plans the restore of a DynamoDB table, by comparing it with the cluster's table of the same name. A missing table is
  * created. An existing one keeps its settings, but must have the same key schema and consistency. A table that was
  * deleted after the backup stays deleted, unless the operator asks for its items.
+ *
+ * <p>Each creation of a table gives it a new bucket. So if the cluster's table was created anew, the items take a
+ * <i>detour</i> into that bucket. The results go into the {@link Findings}, whose <i>differences</i> stop the restore
+ * and whose <i>notes</i> are only warnings.
  */
 final class TableComparison {
     private final RestorePlan.Target target;
@@ -37,6 +41,7 @@ final class TableComparison {
         if (wanted.bucket().policy() == ConflictPolicy.STRONG) {
             findings.strong.add(bucket);
         }
+        // Whether to treat the backup's table as deleted; empty if the cluster does not tell.
         Optional<Boolean> isDeleted =
                 isInPlace || (present != null && returnsDeleted) ? Optional.of(false) : target.isDeletedTable(bucket);
         if (isDeleted.isEmpty() && present != null) {

@@ -13,9 +13,10 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Removes the items of deleted DynamoDB tables. Deleting a table only retires its bucket in the catalogue. {@link
- * TableUpkeep} calls this class regularly on one node, where it begins a background delete for each such bucket, and
- * notes in the catalogue when that is over.
+ * Removes the items of deleted DynamoDB tables. Deleting a table only marks its bucket as deleted in the
+ * <i>catalogue</i>, the list of bucket properties that all nodes share. {@link TableUpkeep} calls this class regularly
+ * on one node. It begins a background delete of all keys for each such bucket, and marks the bucket as emptied when
+ * that is over.
  */
 final class DeletedTables {
     /** Leaves room among the background deletes for those of clients. */
@@ -25,6 +26,7 @@ final class DeletedTables {
     private final Supplier<ClusterView> view;
     private final BackgroundDeletes deletes;
 
+    /** The buckets whose deletes were begun. The next ones follow when all of these are emptied or have changed. */
     private List<BucketProperties> emptying = List.of();
 
     DeletedTables(TableAgreement.Node node, Supplier<ClusterView> view, BackgroundDeletes deletes) {
@@ -49,6 +51,7 @@ final class DeletedTables {
         }
         BucketProperties bucket = buckets.next();
         KeyRange items = KeyRange.all(bucket.bucket()).in(bucket);
+        // The id is the same each time, so a repeated call only reports on the delete that exists already.
         deletes.begin(TableBuckets.idOfEmptying(bucket), items, bucket.ownersToMeetWrites(view.get()), answer -> {
             if (answer instanceof DeleteAnswer.Found found && found.delete().isOver() && isUnchanged(bucket)) {
                 node.learn(List.of(TableAgreement.emptied(bucket)), () -> empty(buckets, done));

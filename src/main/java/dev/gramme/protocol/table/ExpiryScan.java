@@ -37,9 +37,11 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One search for DynamoDB items whose time to live has passed, through this node's partitions of all tables. For each
- * page that it lists, it reads the items from their owners, confirms with a majority that the table still has expiry
- * enabled, and deletes the items on the condition that they are still expired.
+ * One search for DynamoDB items whose time to live has passed, in all tables. It covers the partitions of which this
+ * node is the first writable owner. A table's time to live is an attribute of its items that holds their expiry time.
+ * The search lists candidates from this node's own copy, which may be outdated. So for each page, it reads the items
+ * from their owners, confirms with a majority that the table still has expiry enabled, and deletes the items on the
+ * condition that they are still expired.
  *
  * <p>It sends one request at a time, and leaves anything that fails to the next search, which {@link TableUpkeep}
  * starts.
@@ -113,8 +115,9 @@ final class ExpiryScan {
     }
 
     /**
-     * Carries out the reads and writes of one removal, and runs {@code then} whether or not it has succeeded. The first
-     * step is always a request, so the removals of a page do not recurse.
+     * Carries out the steps of one removal, each a read or a write whose outcome yields the next step, and runs {@code
+     * then} whether or not it has succeeded. The first step is always a request, so the removals of a page do not
+     * recurse.
      */
     private void run(Supplier<ItemStep> next, Runnable then) {
         ItemStep step;
@@ -208,7 +211,7 @@ final class ExpiryScan {
             if (item == null || !expired.holdsFor(item)) {
                 return Optional.empty();
             }
-            // One serves all items, because a search comes to each key only once.
+            // All deletes of a search can share one idempotency key, because it visits each item only once.
             Bytes idempotencyKey = ItemExpiry.marked(
                     Bytes.of(Arrays.copyOf(Bytes.utf8(id).sha256().array(), 16)));
             ItemWrite delete =

@@ -4,14 +4,15 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far a table has been filled from the exports of a table in DynamoDB, and which export may come next.
+ * How far the migration of a table from Amazon DynamoDB has got, and which export may be imported next. A migration
+ * imports one full export, and then incremental ones that each cover a window of time.
  *
  * <p>An incremental export has the last state of each item that changed in its window, but nothing about an item that
  * was both created and deleted in it. So the windows must meet exactly: a gap loses writes, and an overlap can lose a
  * delete.
  *
- * @param export the last one that was begun
- * @param recordsDone its records, in order, that are certainly applied
+ * @param export the last export whose import was begun
+ * @param recordsDone how many of its records (items or changes), from the first, are certainly applied
  */
 public record ImportPosition(Export export, long recordsDone) {
     /**

@@ -10,6 +10,10 @@ import dev.gramme.protocol.codec.Formats;
 /**
  * Chooses the quorums for requests on DynamoDB items, by the kind of table and the sites of the cluster. Clients'
  * requests and the {@link ExpiryScan} use the same rules.
+ *
+ * <p>A table is either <i>strong</i> (linearizable) or <i>always writable</i> (its items merge as CRDTs). A <i>site</i>
+ * is a data centre. A strict quorum counts only a key's owners and no fallbacks; a local one is a majority of the
+ * owners in this node's site.
  */
 public final class ItemRouting {
     private static final RequestOptions STRICT = RequestOptions.DEFAULT.withQuorum(Quorum.STRICT);
@@ -21,16 +25,19 @@ public final class ItemRouting {
         if (table.isAlwaysWritable()) {
             return inSite(STRICT, view);
         }
-        // Index entries lie on a majority too, so queries need no more owners than the items do.
+        // The entries of secondary indexes are also written to a majority, so this suffices for queries too.
         return RequestOptions.FROM_MAJORITY;
     }
 
-    /** With several sites, the majority that a table asks for by default is that of this site's owners. */
+    /** Switches to a local quorum if there are several sites and the request has no R of its own (0). */
     public static RequestOptions inSite(RequestOptions options, ClusterView view) {
         return options.r() == 0 && view.sites().areApart() ? options.withQuorum(Quorum.LOCAL) : options;
     }
 
-    /** Whether an owner of the key runs a version that can't propose writes of items. */
+    /**
+     * Whether an owner of the key runs a version that is too old to evaluate the write of an item, with its condition,
+     * on behalf of another node.
+     */
     public static boolean hasOlderOwners(Key key, ClusterView view) {
         return view.topology().owners(view.ring().partitionOf(key)).stream()
                 .anyMatch(owner -> !view.understands(owner, Formats.ITEM_CHANGES));

@@ -23,7 +23,8 @@ import java.util.function.Supplier;
  * <ul>
  *   <li>deleting expired items ({@link ExpiryScan});
  *   <li>removing the items of deleted tables ({@link DeletedTables});
- *   <li>finishing changes of tables that were agreed on, but never reached the catalogue ({@link TableAgreement}).
+ *   <li>finishing interrupted changes of tables ({@link TableAgreement}). A change is first written to a strong key,
+ *       and then to the <i>catalogue</i>, the list of bucket properties that all nodes share by gossip.
  * </ul>
  *
  * <p>Every node does the first for its own partitions. One node does the other two for the cluster. Not thread-safe.
@@ -31,10 +32,13 @@ import java.util.function.Supplier;
 public final class TableUpkeep {
     public static final int DEFAULT_PAUSE_MILLIS = 5_000;
 
-    /** The search for expired items rests so many times as long as it works. */
+    /** The search for expired items pauses this many times as long as it has worked. */
     private static final int REST_FACTOR = 20;
 
-    /** The time of a search includes waiting, so its rest is also limited by the pages and items that it has read. */
+    /**
+     * A search may be slow only because it waits for other nodes, so its pause is also limited to this much for each
+     * page or item that it has read.
+     */
     private static final int MAX_REST_MILLIS_PER_READ = 5;
 
     private static final int COMPARED_AT_ONCE = 16;
@@ -51,8 +55,8 @@ public final class TableUpkeep {
     private String comparedUpTo = "";
 
     /**
-     * @param runId differs from that of this node's other runs
-     * @param deletes must call back in turn with {@code client}
+     * @param runId changes whenever this node restarts
+     * @param deletes its callbacks must never run concurrently with those of {@code client}
      */
     public TableUpkeep(
             NodeId self,
@@ -102,7 +106,7 @@ public final class TableUpkeep {
         new ExpiryScan(self, id, node, view, client, done).nextTable();
     }
 
-    /** Whether this node does the tasks for which one node is enough. */
+    /** Whether this node does the tasks for which one node is enough: it is partition 0's first writable owner. */
     private boolean isFirst() {
         return self.equals(view.get().firstWritableOwner(0));
     }

@@ -19,8 +19,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the steps of the purge protocol durable, for the partitions of one loop. It writes three things to the commit
- * log, and updates {@link PartitionFences} as the writes end:
+ * Makes the steps of the purge protocol durable, for the partitions of one event loop. That protocol removes old
+ * tombstones permanently, once every node has promised that it keeps no older copy of their keys. This class writes
+ * three things to the commit log, and updates {@link PartitionFences} as the writes end:
  *
  * <ul>
  *   <li>a <i>promise</i> that this node keeps no hint older than a fence;
@@ -33,7 +34,8 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  *
  * <p>A <i>fence</i> is a number that grows with each purge of a partition. To <i>set aside</i> a partition is to
- * quarantine it: its data leaves the store, and stays on the disk for an operator.
+ * quarantine it: its data leaves the store, and stays on the disk for an operator. A <i>run</i> lasts from a node's
+ * start until it stops, and a node <i>gains</i> a partition if a change of the ring is making it an owner.
  */
 final class FenceJournal {
     enum Kind {

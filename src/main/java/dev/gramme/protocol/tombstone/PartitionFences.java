@@ -8,9 +8,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Implements {@link PurgeFences} for one loop. The rest of the data plane reads the fences here;
- * {@link PurgeParticipant}, {@link FenceJournal} and {@link FenceDiscovery} move them. A <i>fence</i> is a number that
- * grows with each purge of a partition's tombstones, and a node has three for each partition:
+ * Holds the numbers that keep deleted values from coming back after their tombstones were <i>purged</i> (removed
+ * permanently). Each purge of a partition has a higher <i>fence</i> than the last. Requests and hints carry the fence
+ * under which they began, so a node can refuse those from before a purge. The rest of one event loop reads the fences
+ * here; {@link PurgeParticipant}, {@link FenceJournal} and {@link FenceDiscovery} move them. A node has three fences
+ * for each partition:
  *
  * <ul>
  *   <li>The <i>current</i> fence goes with the requests that it begins.
@@ -19,7 +21,9 @@ import java.util.TreeMap;
  * </ul>
  *
  * <p>Promised fences are on the disk. A current fence above the promised one is only in memory, and a restart falls
- * back to the promise. The package description explains the protocol.
+ * back to the promise. Every node promises a fence before the owners purge. So a node that hears of a purge above its
+ * promise has <i>missed</i> it, and <i>sets aside</i> its copy of the partition. The package description explains the
+ * protocol.
  */
 public final class PartitionFences implements PurgeFences {
     /** The promises of this node for one partition, and the limits of what it accepts there. */
@@ -37,8 +41,8 @@ public final class PartitionFences implements PurgeFences {
         /** The fence below which data is being set aside, by a record that also promises it; 0 if there is none. */
         long quarantining;
         /**
-         * The lowest fence that this node merges as an owner while {@link FenceDiscovery} is at work, apart from the
-         * purged fence; otherwise 0.
+         * While this node is still asking the owners for their fences, the lowest fence of a state that it merges;
+         * otherwise 0. The purged fence is a lower limit in any case.
          */
         long mergeFloor;
         /** The same for hints. */
@@ -75,7 +79,8 @@ public final class PartitionFences implements PurgeFences {
     }
 
     /**
-     * Drops current fences that are not promised, where this node gains a partition: it has confirmed nothing there.
+     * Forgets a current fence that is not promised yet in each partition that this node gains. Owners may use a fence
+     * only if they have confirmed the keys of its purge, and this node has not.
      */
     void topologyChanged(Topology next) {
         for (int partition = 0; partition < states.length; partition++) {

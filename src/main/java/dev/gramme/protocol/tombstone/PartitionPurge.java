@@ -10,9 +10,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The progress of purging one partition, at the node that leads its purges. It collects purgeable keys page by page,
- * until there are enough for a {@link PurgeRound} or the partition ends, and then holds that round and its timers.
- * Nothing is read during a round. {@link PurgeRounds} keeps one for each partition in progress. Not thread-safe.
+ * The progress of purging one partition, that is, of removing its old tombstones permanently. It is kept at the
+ * <i>leader</i>, the partition's first owner. It collects purgeable keys page by page, until the partition ends or
+ * there are enough for a {@link PurgeRound}, in which all nodes agree to remove them. It then holds that round and its
+ * timers, and nothing is read until the round is over. {@link PurgeRounds} keeps one for each partition in progress.
+ * Not thread-safe.
  */
 final class PartitionPurge {
     final int partition;
@@ -24,7 +26,7 @@ final class PartitionPurge {
     private final List<KeyDigest> candidates = new ArrayList<>();
     /** The latest time at which a version of {@link #candidates} was written. */
     private long latestMillis;
-    /** Whether no client wrote any of the {@link #candidates}. */
+    /** Whether no client wrote any of the {@link #candidates}, so that purging them makes no backup outdated. */
     private boolean isInternal = true;
 
     private @Nullable PurgeRound round;
@@ -72,7 +74,7 @@ final class PartitionPurge {
         return !candidates.isEmpty() && (isRead || candidates.size() == PurgeRound.KEYS_PER_ROUND);
     }
 
-    /** @param highestFence that the leader has heard of */
+    /** @param highestFence the highest number of a purge that the leader has heard of; this round gets a higher one */
     void startRound(long highestFence, PurgeRound.RequestSender sender, EventContext event) {
         ClusterView view = event.cluster().view();
         round = new PurgeRound(

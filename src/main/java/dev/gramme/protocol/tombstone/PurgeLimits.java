@@ -1,7 +1,12 @@
 package dev.gramme.protocol.tombstone;
 
 /**
- * When purges run, and how much they may write at once.
+ * When old tombstones are <i>purged</i> (removed permanently), and how much a purge may write at once. A background
+ * <i>pass</i> reads the data page by page to find them.
+ *
+ * <p>A node that has missed a purge may hold deleted values, so it <i>sets the partition aside</i> and fetches it
+ * again. It does so in one record of the commit log, which also rewrites the node's own recent versions and drops older
+ * hints. {@code keptBytes} limits the size of that record.
  *
  * @param ageMillis tombstones and expired values must be this old, because a client may still retry an earlier write.
  *     Age alone never allows a purge: all members must agree
@@ -14,7 +19,7 @@ public record PurgeLimits(long ageMillis, int passGapMillis, int pageGapMillis, 
     /** As long as {@link dev.gramme.model.version.ReplacedWrites} recognises a retry. */
     public static final long DEFAULT_AGE_MILLIS = 86_400_000L;
 
-    /** The limit for the longest log queue. */
+    /** The highest {@link #keptBytes}, however many bytes the commit log can queue. */
     public static final long MAX_KEPT_BYTES = 4 << 20;
 
     /**

@@ -18,8 +18,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * This node's side of the purge rounds that any node leads, itself included. It answers the three requests of a
- * {@link PurgeRound}:
+ * This node's side of the purge rounds that any node leads, itself included. A round removes old tombstones
+ * permanently, after making sure that no older copy of their keys can return. This class answers the three requests of
+ * a {@link PurgeRound}:
  *
  * <ol>
  *   <li>{@link PurgeRequest.Ask}: as an owner, it confirms the keys that it holds in the same state and could purge.
@@ -33,7 +34,8 @@ import java.util.TreeMap;
  * <p>A <i>fence</i> is a number that grows with each purge of a partition. Once this node has <i>adopted</i> it, new
  * requests carry it; by <i>promising</i> it, the node guarantees that it keeps nothing older except as an owner. The
  * leader repeats its requests, so one that can't be served now may go unanswered. {@code NOT_OWNER} is the general
- * refusal. In a round, a request's {@code ring()} is the hash of the nodes that take part.
+ * refusal. In a round, a request's {@code ring()} is the hash of the nodes that take part. A node that hears of a purge
+ * whose fence it never promised has <i>missed</i> it, and may hold deleted values.
  */
 final class PurgeParticipant {
     /** Sends a reply to another node, or to the round that this node leads. */
@@ -74,7 +76,7 @@ final class PurgeParticipant {
         this.sender = sender;
     }
 
-    /** @param runId of this node; each run has another one */
+    /** @param runId changes whenever this node restarts */
     void handle(NodeId from, PurgeRequest request, long runId, EventContext event) {
         switch (request) {
             case PurgeRequest.Ask ask -> {
@@ -168,8 +170,8 @@ final class PurgeParticipant {
     }
 
     /**
-     * Makes the promises that hold by now: their older requests are over, and their hints delivered. If the leader had
-     * to ask again, it would purge fewer keys than busy clients delete.
+     * Makes the awaited promises that hold by now, because the older requests are over and the hints delivered. Waiting
+     * for the leader to ask again would slow rounds down so much that purges could not keep up with deletes.
      */
     void tick(long runId, EventContext event) {
         if (!awaited.isEmpty()) {

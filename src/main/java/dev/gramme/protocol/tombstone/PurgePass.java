@@ -6,9 +6,13 @@ import dev.gramme.protocol.core.EventContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The background scan for old tombstones. A <i>pass</i> reads, page by page, all partitions of one loop whose purges
- * this node leads, and hands the purgeable keys to {@link PurgeRounds}. It pauses between passes, and also between
- * pages unless it is finding keys. Not thread-safe.
+ * The background scan for tombstones that are old enough to be <i>purged</i>, that is, removed from all owners
+ * permanently. A <i>pass</i> reads, page by page, the partitions whose purges this node <i>leads</i> as their first
+ * owner. It hands the keys to {@link PurgeRounds}, where all nodes agree on each batch in a <i>round</i>. It pauses
+ * between passes, and also between pages unless it is finding keys.
+ *
+ * <p>Each of the node's {@code loops} event loops has its own pass, over the partitions {@code loop}, {@code loop +
+ * loops} and so on. Not thread-safe.
  */
 final class PurgePass {
     /** Pause after a member has said that it does not purge, which only a restart with another setting changes. */
@@ -82,8 +86,8 @@ final class PurgePass {
     }
 
     /**
-     * A member does not purge, so all rounds have ended. The pass pauses, and then returns to {@code first}, the lowest
-     * of their partitions.
+     * A member has purges disabled, so all rounds were given up. The pass pauses, and then returns to {@code first},
+     * the lowest of their partitions.
      */
     void refused(int first, EventContext event) {
         nextScanNanos = event.nanosIn(Math.min(NOT_PURGING_PAUSE_MILLIS, limits.passGapMillis()));

@@ -27,8 +27,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The round is kept in memory only. Each step relies on facts that stay true, so a round may stop anywhere, and each
  * request may be lost, duplicated or repeated.
  *
- * <p>A <i>fence</i> is a number that grows with each purge. A node that promises it keeps no older hint or request, so
- * no old copy of the keys can return.
+ * <p>To <i>purge</i> keys is to remove their tombstones permanently, and the <i>leader</i> is the partition's first
+ * owner. A <i>fence</i> is a number that grows with each purge. A node that promises it keeps no hint or request from
+ * before the round, and owners that have purged refuse data with a lower fence. So no old copy of the keys can return.
  */
 final class PurgeRound {
     /** The most keys in a round; they fit into one message. */
@@ -66,7 +67,10 @@ final class PurgeRound {
     private final List<NodeId> owners;
     private final SortedSet<NodeId> members;
 
-    /** Each owner's first answer: the keys that it confirms, by their index in {@link #keys}, and its run id. */
+    /**
+     * Each owner's first answer: the keys that it confirms, by their index in {@link #keys}, and its run id. The
+     * request for a promise repeats that id, so an owner that has restarted since can refuse.
+     */
     private final SortedMap<NodeId, PurgeReply.Keys> confirmed = new TreeMap<>();
 
     /** Members that have finished the current step. */
@@ -249,9 +253,9 @@ final class PurgeRound {
     }
 
     /**
-     * Two rounds can choose the same second: two leaders at once, or a leader that restarts and forgets its round. So
-     * the rest of the fence comes from the round's id and its leader's name. Two rounds then share a fence once in a
-     * hundred million cases.
+     * A fence begins with a time in seconds, and two rounds can choose the same second: two leaders at once, or a
+     * leader that restarts and forgets its round. So the rest of the fence comes from the round's id and its leader's
+     * name. Two rounds then share a fence once in a hundred million cases.
      */
     private long uniqueBits() {
         return Hashes.mixedFnv(id, owners.getFirst().name());

@@ -7,8 +7,9 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The nodes that take part in a purge round: the members of the ring and all other known nodes. A node that has left
- * the ring, or waits to join it, may still keep hints, so it must promise like a member.
+ * The nodes that take part in a purge round, in which old tombstones are removed permanently. First every node must
+ * promise that it keeps no older hint, which could bring a deleted value back. That includes known nodes outside the
+ * ring: one that has left it, or waits to join it, may still keep hints.
  */
 final class PurgeRoundNodes {
     private PurgeRoundNodes() {}
@@ -31,7 +32,7 @@ final class PurgeRoundNodes {
         return hash;
     }
 
-    /** Whether these nodes can run a round: the ring does not change. */
+    /** Whether rounds may run now, which is only while no change of the ring is in progress. */
     static boolean canPurge(ClusterView view) {
         return view.topology().target() == null;
     }

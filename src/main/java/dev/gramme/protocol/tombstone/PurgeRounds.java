@@ -16,9 +16,14 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Leads the purge rounds of one loop, for the partitions whose first owner is this node. {@link RecentDeletePurge} and
- * {@link PurgePass} bring the keys. A round waits for other nodes and for the disk, so rounds of several partitions are
- * in progress at the same time. Not thread-safe.
+ * Keeps track of the purge rounds that this node leads, in the partitions whose first owner it is. A <i>round</i>
+ * removes a batch of old tombstones permanently: the owners confirm the keys, all nodes promise to keep no older
+ * copies, and the owners drop the keys. Each round has a <i>fence</i>, a number above those of the partition's earlier
+ * rounds.
+ *
+ * <p>{@link RecentDeletePurge} and {@link PurgePass} find the keys. They {@link #begin} a partition and {@link #add}
+ * pages of keys to it until there are enough for a round. A round waits for other nodes and for the disk, so rounds of
+ * several partitions are in progress at the same time. Each event loop of the node has one instance. Not thread-safe.
  */
 final class PurgeRounds {
     private static final System.Logger LOG = System.getLogger(PurgeRounds.class.getName());
@@ -41,13 +46,13 @@ final class PurgeRounds {
     private final List<PartitionPurge> begun = new ArrayList<>();
 
     /**
-     * By partition, the highest purge fence seen at any member. A fence begins with a time in seconds, and each round
-     * adds at least one. So one number for all partitions would run ahead of the clock, and outdate backups early. Used
-     * only for lookups.
+     * By partition, the highest fence seen at any member. A fence begins with a time in seconds, to which each round
+     * adds at least one. A single number for all partitions would therefore run ahead of the clock, and restores, which
+     * compare that time with a backup's, would refuse recent backups. Used only for lookups.
      */
     private final Map<Integer, Long> highestFences = new HashMap<>();
 
-    /** The members that the log has reported as not purging. */
+    /** The members that have purges disabled, and about which a warning was logged. */
     private final SortedSet<NodeId> notPurging = new TreeSet<>();
 
     PurgeRounds(
@@ -68,7 +73,7 @@ final class PurgeRounds {
         ClusterView view = event.cluster().view();
         for (PartitionPurge each : List.copyOf(begun)) {
             PurgeRound round = each.round();
-            // The end of an earlier round in this loop may have removed this partition too.
+            // The end of a round earlier in this list may have removed this partition too.
             if (round != null && begun.contains(each)) {
                 if (!canLead(view) || !each.mayGoOn(view, event.nanos())) {
                     round.abandon();

@@ -9,9 +9,20 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Port through which the purge protocol reaches the rest of the node, for the partitions of one loop: it finds
- * purgeable keys in the store, tells whether hints or requests stand in the way of a promise, and prepares a
- * quarantine. {@code LocalPurgeStore} implements it.
+ * The purge protocol's access to the rest of the node, for the partitions of one event loop. {@code LocalPurgeStore}
+ * implements it. The protocol removes old tombstones permanently, and needs three things:
+ *
+ * <ul>
+ *   <li>To find the keys that may be purged.
+ *   <li>To check a <i>promise</i>. Each purge of a partition has a <i>fence</i>, a number above all earlier ones, and
+ *       requests and hints carry the fence under which they began. Before a purge, every node promises that it has none
+ *       with a lower fence, because they could bring a deleted value back.
+ *   <li>To <i>set aside</i> (quarantine) a partition if this node has missed a purge. Its data leaves the store, and is
+ *       fetched again from the other owners.
+ * </ul>
+ *
+ * <p>A <i>record</i> here is one atomic entry of the commit log. A <i>run</i> lasts from the node's start until it
+ * stops, and an <i>actor</i> is the id under which the node numbers its writes.
  */
 public interface PurgeStore {
     /**
@@ -43,7 +54,10 @@ public interface PurgeStore {
     /** The highest fence that this node has promised. It may not be on the disk yet. */
     long promisedFence(int partition);
 
-    /** The highest promised fence, apart from those of internal purges. */
+    /**
+     * The highest promised fence, apart from those of purges that removed nothing that a client wrote. Backups with a
+     * lower fence are refused.
+     */
     long restoreFence(int partition);
 
     /** Whether a request is still running that began under a lower fence. */
@@ -122,8 +136,8 @@ public interface PurgeStore {
     void quarantineFailed(int partition);
 
     /**
-     * Forgets how old this node's hints are, because it is becoming a member. Its promise is then all that is known
-     * about them.
+     * Forgets how old this node's hints are, because it is becoming a member. It then knows only that they are not
+     * older than its promised fence.
      */
     void forgetHintFences();
 

@@ -8,14 +8,25 @@ import dev.gramme.protocol.core.reads.PolledLoad;
 import java.util.List;
 
 /**
- * A shortcut past the {@link PurgePass}: starts purge rounds for the keys whose deletes this loop has written itself
- * ({@link RecentDeletes}), without scanning the partitions for them. It is used only if tombstones are kept for no
- * longer than the pause between two passes. Not thread-safe.
+ * Purges the tombstones of recently deleted keys without scanning for them. To <i>purge</i> a tombstone is to remove it
+ * from all owners permanently, which is allowed once it is {@code limits.ageMillis()} old. That takes a <i>round</i> of
+ * messages in which all nodes agree on a batch of keys. The partition's first owner <i>leads</i> its rounds.
+ *
+ * <p>Normally a {@link PurgePass} finds old tombstones by reading all data, and then pauses for {@code
+ * limits.passGapMillis()}. A pass over much data takes long, which hardly matters if tombstones must wait for a day
+ * anyway, but does if the age is short. So if the age is no longer than that pause, this class remembers each delete in
+ * a partition that this node leads, and starts a round when the delete is old enough. A key may be forgotten at any
+ * point, because a pass finds it later.
+ *
+ * <p>Each of the node's event loops has an instance for its own partitions. Not thread-safe.
  */
 final class RecentDeletePurge {
-    /** The most rounds that one event starts, so that requests need not wait long. */
+    /** The most rounds that one tick starts, so that clients' requests on this loop need not wait long. */
     private static final int ROUNDS_PER_TICK = 4;
-    /** The cost of purging a remembered key, so low that purges keep pace with deletes at the lowest rate. */
+    /**
+     * The bytes that each key is charged to the budget, which throttles background work. It is small, so that purges
+     * keep up with deletes even when the budget is at its minimum.
+     */
     private static final int KEY_COST_BYTES = 32;
 
     private final PurgeRounds rounds;
@@ -26,7 +37,7 @@ final class RecentDeletePurge {
     private boolean isWaiting;
     private final PolledLoad load = new PolledLoad();
 
-    /** The keys of the next round, while they are being loaded. */
+    /** The keys of the next round, while {@link #load} reads their states from the disk into memory; else empty. */
     private List<Key> keys = List.of();
 
     private int partitionOfKeys;
@@ -38,7 +49,7 @@ final class RecentDeletePurge {
         this.budget = budget;
     }
 
-    /** Remembers a delete, unless it must wait for longer than a pass takes: then a pass finds it as soon. */
+    /** Remembers a delete, if the age for purges is short and this node leads the partition's rounds. */
     void deleted(int partition, Key key, EventContext event) {
         if (limits.ageMillis() <= limits.passGapMillis()
                 && rounds.leads(partition, event.cluster().view().topology().settled())) {
@@ -46,12 +57,16 @@ final class RecentDeletePurge {
         }
     }
 
-    /** Whether deletes are due, and wait for their turn. */
+    /** Whether the last tick found a partition that is due. More may be, so the loop should tick again soon. */
     boolean isWaiting() {
         return isWaiting;
     }
 
-    /** Starts the rounds that are due. Keys wait about as long as for a pass, so that a round has more of them. */
+    /**
+     * Starts rounds for the partitions that are due. Call this regularly.
+     *
+     * @param isPaused whether to take no further keys, because a member that has purges disabled has refused a round
+     */
     void tick(boolean isPaused, EventContext event) {
         ClusterView view = event.cluster().view();
         long before = event.now().wallMillis() - limits.ageMillis();
@@ -60,10 +75,11 @@ final class RecentDeletePurge {
             return;
         }
         for (int i = 0; i < ROUNDS_PER_TICK && !isPaused; i++) {
-            // A partition is due when its oldest delete has been old enough for half the pause between two passes.
+            // A partition is due once its oldest delete has been purgeable for half the pause between two passes.
+            // Waiting lets more keys gather for one round. Partitions that are being purged already are skipped.
             int next = deletes.next(before - limits.passGapMillis() / 2, which -> !rounds.isBegun(which));
             isWaiting = next >= 0 && rounds.canLead(view);
-            // One place stays free for the pass.
+            // Of the rounds that may run at the same time, one is left for the pass.
             if (!isWaiting || rounds.size() >= PurgeRounds.MAX_ROUNDS - 1 || !budget.isOpen(event.nanos())) {
                 return;
             }
@@ -76,7 +92,12 @@ final class RecentDeletePurge {
         }
     }
 
-    /** Returns false while {@link #keys} are being loaded. If no round can begin, the keys are left to a pass. */
+    /**
+     * Hands {@link #keys} to a new round once their states are in memory, except those that are no longer purgeable. If
+     * no round can begin, the keys are left to a pass.
+     *
+     * @return false if they are still being loaded, so that the next tick must call this again
+     */
     private boolean startRoundIfLoaded(EventContext event) {
         if (!load.poll(keys, event)) {
             return false;

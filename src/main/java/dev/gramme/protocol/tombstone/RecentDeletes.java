@@ -11,9 +11,9 @@ import java.util.TreeMap;
 import java.util.function.IntPredicate;
 
 /**
- * Remembers which keys were deleted lately, so that a leader can purge them without reading all of its data. There is
- * room for about fifty thousand. Passes over the data find all others, and those from before the start. Not
- * thread-safe.
+ * Remembers which keys were deleted lately, so that their tombstones can be purged (removed permanently) without
+ * reading all data to find them. There is room for about fifty thousand keys, in memory only. Forgetting one is
+ * harmless, because a periodic scan of the data finds all other tombstones. Partitions take turns. Not thread-safe.
  */
 final class RecentDeletes {
     static final int MAX_BYTES = 8 << 20;

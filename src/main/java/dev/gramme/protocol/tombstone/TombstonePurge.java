@@ -18,8 +18,13 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entry point of the purge protocol for one loop; the package description explains the protocol. The data plane
- * passes it ticks, messages and changes of the view, and it routes them to its parts:
+ * The entry point of the protocol that <i>purges</i> old tombstones, that is, removes them permanently. A delayed copy
+ * of a deleted value would then look like a new write. So each purge is a <i>round</i>, led by the partition's first
+ * owner: the owners confirm the keys, all nodes promise to keep nothing older than the round's <i>fence</i> (a number
+ * that grows with each purge), and the owners drop the keys. The package description has the details.
+ *
+ * <p>Each event loop of the node has one instance for its partitions. It receives ticks, messages and changes of the
+ * cluster view, and routes them to its parts:
  *
  * <ul>
  *   <li>{@link PurgePass} and {@link RecentDeletePurge} find old tombstones, and {@link PurgeRounds} leads the rounds
@@ -167,7 +172,7 @@ public final class TombstonePurge {
             participant.tick(runId, event);
             if (!limits.isOff()) {
                 rounds.tick(event);
-                // After a refusal, recent deletes wait for the end of the pass's pause.
+                // If a member has purges disabled, the pass pauses before it tries again, and so do recent deletes.
                 recentDeletes.tick(rounds.isRefused() && !pass.isDue(event), event);
                 pass.tick(rounds, event);
             }

@@ -23,11 +23,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies the partitions that this node {@linkplain Topology#receives receives} when the ring changes, for one loop: a
- * few at a time, each from the nodes that hold it. Not thread-safe.
+ * Copies the partitions that this node must {@linkplain Topology#receives receive} when the ring changes, mostly
+ * because it becomes their owner: a few at a time, each from its <i>sources</i>, the old owners that hold it. Each
+ * event loop has an instance for the partitions {@code loop}, {@code loop + loops} and so on. Not thread-safe.
  *
  * <p>Progress is kept in memory only. After a restart the sources offer the data again, and send only the states that
- * are missing. Data that was received for another proposal is as good a start as any.
+ * are missing. Data that was received for an earlier, abandoned change of the ring is used in the same way.
+ *
+ * <p>A <i>topology</i> is the current ring together with the <i>proposal</i> for the next one, its {@code target}.
  */
 public final class IncomingTransfers {
 
@@ -110,8 +113,9 @@ public final class IncomingTransfers {
     }
 
     /**
-     * Remembers which of these partitions have data here. This must happen before the first write that goes to the
-     * owners of both rings: a single key is no reason to compare digests.
+     * Remembers which of the partitions to receive have data here already; for those, digests are compared before
+     * states are fetched. This must happen before clients' writes begin to reach this node as a new owner, because a
+     * few such keys are no reason to compare digests.
      */
     private void rememberHeldPartitions(Topology topology) {
         Ring target = topology.target();

@@ -18,8 +18,10 @@ import org.jspecify.annotations.Nullable;
  * Drops the data of partitions that this node does not own, while the ring does not change. Such data remains after a
  * change that gave the partitions to others, and after a change that was cancelled.
  *
- * <p>A few partitions are dropped at a time. A partition stays while there are hints that may point to its data. It
- * also stays while its owners may lack some of the data: they receive it first ({@link HandoffBeforeDrop}).
+ * <p>A few partitions are dropped at a time. A partition stays while this node has hints of it, because some hints
+ * point to the stored data instead of holding a copy. It also stays while its owners may lack some of the data: they
+ * receive it first ({@link HandoffBeforeDrop}). Each event loop has an instance for the partitions {@code loop}, {@code
+ * loop + loops} and so on.
  */
 public final class PartitionCleanup {
     static final int DROPS_PER_TICK = 8;
@@ -32,8 +34,8 @@ public final class PartitionCleanup {
     static final int PAGE_GAP_MILLIS = 50;
 
     /**
-     * Switches to a new actor, the identity under which this node creates versions of owned keys, because versions of
-     * the current one were dropped.
+     * Switches to a new actor, the identity under which this node creates versions of owned keys, because the node may
+     * have dropped versions that it created under the current one.
      */
     public interface ActorRenewal {
         void renewActor(ClusterState clusterState, Effects out);

@@ -23,16 +23,20 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies one partition to this node during a change of the ring. {@link IncomingTransfers} creates it, sends the
- * requests that it {@linkplain #ask makes}, and passes it the replies.
+ * Copies one partition to this node during a change of the ring, from <em>sources</em>: the old owners, usually just
+ * the one that this node replaces. {@link IncomingTransfers} creates it, sends the requests that it {@linkplain #ask
+ * makes}, and passes it the replies.
  *
  * <p>The partition is read from each of its {@linkplain SourceSelection sources} in turn, a page at a time, and the
  * next page is requested when the last one is durable. If this node holds little of the partition, a page has whole
- * states. Otherwise it has digests, and this node then fetches the states that differ. In a large partition, the source
- * sends digests only for the Merkle leaves that differ.
+ * states (all stored versions of each key). Otherwise it has digests, and this node then fetches the states that
+ * differ. In a large partition, the source sends digests only for the Merkle leaves that differ.
  *
  * <p>Each page carries <em>fences</em>, the numbers of purges of tombstones; later purges have higher ones. If either
  * node has missed a purge, it may hold deleted values, and the page is requested again later.
+ *
+ * <p>A partition is <em>incomplete</em> at a node that may have lost some of it, and each such <em>loss</em> has a
+ * number. A <em>bulk copy</em> fetches the partition's file as a whole; it may precede the pages, to save work.
  */
 final class PartitionTransfer {
     private enum Step {
@@ -336,8 +340,9 @@ final class PartitionTransfer {
 
     /**
      * Marks the partition as complete, because this node has received everything that it must hold. Every partition of
-     * a new data directory is incomplete until then. An owner that stays is left to its rebuild, which also waits for
-     * excluded owners, because the change may still be cancelled.
+     * a new data directory is incomplete until then. This applies only to a new owner. A node that was an owner before
+     * must still compare the partition with all old owners, even those that are being removed by force, because the
+     * change may be cancelled.
      *
      * @param loss the number of the partition's loss before the first page was requested
      */
@@ -352,8 +357,9 @@ final class PartitionTransfer {
     }
 
     /**
-     * Whether this node must also copy from the other old owners. It may have voted on strong keys before it lost its
-     * data, and only the proposer is sure to have such a vote.
+     * Whether this node must also copy from the other old owners. Writes to strong keys are decided by a majority vote
+     * of the owners. This node may have voted before it lost its data, and only the owner that proposed the write is
+     * sure to have it too.
      */
     private boolean mayHaveLostVotes(EventContext event) {
         return loss != IncompletePartitions.NONE

@@ -9,8 +9,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Port: the states that this node holds as an owner, or did as a former owner, by partition. A null result means that
- * the partition's store can't be read now.
+ * The storage through which partitions are copied to new owners, and dropped by former ones. It has the <i>states</i>
+ * (all stored versions of a key) that this node holds as an owner or former owner, by partition. A null result means
+ * that the partition's store can't be read now.
  */
 public interface TransferStore extends OwnedStates {
     /** Whether this node holds any data of the partition. */
@@ -21,7 +22,7 @@ public interface TransferStore extends OwnedStates {
         return false;
     }
 
-    /** Whether readers may see states that could not be written. */
+    /** Whether a write to the disk has failed, so that readers may see states that are only in memory. */
     default boolean hasFailedWrites() {
         return false;
     }
@@ -29,7 +30,7 @@ public interface TransferStore extends OwnedStates {
     /** The partitions of which this node may have lost data. */
     IncompletePartitions incompletePartitions();
 
-    /** Returns the keys that this node does not hold in the offered state, or does not hold for certain. */
+    /** Compares another node's digests with the states here, to find the keys that this node must fetch. */
     @Nullable
     StateComparison compare(int partition, List<Message.KeyState> offers);
 
@@ -37,7 +38,8 @@ public interface TransferStore extends OwnedStates {
      * Stores a hint for every owner of each of these keys. Returns false if a store can't be read; then nothing was
      * done.
      *
-     * @param fence the states are not older than this fence
+     * @param fence the number of a purge of tombstones that the states are known not to predate. Owners refuse data
+     *     from before their last purge
      */
     boolean storeHints(List<Message.KeyState> entries, long fence, EventContext event);
 }
