@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
  * A client's credential: the permissions in its {@link Grant}, and the hashes of the secrets that prove it. The
  * {@link AccessKeyTable} holds all keys of the cluster. Immutable.
  *
+ * <p>Keys and secrets are identified by <em>dots</em>, unique ids made of the id of a node's run and a counter. A table
+ * remembers all dots that it has seen, so a merge can tell a removed key or secret from one that is new.
+ *
  * @param id the dot under which it was added
  * @param createdMillis the wall-clock time at which it was added; 0 if that is not known
  * @param secrets by the dots under which they were made: the first one has the dot of the key. Several are valid while
@@ -26,8 +29,8 @@ public record AccessKey(Dot id, Grant grant, long createdMillis, SortedMap<Dot, 
     /**
      * @param hash the SHA-256 of the secret
      * @param endsMillis the wall-clock time at which it expires, or {@link Grant#NEVER}. It only ever gets earlier
-     * @param forSigning a second secret in plain text, because checking a signature needs that; empty if the key does
-     *     not sign
+     * @param forSigning a second secret, with which the client signs requests to DynamoDB's API. It is in plain text,
+     *     because checking a signature needs the secret itself. Empty if the key is not for that API
      */
     public record Secret(Bytes hash, long endsMillis, String forSigning) {
         /** A new secret, which never expires. */
@@ -112,7 +115,10 @@ public record AccessKey(Dot id, Grant grant, long createdMillis, SortedMap<Dot, 
         return new AccessKey(id, grant, createdMillis, next);
     }
 
-    /** Returns the join of two states of this key. A secret that only one has is kept if the other has not seen it. */
+    /**
+     * Merges two nodes' copies of this key, each with the dots that its table has seen. A secret that only one copy has
+     * is kept if the other table has not seen it.
+     */
     AccessKey merge(CausalContext seen, AccessKey other, CausalContext seenByOther) {
         SortedMap<Dot, Secret> merged = AccessKeyTable.join(
                 secrets, seen, other.secrets, seenByOther, (mine, theirs) -> mine.endingAt(theirs.endsMillis()));

@@ -12,8 +12,12 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The keys of all clients, as one node knows them. The tables are a join-semilattice: nodes that exchange them in any
- * order end with the same one, and no removed key or secret comes back. The package description explains why.
+ * The access keys of all clients, as one node knows them. Operators change the table at any node, and nodes exchange
+ * and {@linkplain #merge merge} their tables. In whatever order they do so, they end with the same one, and no removed
+ * key or secret comes back.
+ *
+ * <p>For that, each key and each secret has a unique id, its <em>dot</em>, and the table remembers all dots that it has
+ * ever seen. A key whose dot a table has seen, but which it lacks, was removed; a key whose dot it has not seen is new.
  *
  * @param seen the dots of all keys and secrets that there ever were
  * @param keys by their dots
@@ -112,8 +116,8 @@ public record AccessKeyTable(CausalContext seen, SortedMap<Dot, AccessKey> keys)
     }
 
     /**
-     * Returns the table of a node that has never heard of some keys. Its holder removes none of them when the tables
-     * are merged again.
+     * Returns the table as if some keys had never existed, for a node whose older version would misread them. Their
+     * dots count as unseen, so merging that node's table back does not remove them.
      */
     public AccessKeyTable unawareOf(Predicate<AccessKey> hidden) {
         List<Dot> dots = keys.values().stream()
@@ -123,7 +127,10 @@ public record AccessKeyTable(CausalContext seen, SortedMap<Dot, AccessKey> keys)
         return new AccessKeyTable(seen.withoutDots(dots), without(hidden).keys());
     }
 
-    /** Returns a table that is not open, for a node that may have lost its keys. The dot belongs to no key. */
+    /**
+     * Returns a table that is not {@linkplain #isOpen open}, so that a node whose stored keys were damaged does not
+     * serve everybody. The dot belongs to no key, and only makes {@code seen} non-empty.
+     */
     public AccessKeyTable closed(Dot dot) {
         return new AccessKeyTable(seen.withDot(dot), keys);
     }

@@ -10,12 +10,13 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The permissions of a key, as an operator granted them. They never change: to allow something else, the operator adds
- * another key.
+ * The permissions of an access key (a client's credential), as an operator granted them. They never change: to allow
+ * something else, the operator adds another key.
  *
  * @param name of the key, for people
  * @param buckets names of buckets, and prefixes of names that end with a star; a star alone stands for all buckets. A
- *     slash and a prefix of keys may follow: see {@link Scope}
+ *     slash and a prefix may follow, as in {@code carts/alice-*}, to allow only the stored keys that begin with it
+ *     ({@link Scope})
  * @param endsMillis the wall-clock time at which the key expires, or {@link #NEVER}
  * @param requestsPerSecond the most that each node serves; 0 if there is no limit
  * @param bytesPerSecond the most that each node takes and sends; 0 if there is no limit

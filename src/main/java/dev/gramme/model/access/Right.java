@@ -5,15 +5,15 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A kind of request that a key allows. The order of the constants is part of the wire format. */
+/** A permission: a kind of request that an access key allows. The order of the constants is part of the wire format. */
 public enum Right {
     /** Read values, and the properties of buckets. */
     READ,
     /** Write, renew and delete values. */
     WRITE,
     /**
-     * Change the properties of buckets. For all buckets, it also allows everything about the cluster, its keys and its
-     * backups, and includes {@link #METRICS}.
+     * Change the properties of buckets. If granted for all buckets, it also allows everything about the cluster, its
+     * access keys and its backups, and includes {@link #METRICS}.
      */
     ADMIN,
     /** See metrics and the state of the cluster. */

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  * so that no request costs an allocation.
  */
 public final class Scope {
-    /** Bounds the text of all keys together, because it travels in one message. */
+    /** Keeps the table of all access keys small, because it travels between nodes in one message. */
     private static final int MAX_PREFIX_BYTES = 256;
 
     private static final String UNESCAPED = "-._~/:@=";

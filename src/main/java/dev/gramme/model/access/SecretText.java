@@ -4,7 +4,8 @@ import dev.gramme.model.version.Bytes;
 import java.util.Base64;
 
 /**
- * The text of a secret, as clients send it. Programs that look for leaked secrets can recognise it by its beginning.
+ * Makes and recognises the secret of an access key: the random text by which a client authenticates. It has a fixed
+ * beginning, so that programs that look for leaked secrets can find it.
  */
 public final class SecretText {
     /** The number of random bytes in a secret. */

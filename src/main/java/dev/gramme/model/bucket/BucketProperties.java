@@ -17,15 +17,18 @@ import org.jspecify.annotations.Nullable;
  * <p>Different nodes may change them concurrently, so they are a CRDT. Each {@link Property} has the time at which it
  * was set, and {@link #merge} keeps the later value of each, with the exceptions that it names.
  *
- * @param r as stored: a number, or {@link #DEFAULT_QUORUM}. Requests use {@link #readQuorum}, because the number
- *     counts only if it {@linkplain #isChosen was chosen}. Otherwise it is there for members from before format 15
+ * @param r as stored: a number, or {@link #DEFAULT_QUORUM}. Requests use {@link #readQuorum}, because the number counts
+ *     only if it {@linkplain #isChosen was chosen}. Otherwise it is only there for nodes of an older version (before
+ *     message format 15), which use it as it is
  * @param w likewise; requests use {@link #writeQuorum}
  * @param ttlSeconds the time to live of values whose put does not set one, 1 to {@code TimeToLive.MAX_SECONDS}; 0 if
  *     they never expire
  * @param resolvesToLatest whether reads return the latest of several siblings by default, and not all of them
- * @param hasRecords whether records may lie beneath its keys. Once true, it stays so
+ * @param hasRecords whether its keys may have <em>records</em>: many values beneath one key, ordered by a sort key.
+ *     Once true, it stays so
  * @param table null unless the bucket belongs to DynamoDB's API
- * @param isLocal whether requests that choose no quorum get a local one
+ * @param isLocal whether requests that choose no quorum get a local one: a majority of the replicas in the asked node's
+ *     data centre
  * @param stream null unless the bucket has a stream of changes
  * @param endedStreams its earlier streams that can still be read, the oldest first
  * @param time the hybrid logical time of the last change; 0 for the defaults
@@ -216,8 +219,8 @@ public record BucketProperties(
     }
 
     /**
-     * Returns the fewest owners that hold a write which was acknowledged with this bucket's defaults. Always-writable
-     * tables use local quorums if there are several sites.
+     * Returns the fewest owners that hold a write which was acknowledged with this bucket's defaults. DynamoDB tables
+     * with the policy {@code merge} use local quorums if there are several data centres.
      */
     public int leastCopies(ClusterView view) {
         boolean isLocalTable = view.sites().areApart() && table != null && policy == ConflictPolicy.MERGE;

@@ -20,16 +20,22 @@ import org.jspecify.annotations.Nullable;
  * catalogue. It is immutable, so all threads share it.
  *
  * <p>It is a treap (Seidel and Aragon 1996), and a changed copy shares all nodes but those on one path. Each node knows
- * which {@linkplain Kind kinds} of bucket lie beneath it, so a search skips the buckets of deleted tables.
+ * which {@linkplain Kind kinds} of bucket lie beneath it, so a search for one kind skips whole subtrees. That matters
+ * because each deleted DynamoDB table leaves its bucket's entry behind.
  */
 public final class Catalogue extends AbstractMap<String, BucketProperties>
         implements SortedMap<String, BucketProperties> {
     public static final Catalogue EMPTY = new Catalogue(null);
 
-    /** The hidden strong bucket in which nodes agree on tables. It has a key for each name of a table. */
+    /**
+     * The hidden strong bucket in which nodes agree on changes of DynamoDB tables. It has a key for each table name.
+     */
     public static final String AGREEMENTS = "#tables";
 
-    /** The hidden strong bucket with the records of transactions. Their notes in the outbox bear its name too. */
+    /**
+     * The hidden strong bucket that holds the outcome of each transaction. Transactions' entries in the outbox, a
+     * node's durable queue of pending updates, bear its name too.
+     */
     public static final String TRANSACTIONS = "#transactions";
 
     /** The buckets that can be searched for. */
@@ -41,7 +47,7 @@ public final class Catalogue extends AbstractMap<String, BucketProperties>
         STRONG,
         INDEXED,
         ONCE_INDEXED,
-        /** Those with a stream that can be read, whether or not it has ended. */
+        /** Those with a change stream that can be read, whether or not it has ended. */
         STREAMED,
         WITH_ENDED_STREAMS,
         /** Those of deleted tables whose items are still to be deleted. */

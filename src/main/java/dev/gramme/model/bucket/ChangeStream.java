@@ -16,7 +16,7 @@ public record ChangeStream(boolean isHistory, int shards, long id) {
     /** How long events can be read. */
     public static final int KEPT_SECONDS = 86_400;
 
-    /** The hidden strong bucket with the pages of all streams. */
+    /** The hidden strong bucket that stores the events of all streams, in batches called pages. */
     public static final String PAGES = "#changes";
 
     /** Returns the value of the bucket property {@code changes}. */

@@ -9,7 +9,8 @@ import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
 
 /**
- * A stream that was disabled or whose table was deleted, and that can still be read.
+ * A bucket's change stream that was disabled, or whose DynamoDB table was deleted. The bucket's properties list it for
+ * another day, so that its events can still be read.
  *
  * @param time the hybrid logical time of its end
  * @param table as much of its table's definition as readers need; empty if the bucket holds no table
@@ -26,8 +27,9 @@ public record EndedStream(ChangeStream stream, long time, String table) {
     }
 
     /**
-     * Returns the streams of both lists that have not expired, the oldest first. Expiry goes by the bucket's
-     * own time, so no merge with an older version of the bucket brings a stream back.
+     * Returns the streams of both lists that have not expired, the oldest first. Expiry is measured against the time of
+     * the last change of the bucket's properties, not against a clock, so no merge with older properties brings a
+     * stream back.
      */
     static List<EndedStream> merge(List<EndedStream> some, List<EndedStream> others, long bucketTime) {
         SortedMap<Long, EndedStream> byId = new TreeMap<>();

@@ -7,7 +7,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The secondary indexes of one bucket.
+ * The definitions of one bucket's secondary indexes, as part of the bucket's properties, which nodes gossip and merge.
+ * An index is <em>built</em> once all values from before its creation have their entries.
  *
  * @param all in the order of their names
  * @param wereAny whether the bucket has ever had one, so that nodes may still hold entries
@@ -16,7 +17,7 @@ public record Indexes(List<Index> all, boolean wereAny) {
     public static final Indexes NONE = new Indexes(List.of(), false);
     public static final int MAX_OF_BUCKET = 20;
 
-    /** A table of DynamoDB's API may have five local ones more. */
+    /** A table of DynamoDB's API may have five local indexes in addition to its 20 global ones. */
     private static final int MAX_OF_TABLE = 25;
 
     /** Each index costs background work in every partition. */
@@ -50,7 +51,10 @@ public record Indexes(List<Index> all, boolean wereAny) {
                 .orElse(null);
     }
 
-    /** Returns these indexes as they are set at {@code time}: those of {@code kept} stay, and the others begin. */
+    /**
+     * Returns the result of setting these indexes at {@code time} in a bucket that had {@code kept}. An index with the
+     * same name and fields as before stays as it was. Any other is created at {@code time}.
+     */
     public Indexes after(Indexes kept, long time) {
         List<Index> next = new ArrayList<>();
         for (Index index : all) {

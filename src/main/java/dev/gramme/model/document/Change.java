@@ -66,13 +66,18 @@ public final class Change {
         return new Change(List.of(new Operation.Write("", leaves, true)));
     }
 
-    /** Returns the same replacement of a whole document, but written back or not. */
+    /**
+     * Returns the same replacement of a whole document. If {@code isBack}, only the fields that differ from what the
+     * client has read are written; otherwise all are.
+     */
     Change written(boolean isBack) {
         return new Change(List.of(new Operation.Write(
                 "", operations.getFirst() instanceof Operation.Write write ? write.leaves() : List.of(), isBack)));
     }
 
-    /** See {@link ReadDocument#spelledAsRead}. */
+    /**
+     * Returns the change with its numbers spelled as the client has read them: see {@link ReadDocument#spelledAsRead}.
+     */
     Change spelledAs(ReadDocument read) {
         return isWrittenBack() && operations.getFirst() instanceof Operation.Write write
                 ? put(read.spelledAsRead(write.leaves()))
@@ -89,7 +94,10 @@ public final class Change {
         return JsonReader.read(json, ChangeParser::patch).withinLimits();
     }
 
-    /** Reads conditions alone. The change deletes the document if they hold, so only its outcome is of use. */
+    /**
+     * Reads conditions alone, for a check that writes nothing. The change has a placeholder operation that deletes the
+     * document, so callers must use only whether it is refused, and never store its result.
+     */
     public static Change check(Bytes json) {
         return JsonReader.read(json, ChangeParser::check);
     }

@@ -9,9 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Encodes a {@link Change} for its way to the node that applies it. The bytes are the number of operations, each
- * operation with its kind and path first, and then the conditions. Appends come before all other operations, so that
- * {@link #appends} need not decode the rest.
+ * Encodes a {@link Change}, a client's update of a JSON document, for its way to the node that applies it. The bytes
+ * are the number of operations, each operation with its kind and path first, and then the conditions. Appends come
+ * before all other operations, so that {@link #appends} need not decode the rest.
  */
 final class ChangeCodec {
     private static final int WRITE = 0;
@@ -55,7 +55,7 @@ final class ChangeCodec {
         return out.toBytes();
     }
 
-    /** Whether the first operation is an append. The bytes may be anything. */
+    /** Whether the change appends to a list, which older versions can't do. The bytes need not be a valid change. */
     static boolean appends(Bytes change) {
         byte[] bytes = change.array();
         // The number of operations ends with the first byte whose highest bit is clear.

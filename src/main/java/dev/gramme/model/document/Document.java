@@ -19,9 +19,16 @@ import java.util.stream.Collectors;
  * that wrote it. Increments are kept apart, in {@linkplain Tally tallies}. The two main operations are {@link #merge},
  * for siblings, and {@link #with}, which applies a client's changes. {@link #view} turns the parts back into JSON.
  *
+ * <p>Each change has a unique id, its <em>dot</em>, and a causal context is a set of dots. A removed part is kept for a
+ * while and marked with the change that removed it, so the document can reconstruct what a client with a given context
+ * has read. That is needed for a <em>write-back</em>, a PUT of a whole document that the client has read and edited:
+ * only the edited fields are written. A node that does not know all that the client has read rewrites every field
+ * instead. Such a write is <em>uninformed</em>, and a later merge <em>settles</em> it by applying it again.
+ *
  * @param context the changes that the document contains, and those whose results were replaced or removed since
  * @param parts in the order of their paths; the elements of a set or list in the order in which they are shown
  * @param tallies the increments, in the order of their paths
+ * @param changes the log of the latest changes, by which retries and uninformed writes are recognised
  */
 record Document(CausalContext context, List<Part> parts, List<Tally> tallies, RecentChanges changes) {
     static final Document EMPTY = new Document(CausalContext.EMPTY, List.of(), List.of(), RecentChanges.NONE);
@@ -252,7 +259,7 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
                 parts, seen, all, changes.unsettledIn(seen), countedOnce(changes.repeated(), seen), Set.of());
     }
 
-    /** Returns the document with all changes that its node knows, also those before there was a document. */
+    /** Returns the document with a larger context, which also covers versions of the key that were no document. */
     Document knowing(CausalContext more) {
         return context.covers(more) ? this : new Document(context.join(more), parts, tallies, changes);
     }

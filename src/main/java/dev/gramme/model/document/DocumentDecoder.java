@@ -12,6 +12,11 @@ import java.util.List;
 /**
  * Decodes a {@link Document} from the format that {@link DocumentEncoder} describes. It checks every length and index,
  * because the bytes may be damaged.
+ *
+ * <p>A document is a JSON CRDT. Its bytes hold the JSON that readers see, the causal context, two tables to which the
+ * rest refers by index (the <em>actors</em>, or writers, and the <em>stamps</em>, each the id and time of a change),
+ * the <em>parts</em> (each value or element, with the changes that wrote and removed it), the <em>tallies</em> (sums of
+ * increments), and the log of recent changes, in groups.
  */
 final class DocumentDecoder {
     private final ByteReader in;
@@ -62,6 +67,7 @@ final class DocumentDecoder {
         return new Document(context, parts, tallies, new RecentChanges(groups, forgotten));
     }
 
+    /** Reads the difference to the previous time, which has its sign in the lowest bit. */
     private long readTime() {
         long difference = in.varint("a time");
         time += (difference >>> 1) ^ -(difference & 1);
@@ -115,7 +121,10 @@ final class DocumentDecoder {
         return parts;
     }
 
-    /** @param isOtherwise whether the dots follow under which the part was removed */
+    /**
+     * @param isOtherwise whether the removals are followed by the dots under which their changes saw the part.
+     *     Otherwise all saw it under {@code written}
+     */
     private List<Removal> readRemovals(Dot written, boolean isOtherwise) {
         List<Removal> removals = in.list("removals", 1, () -> new Removal(readStamp(), written));
         if (isOtherwise) {
@@ -152,6 +161,7 @@ final class DocumentDecoder {
         return new Tally.Point(counter, ChangeCodec.readNumber(in));
     }
 
+    /** Each counter is a difference to the one before, whose lowest bit says whether a new amount follows. */
     private Increments readIncrements() {
         int size = in.items("increments", 1);
         long[] counters = new long[size];

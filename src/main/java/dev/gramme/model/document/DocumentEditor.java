@@ -24,6 +24,11 @@ import java.util.stream.Stream;
  * <p>It works on copies of the document's parts and tallies. A write marks the parts that it replaces as removed and
  * adds new ones; nothing is overwritten, so that the result can be merged. Type checks, such as whether a field can be
  * incremented, use the document as it was before the first change.
+ *
+ * <p>A <em>part</em> is one value or array element of the JSON: a <em>leaf</em> (path and text) with the <em>stamp</em>
+ * (time and unique id, or <em>dot</em>) of the change that wrote it. A <em>tally</em> is the sum of the increments that
+ * one actor, a node's identity as a writer, has made to one number. An array is stored either as a single value or as a
+ * set with a part for each element, and appended elements may follow both.
  */
 final class DocumentEditor {
     /**
@@ -70,7 +75,8 @@ final class DocumentEditor {
     /** @throws RefusedChangeException if the document does not allow the change */
     void apply(Document.Stamped change) {
         stamp = change.stamp();
-        // This actor adds no more to a tally that was fully reset, so no copy can have more than that.
+        // Drop this actor's tallies whose whole sum was replaced or removed long ago. Only this actor adds to them, so
+        // no other replica's copy can hold an increment that would be lost.
         tallies.removeIf(tally -> tally.actor() == stamp.dot().actor()
                 && tally.isFullyReset()
                 && forgotten.covers(tally.resets().getLast().by()));
@@ -97,7 +103,7 @@ final class DocumentEditor {
         }
     }
 
-    /** Returns the changed document, without the traces that only forgotten changes need. */
+    /** Returns the changed document, without the removed parts and old increments of changes that have left its log. */
     Document done(CausalContext context, RecentChanges changes) {
         countIncrements();
         if (!changes.forgotten().equals(forgotten)) {

@@ -11,7 +11,10 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes documents as the values of versions. A document consists of
+ * Encodes a {@link Document}, a JSON CRDT, as the value that replicas store. Besides the JSON, a document has what
+ * merging needs: <em>parts</em> (each value or element, with the changes that wrote and removed it), <em>tallies</em>
+ * (sums of increments), and a log of recent changes. A change is identified by its <em>dot</em>: the id of its writer,
+ * called an actor, and a counter. The bytes are, in this order:
  *
  * <ul>
  *   <li>the number of this format (1 byte), and the JSON that is shown, so that a read need not decode the rest;
@@ -37,7 +40,10 @@ final class DocumentEncoder {
     static final int NEW_PATH = 4;
     /** Its text is at a place in the JSON. */
     static final int SHOWN = 8;
-    /** The dots follow under which it was removed, because they are not that of the part. */
+    /**
+     * Each removal is followed by the dot under which its change saw the part. Set only if a retry has made one of
+     * these differ from the part's own dot.
+     */
     static final int REMOVED_OTHERWISE = 16;
     /** Its index follows. */
     static final int APPENDED = 32;
@@ -46,7 +52,9 @@ final class DocumentEncoder {
     private final Map<Long, Integer> actors = new LinkedHashMap<>();
     private final Map<Stamp, Integer> stamps = new LinkedHashMap<>();
     private final ByteWriter out;
+    /** The time that was written last; the next one is written as a difference to it. */
     private long time;
+    /** The stamp that was looked up last. Neighbouring parts mostly have the same. */
     private @Nullable Stamp last;
     private int lastIndex;
 

@@ -24,8 +24,12 @@ import org.jspecify.annotations.Nullable;
  * Readers get its JSON from {@link #resolve}. The coordinator of a write calls {@link #of}, applies the changes with
  * {@link #with}, and stores the {@link #content} as a version that replaces the merged siblings.
  *
- * <p>Plain JSON that was written before the bucket had the policy {@code merge} counts as a document. Any other value
- * is called <em>plain</em> here. It stays a sibling of the document until a client that has read it replaces it.
+ * <p>Ordinary JSON that was written before the bucket had the policy {@code merge} counts as a document. Any other
+ * value is called <em>plain</em> here. It stays a sibling of the document until a client that has read it replaces it.
+ *
+ * <p>A document is a JSON CRDT. A <em>state</em> is all that a replica holds of a key, and each of its siblings holds a
+ * whole encoded document. A <em>dot</em> is the unique id of a version or a change. A deleted document is a tombstone
+ * that still has its history, so that it can be merged with concurrent changes.
  */
 public final class DocumentState {
     private static final String JSON = "application/json";
@@ -171,7 +175,11 @@ public final class DocumentState {
                 && of(state).find(change) != null;
     }
 
-    /** An earlier attempt of a change. */
+    /**
+     * An earlier attempt of a change.
+     *
+     * @param isOtherChange whether the idempotency key was in fact used for a different change
+     */
     public record Attempt(Dot dot, long time, boolean isOtherChange) {}
 
     /** Returns the earlier attempt with the same idempotency key; null if the document remembers none. */
@@ -303,8 +311,8 @@ public final class DocumentState {
     }
 
     /**
-     * Returns the state as readers see it: a document is one version with plain JSON, and values that are not JSON are
-     * its siblings. In a bucket that no longer merges documents, each version of one is a sibling.
+     * Returns the state as readers see it: a document is one version with ordinary JSON, and values that are not JSON
+     * are its siblings. In a bucket that no longer merges documents, each version of one is a sibling.
      */
     public static VersionSet resolve(VersionSet state, ConflictPolicy policy, long wallMillis) {
         boolean hasDocument = false;
@@ -345,7 +353,7 @@ public final class DocumentState {
         return version.content().isOfDocument();
     }
 
-    /** Returns one version of a document with plain JSON. */
+    /** Returns the version with the JSON that readers see in place of the encoded document. */
     private static Version shown(Version version) {
         Content content = version.content();
         return withContent(

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 /**
  * A condition on one field of a document. Only strong buckets can enforce it.
  *
- * @param path as that of a {@link Leaf}
+ * @param path the names of the fields that lead to it, each after a zero character, as in a {@link Leaf}
  * @param operand as compact JSON
  */
 record FieldCondition(String path, Test test, String operand) {

@@ -6,9 +6,10 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * The recent increments of a {@link Tally}, each with the counter of its dot, in ascending order. They tell what the
- * sum was when a client read it, and what a retried change has added. A busy counter has thousands, so they are two
- * parallel arrays. Immutable.
+ * The recent increments of a {@link Tally}, which is the sum that one writer has added to a number in a document. Each
+ * has an amount and a <em>counter</em>, the sequence number of its change at that writer, and they are in the order of
+ * the counters. They tell what the sum was when a client read it, and what a retried change has added. A busy number
+ * has thousands, so they are two parallel arrays. Immutable.
  */
 final class Increments {
     static final Increments NONE = new Increments(new long[0], new BigDecimal[0]);
@@ -72,7 +73,8 @@ final class Increments {
     /**
      * Returns these increments and later ones.
      *
-     * @param more with ascending counters; those with the same counter are added up
+     * @param more each with its amount as {@code sum}, and with ascending counters; those with the same counter are
+     *     added up
      */
     Increments plus(List<Tally.Point> more) {
         long[] allCounters = Arrays.copyOf(counters, counters.length + more.size());

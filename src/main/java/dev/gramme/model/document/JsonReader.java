@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A cursor over a client's JSON, on top of Jackson's streaming parser. It flattens documents into {@linkplain Leaf
- * leaves}, and has the methods with which {@link ChangeParser} reads changes. Invalid input ends in a
- * {@link RefusedChangeException}.
+ * leaves} (single values or set elements, each with its path), and has the methods with which {@link ChangeParser}
+ * reads changes. Invalid input ends in a {@link RefusedChangeException}.
  *
  * <p>An array of distinct strings becomes a set, because such arrays mostly hold names and ids. Any other array is a
  * single value until a client adds an element to it.
@@ -220,7 +220,10 @@ final class JsonReader {
         return elements;
     }
 
-    /** Reads the value at which the parser stands as compact JSON. See {@link JsonValues}. */
+    /**
+     * Reads the value at which the parser stands as compact JSON: without white space, and with the fields of each
+     * object in the order of their names.
+     */
     String compact() throws IOException {
         Object pieces = pieces();
         return pieces instanceof String whole

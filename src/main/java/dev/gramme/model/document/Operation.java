@@ -4,7 +4,9 @@ import java.math.BigDecimal;
 import java.util.List;
 
 /**
- * One step of a {@link Change}, which {@link DocumentEditor} applies. Paths have the form that {@link Leaf} describes.
+ * One step of a {@link Change} to a JSON document, which {@link DocumentEditor} applies. A path is the names of the
+ * fields that lead to a value, each after a zero character, and is empty for the whole document. Compact JSON has no
+ * white space, and its fields in the order of their names.
  */
 sealed interface Operation {
     String path();
@@ -12,7 +14,8 @@ sealed interface Operation {
     /**
      * Replaces everything at the path and within it.
      *
-     * @param leaves empty to remove it
+     * @param leaves the new JSON, flattened into its values and elements with their paths; empty to remove what is
+     *     there
      * @param isWrittenBack whether a client has read the document, changed some of it, and now writes it back. Then the
      *     leaves that it has not changed stay as they are, also if others have removed them since
      */

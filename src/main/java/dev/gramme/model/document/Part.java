@@ -7,12 +7,14 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * The unit in which a {@link Document} is merged: a {@link Leaf}, with the change that wrote it and those that removed
- * it. It corresponds to an element with its unique tag in an observed-remove set.
+ * The unit in which a {@link Document}, a JSON CRDT, is merged: one value or array element with its path (the
+ * {@link Leaf}), the change that wrote it, and those that removed it. It corresponds to an element with its unique tag
+ * in an observed-remove set. The tag is the <em>dot</em>, the unique id of the change; a {@link Stamp} is a dot with a
+ * time.
  *
- * @param removals in order; empty while it is part of the document. A removed part is
- *     remembered for a while, by the {@linkplain Leaf#trace trace} of its leaf: a client that has read it and writes
- *     the document back does not mean to add it again
+ * @param removals in order; empty while it is part of the document. A removed part is remembered for a while, with a
+ *     hash in place of a long text (the {@linkplain Leaf#trace trace} of its leaf): a client that has read it and
+ *     writes the document back does not mean to add it again
  */
 record Part(Leaf leaf, Stamp written, List<Removal> removals) {
     Part(Leaf leaf, Stamp written) {
@@ -39,6 +41,7 @@ record Part(Leaf leaf, Stamp written, List<Removal> removals) {
         return removals.isEmpty();
     }
 
+    /** Whether a client that has seen these changes knows the part to be removed. */
     boolean isRemovedIn(CausalContext seen) {
         for (Removal removal : removals) {
             if (removal.isIn(seen)) {

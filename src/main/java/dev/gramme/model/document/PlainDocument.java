@@ -19,7 +19,10 @@ public final class PlainDocument {
     private static final int MAX_QUOTED = 100;
 
     private static final String JSON = "application/json";
-    /** Arbitrary stamps for the stored JSON and for the change. Only their order matters. */
+    /**
+     * A document needs an id and a time (a stamp) for each change. These stand for the stored JSON and for the patch.
+     * Only their order matters.
+     */
     private static final Stamp BEFORE = new Stamp(new Dot(1, 1), 1);
 
     private static final Stamp NOW = new Stamp(new Dot(1, 2), 2);

@@ -13,12 +13,18 @@ import java.util.stream.Stream;
  * Reconstructs a document as a client saw it, from the client's causal context. A change may replace only what its
  * client has seen, and a PUT of a whole document is compared with this to find the fields that the client has edited.
  *
- * <p>The client saw a part if its context covers the change that wrote the part, but none that removed it.
+ * <p>A document consists of <em>parts</em>, one for each value or element, and of <em>tallies</em>, the sums of
+ * increments. Removed parts are kept for a while. A context is a set of <em>dots</em>, the ids of changes. The client
+ * saw a part if its context covers the change that wrote the part, but none that removed it.
+ *
+ * <p>An {@link UninformedWrite} complicates this. It is a PUT whose node did not know what its client had read, and so
+ * rewrote all fields. A later merge <em>settles</em> it by applying it again with only the edited fields. This client
+ * may have read the first result or the settled one.
  *
  * @param allParts of the document as it is now
  * @param direct the client's context
- * @param seen the changes that the client has seen: its context, and that of each {@linkplain UninformedWrite
- *     uninformed write} whose results it has read
+ * @param seen the changes that the client has seen: its context, and that of each uninformed write whose results it has
+ *     read
  * @param unsettled the uninformed writes whose first result the client has read, each with what it had replaced then.
  *     The client has seen the fields that these writes rewrote
  * @param tallies of the document, as the client has read them
@@ -61,10 +67,10 @@ record ReadDocument(
     }
 
     /**
-     * Returns the value that the client has read at each path: a number in its shortest form, any other value by its
-     * trace.
+     * Returns the value that the client has read at each path: a number in its shortest form, any other value as its
+     * JSON, or as a hash of that if it is long.
      *
-     * @throws RefusedChangeException if a number was forgotten
+     * @throws RefusedChangeException if the document no longer remembers the sum that the client has read
      */
     Map<String, String> values() {
         Map<String, Part> latest = new HashMap<>();

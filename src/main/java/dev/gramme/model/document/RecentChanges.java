@@ -20,8 +20,13 @@ import org.jspecify.annotations.Nullable;
  * that it removed, and a client that read the document before that change can no longer write it back. Immutable.
  *
  * <p>A document keeps the changes of the last hour, but at most {@value #MAX_CHANGES}, and the {@value #MIN_CHANGES}
- * latest ones for a day. So the list is short, unless a document changes all the time. Then changes share versions, and
- * with them the list. It is shorter if the changes take much room ({@link DocumentLimits#MAX_HISTORY_BYTES}).
+ * latest ones for a day. So the log is short, unless a document changes all the time. Then its coordinator batches
+ * waiting changes into one version of the key, so that the log is not written again for each. It is shorter if the
+ * changes take much room ({@link DocumentLimits#MAX_HISTORY_BYTES}).
+ *
+ * <p>A change is identified by its <em>dot</em>: the id of its writer (the actor) and a counter. The log also marks
+ * <em>uninformed</em> writes: PUTs whose node did not know all that the client had read, and so rewrote every field. A
+ * later merge <em>settles</em> such a write by applying it again ({@link UninformedWrite}).
  *
  * @param groups in the order of their times
  * @param forgotten the changes that were dropped from the list, with all earlier ones of the same actors
@@ -37,7 +42,8 @@ record RecentChanges(List<Group> groups, CausalContext forgotten) {
     /**
      * The changes that one version has carried out. The arrays have an entry for each of them.
      *
-     * @param keyHashes 0 for a change without a key, which can't be repeated
+     * @param keyHashes of the idempotency keys; 0 for a change without one, whose retries can't be recognised
+     * @param digests checksums of the changes, which tell a retry from another change with the same idempotency key
      * @param read what the client had read, if the node did not know all of it; else empty. See {@link UninformedWrite}
      */
     record Group(long actor, long time, long[] counters, long[] keyHashes, short[] digests, CausalContext read) {
@@ -181,9 +187,9 @@ record RecentChanges(List<Group> groups, CausalContext forgotten) {
     }
 
     /**
-     * Returns the uninformed writes that a client with this context has read before the rest became known, each with
-     * what it had replaced then. That lacks what its client had read by way of another uninformed write, unless that
-     * one was known too.
+     * Returns the uninformed writes that a client with this context has read before they were settled, each with the
+     * changes whose results it had replaced by then. Those are the changes that the write's own client had read:
+     * directly, or through another uninformed write that {@code seen} covers.
      */
     Map<Dot, CausalContext> unsettledIn(CausalContext seen) {
         Map<Dot, CausalContext> unsettled = new HashMap<>();

@@ -2,7 +2,10 @@ package dev.gramme.model.document;
 
 import dev.gramme.model.request.Failure;
 
-/** The document, or the text of the change, does not allow the change. The message says why, and what to do. */
+/**
+ * Thrown when a client's change to a JSON document or an item is malformed, exceeds a limit, or does not fit the stored
+ * value, such as an increment of a text. The message tells the client why, and what to do.
+ */
 public final class RefusedChangeException extends RuntimeException {
     private final Failure failure;
     private final boolean isTooLarge;

@@ -12,19 +12,33 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Removes the duplicates that a retry leaves in a {@link Document}. If two nodes both apply a retried change, each
- * writes its own parts under its own dot, and a merge has them twice. An appended element would then appear twice, and
- * removing one copy would leave the other.
+ * Removes the duplicates that a retry leaves in a {@link Document}, a JSON CRDT. A document consists of <em>parts</em>,
+ * one for each value or array element. A part has a <em>leaf</em> (its path and JSON text), the <em>stamp</em> of the
+ * change that wrote it (a time, and a unique id called a <em>dot</em>), and a list of <em>removals</em> by later
+ * changes. It is shown while that list is empty. A removed part keeps only the <em>trace</em> of its leaf, in which a
+ * hash replaces a long text, so leaves are compared by their traces.
  *
- * <p>This class treats all dots of such a <em>repeated</em> change as one. The copies of a part share their removals,
- * and if there are none, only the first copy stays. The remaining methods handle attempts that found different
- * documents, and so wrote different parts.
+ * <p>If two nodes both apply a retried change, each <em>attempt</em> gets its own dot and writes its own copy of each
+ * part. After a merge, an appended element would appear twice, and removing one copy would leave the other. So
+ * {@link #joined} treats all dots of such a <em>repeated</em> change as one. For each part that the change wrote, there
+ * are three cases:
+ *
+ * <ul>
+ *   <li>Several attempts wrote it. The copies share their removals, and if there are none, only the first copy stays
+ *       ({@link #joinedCopies}).
+ *   <li>Only one attempt wrote it, because it found the document expired and created it again ({@link #writtenAnew}).
+ *   <li>Only one attempt wrote it, for another reason, such as that the others found it there already
+ *       ({@link #onlyCopy}).
+ * </ul>
+ *
+ * <p>Finally, {@link #withoutMutualReplacements} repairs the fields that the shared removals have left without any
+ * part.
  */
 final class RepeatedParts {
     private static final Comparator<Part> FIRST_COPY = ((Comparator<Part>) Part::compareInField)
             .thenComparing(copy -> copy.written().dot());
 
-    /** The first dot of each repeated change, by all its dots. */
+    /** Maps the dot of each attempt to the lowest dot of its change, which stands for the whole change. */
     private final Map<Dot, Dot> first = new HashMap<>();
 
     /** The first dots of the repeated changes of which no attempt was an {@link UninformedWrite}. */
@@ -32,7 +46,8 @@ final class RepeatedParts {
 
     /**
      * @param repeated the dots of each repeated change, in order
-     * @param uninformed the dots of {@linkplain UninformedWrite uninformed writes}
+     * @param uninformed the dots of {@linkplain UninformedWrite uninformed writes}: PUTs whose node did not know what
+     *     the client had read, and so rewrote all fields, edited or not
      */
     RepeatedParts(List<List<Dot>> repeated, Set<Dot> uninformed) {
         informed = repeated.stream()
@@ -42,7 +57,7 @@ final class RepeatedParts {
         repeated.forEach(dots -> dots.forEach(dot -> first.put(dot, dots.getFirst())));
     }
 
-    /** Returns the parts in the same order, with each result of a repeated change once, or removed. */
+    /** Returns the same parts in the same order, with surplus copies marked as removed. */
     List<Part> joined(List<Part> parts) {
         Map<Part.Id, List<Part>> copies = new HashMap<>();
         for (Part part : parts) {
@@ -92,8 +107,11 @@ final class RepeatedParts {
     }
 
     /**
-     * Only one of the nodes has written this part. The others have found an equal one there and left it: if that was
-     * removed, so is the new one.
+     * Handles a part that only one attempt has written, where the others may have found an equal part and left it. The
+     * new part takes over the removals of the latest such part, so that the retry does not bring back what was removed.
+     * This applies only to set elements, and to {@link Leaf#ROOT}, the part that is written when a document is created.
+     *
+     * @param equal all parts with the same leaf, this one included
      */
     private Part onlyCopy(Part part, List<Part> equal) {
         return equal.stream()
@@ -107,7 +125,11 @@ final class RepeatedParts {
                 .orElse(part);
     }
 
-    /** Returns the attempts of repeated changes that found the document expired, cleared it and created it again. */
+    /**
+     * Returns the attempts of repeated changes that found the document expired, cleared it and created it again. Such
+     * an attempt has removed another change's {@link Leaf#ROOT}, the part that is written when a document is created,
+     * and has written its own.
+     */
     private Set<Stamp> recreating(List<Part> roots) {
         Set<Stamp> clearing = roots.stream()
                 .flatMap(root -> root.removals().stream()
@@ -123,9 +145,10 @@ final class RepeatedParts {
     }
 
     /**
-     * An attempt after the expiry has written again what an attempt before it left unchanged. The new part takes the
-     * place of the original, and goes if any other change has removed that. A sum of increments has no original, and
-     * goes with the document.
+     * Handles a part that an attempt wrote after the document had expired, whereas an attempt before the expiry left
+     * the original part unchanged. The new part stands for that original, so it is removed if another change has
+     * removed the original. A number that was the sum of increments has no original part, and follows the old
+     * {@link Leaf#ROOT} instead.
      */
     private Part writtenAnew(Part part, Map<Leaf, List<Part>> equal) {
         return clearedBy(part.written(), equal.getOrDefault(part.leaf().trace(), List.of()))
@@ -136,13 +159,17 @@ final class RepeatedParts {
                 .orElse(part);
     }
 
+    /** Returns the latest of these parts that another change wrote and this attempt removed. */
     private Optional<Part> clearedBy(Stamp attempt, List<Part> parts) {
         return parts.stream()
                 .filter(part -> part.isRemovedBy(attempt) && !isSameChange(part.written(), attempt))
                 .max(Comparator.comparing(Part::written));
     }
 
-    /** Of copies that nobody has removed, the first one stays; of an appended element, the first in its list. */
+    /**
+     * Gives each copy the removals that other changes have made of any copy. If there are none, one copy stays and the
+     * rest are marked as removed. It is the one with the lowest dot, or for an appended element the first in its list.
+     */
     private List<Part> joinedCopies(List<Part> copies) {
         List<Removal> removals = copies.stream()
                 .flatMap(copy -> copy.removals().stream()
@@ -189,12 +216,15 @@ final class RepeatedParts {
         return kept;
     }
 
-    /** Of several values of one field only one is shown, so they have the same place. */
+    /** Returns a key that is equal for parts that replace each other: all values of one field, or equal elements. */
     private static Leaf place(Leaf leaf) {
         return leaf.isValue() ? Leaf.value(leaf.path(), "") : leaf.trace();
     }
 
-    /** Returns the parts that nobody has removed except by writing another one of them. */
+    /**
+     * Returns the rivals that were removed only by the writers of other such rivals, and so only replaced each other.
+     * Dropping one from the result can disqualify those that it replaced, hence the loop.
+     */
     private List<Part> onlyReplaced(List<Part> rivals) {
         List<Part> left = new ArrayList<>(rivals);
         left.removeIf(part -> part.isRemovedBy(part.written()));

@@ -3,8 +3,8 @@ package dev.gramme.model.document;
 import java.util.Arrays;
 
 /**
- * Saves {@link DocumentEncoder} from storing each value twice. An encoded document begins with its JSON, so a part can
- * refer to an offset in that instead of repeating its text.
+ * Saves {@link DocumentEncoder} from storing each value twice. An encoded document begins with its JSON, so the record
+ * of each value or element, called a part, can refer to an offset in that instead of repeating its text.
  *
  * <p>{@link DocumentView} {@linkplain #add adds} the offsets while it writes the JSON, and the encoder asks for them
  * part by part. Both go in nearly the same order. A text that is out of order is not found, and is then stored again.

@@ -11,12 +11,17 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One actor's share of a counter in a {@link Document}, as in a PN-counter: the sum of all that this actor has added to
- * one number. Only that actor adds to it, so of two copies, the one that has counted further contains the other.
+ * One actor's share of an incremented number in a {@link Document}, as in a PN-counter: the sum of all that this actor
+ * has added to one number. Only that actor adds to it, so of two copies, the one that has counted further contains the
+ * other.
  *
  * <p>The sum is never set back. A change that replaces or removes the number records a {@link Reset} at the last
  * increment that it has seen, and only later increments still count. For example, an actor adds 2 and then 3. If a
  * client that has seen only the 2 sets the number to 10, readers see 13.
+ *
+ * <p>An <em>actor</em> is the identity under which a node numbers its changes, and a <em>dot</em> names one change by
+ * its actor and that number, the <em>counter</em>. Below, "counter" always means this sequence number, and never the
+ * sum. A causal context ({@code seen}) is the set of dots that a client has read.
  *
  * @param since the counter of the first dot that added something. With the path and the actor it names the tally
  * @param total everything that was added
@@ -121,8 +126,8 @@ record Tally(
     /**
      * Returns what it added to the number that a client with this context has read; null if it was no part of that.
      *
-     * @param unsettled writes that the client has read before they were carried out again, each with what it had
-     *     replaced then
+     * @param unsettled the {@linkplain UninformedWrite PUTs that rewrote all fields} and that the client has read
+     *     before a merge corrected them, each with what it had replaced then
      * @throws RefusedChangeException if that was forgotten
      */
     @Nullable

@@ -6,14 +6,26 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Corrects a PUT of a whole document that a node had to apply without knowing the version that the client had read, as
- * happens in a network partition. Such a write is called <em>uninformed</em>. The node could not tell which fields the
- * client had edited, so it rewrote all of them, and removed whatever the client had read. {@link Document#merge} calls
- * {@link #settled} when more becomes known.
+ * Corrects a PUT of a whole JSON document that a node had to apply without knowing the version that the client had
+ * read, as happens in a network partition. Normally a node compares the PUT with that version and writes only the
+ * edited fields, so that concurrent changes to the others survive. An <em>uninformed</em> node can't, so it rewrites
+ * all fields, and notes the client's causal context. {@link Document#merge} calls {@link #settled} when more becomes
+ * known.
  *
- * <p>A document that learns what the client had read carries out the write again. Parts that the client had not changed
- * stay as they are then, also if others have changed or removed them since. If somebody has removed a part that was
- * rewritten, the original is removed too.
+ * <p>For example, a client reads <code>{"a":1,"b":1}</code> and puts <code>{"a":2,"b":1}</code> at an uninformed node,
+ * while another client sets b to 5. The rewritten b competes with the 5. Once the write is settled, b counts as not
+ * edited, and the document is <code>{"a":2,"b":5}</code>.
+ *
+ * <p>A document consists of <em>parts</em>, one for each value or element, and of <em>tallies</em>, the sums of
+ * increments. A part has a <em>leaf</em> (its path and JSON text) and the <em>stamp</em> (time and unique id, or
+ * <em>dot</em>) of the change that wrote it. Removing a part only adds a <em>removal</em> to it, and replacing a sum
+ * only adds a <em>reset</em>, so a write can be undone. Settling has three steps:
+ *
+ * <ol>
+ *   <li>Undo the write ({@link #withoutWrite}).
+ *   <li>Apply it again, this time compared with what the client had read, if all of that is known by now.
+ *   <li>Carry over what later changes have removed of the write's first result ({@link #withRemovals}).
+ * </ol>
  */
 final class UninformedWrite {
     private final Document document;
@@ -21,6 +33,11 @@ final class UninformedWrite {
     private final Stamp stamp;
     private final RepeatedParts repeated;
 
+    /**
+     * @param document the merged document, which contains the write's earlier result
+     * @param write its entry in the document's log of changes; {@code write.read()} is the client's context
+     * @param repeated tells which dots belong to one change that was retried at several nodes
+     */
     UninformedWrite(Document document, RecentChanges.Group write, RepeatedParts repeated) {
         this.document = document;
         this.write = write;
@@ -28,7 +45,7 @@ final class UninformedWrite {
         this.repeated = repeated;
     }
 
-    /** Returns the change as a node carries it out that does not know all that the client has read. */
+    /** Returns the change as an uninformed node applies it: it rewrites all fields, without comparing them. */
     static Document.Stamped of(Document.Stamped change) {
         return new Document.Stamped(change.change().written(false), change.stamp());
     }
@@ -46,16 +63,21 @@ final class UninformedWrite {
         try {
             editor.apply(new Document.Stamped(change, stamp));
         } catch (RefusedChangeException e) {
-            // Some of what the client has read was forgotten.
+            // The document's history no longer reaches back to the client's read, so the earlier result stays.
             return document;
         }
         Document after = editor.done(document.context(), document.changes());
         return withRemovals(after, own, read);
     }
 
-    /** Returns the document without the write's parts, and with all that its client had read. */
+    /**
+     * Undoes the write: drops the parts that it wrote, and takes back its removals and resets of what its client had
+     * read.
+     */
     private Document withoutWrite() {
         ReadDocument read = document.readBy(write.read());
+        // A removed part keeps only a hash of a long text (its trace). If it comes back, it gets the text from an equal
+        // part that is not removed.
         Map<Leaf, Leaf> texts = new HashMap<>();
         document.parts().stream()
                 .filter(Part::isLive)
@@ -65,6 +87,8 @@ final class UninformedWrite {
             if (part.written().equals(stamp)) {
                 continue;
             }
+            // First drop the removals that only mark a retry's duplicate, and those that this write has made under
+            // another dot than the part's own. Its ordinary removal is dropped only if the client had read the part.
             Part one = part.withoutRemovals(removal -> isCopy(part, removal)
                     || removal.by().equals(stamp)
                             && !removal.written().equals(part.written().dot()));
@@ -91,6 +115,7 @@ final class UninformedWrite {
      * its own. One that has turned out to be unchanged passes them to the original, and is itself marked as removed.
      *
      * @param own the parts of the write's earlier result
+     * @param read the document as the write's client had read it
      */
     private Document withRemovals(Document after, List<Part> own, ReadDocument read) {
         Map<Part.Id, Part> before = new HashMap<>();
@@ -101,6 +126,7 @@ final class UninformedWrite {
             Part known = before.remove(part.id());
             return known == null ? part : part.merge(known);
         });
+        // The parts that are left in the map were not written again, so the client had not edited them.
         List<Tally> tallies = new ArrayList<>(after.tallies());
         for (Part unchanged : before.values()) {
             for (Removal removal : unchanged.removals()) {

@@ -13,9 +13,14 @@ import java.util.stream.Collectors;
  * plain arrays, and does not say which of their elements were appended, so this class matches them with the parts that
  * the client has read.
  *
- * <p>If the client has left a list as it was, or only taken appended elements or all others out of it, the write leaves
- * the rest alone. Any other array replaces all that the client has read, as {@code set} does. So a write never appends,
- * and two concurrent ones can't double an element. An unchanged set is recognised too, also if it holds no texts.
+ * <p>If the client has left a list as it was, or has only removed appended elements or the whole base, the write leaves
+ * the remaining parts alone. Any other array replaces all that the client has read, as {@code set} does. So a write
+ * never appends, and two concurrent ones can't double an element. An unchanged set is recognised too, even a set of
+ * numbers, which would otherwise be written as a single value.
+ *
+ * <p>In a stored document, a <em>list</em> is a base array followed by the elements that were appended to it. The base
+ * is either one value or a set of elements. Each value or element is a <em>leaf</em>, and is stored as a <em>part</em>
+ * that merges on its own.
  */
 final class WrittenLists {
     private final ReadDocument read;

@@ -14,12 +14,17 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The KeyConditionExpression of a Query, checked against the key of a table or an index. It selects one partition key,
- * and perhaps a range of sort keys, whose bounds {@link #from} and {@link #to} return as bytes.
+ * The KeyConditionExpression of a DynamoDB Query, such as {@code id = :id AND day > :day}, checked against the key of a
+ * table or an index. It selects one partition key, and perhaps a range of sort keys, whose bounds {@link #from} and
+ * {@link #to} return as bytes.
+ *
+ * <p>Either key may consist of several attributes. A query must fix all attributes of the partition key, may fix the
+ * first ones of the sort key, and may test the next one for a range.
  *
  * @param hashes the values of the partition key's attributes
  * @param fixed the values of the sort key's attributes before the one that {@code range} tests
  * @param range a test of an attribute of the sort key against literals; null for all
+ * @param whole all of it as one ordinary condition, which can be tested on an item
  */
 public record KeyCondition(
         List<Value.Scalar> hashes, List<Value.Scalar> fixed, Condition.@Nullable Test range, Condition whole) {

@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one expression by recursive descent.
+ * Parses one expression of DynamoDB's API (a condition, an update or a projection) by recursive descent.
  *
  * <pre>
  * condition   = conjunction { OR conjunction }

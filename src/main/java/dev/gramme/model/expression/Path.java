@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names an attribute, or something within one, such as {@code a.b[0]}.
+ * Names an attribute of a DynamoDB item, or something within one, such as {@code a.b[0]}.
  *
  * @param steps the first one is a name
  */
@@ -92,7 +92,10 @@ public record Path(List<Step> steps) implements Operand {
         };
     }
 
-    /** Returns why one expression can't have all these paths; null if it can. */
+    /**
+     * Returns why one expression can't have all these paths; null if it can. Two paths <em>overlap</em> if one is or
+     * contains the other, and <em>conflict</em> if one takes a value for a map and the other for a list.
+     */
     public static @Nullable String clash(List<Path> paths) {
         // If any two clash, then so do two neighbours in this order.
         List<Path> sorted = paths.stream().sorted(ORDER).toList();

@@ -8,8 +8,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The semantic checks that {@link Parser} and the PartiQL parser share, such as the number and types of a function's
- * operands. Each method checks its operands and builds a node of the syntax tree.
+ * The semantic checks that the parsers of DynamoDB expressions ({@link Parser}) and of PartiQL share, such as the
+ * number and types of a function's operands. Each method checks its operands and builds a node of the syntax tree.
  *
  * <p>A failed check does not throw, because DynamoDB reports a later syntax error first. It is recorded, and the parser
  * asks for {@link #firstBroken} at the end.
@@ -27,7 +27,7 @@ public final class SemanticChecks {
         return firstBroken;
     }
 
-    /** @param why null if nothing is broken */
+    /** @param why the message of a failed check, which is recorded if it is the first; null if the check has passed */
     public void broken(@Nullable String why) {
         firstBroken = firstBroken == null ? why : firstBroken;
     }

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * A parsed UpdateExpression, such as {@code SET price = :p REMOVE tags[0]}. Its actions take effect together: all
  * operands and list positions refer to the item as it was before the update.
  *
- * @param isExpression false if it comes from the legacy parameters
+ * @param isExpression false if it comes from DynamoDB's legacy parameter {@code AttributeUpdates}, whose type rules
+ *     differ
  */
 public record Update(List<Action> actions, boolean isExpression) {
     public enum Kind {

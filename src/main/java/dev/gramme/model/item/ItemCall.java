@@ -20,12 +20,18 @@ import org.jspecify.annotations.Nullable;
  * One attempt of a client's PutItem, UpdateItem or DeleteItem; an SDK may make several. {@link #begin} returns the
  * first {@link ItemStep}, and the caller runs the steps until one has the result.
  *
+ * <p>These are writes in DynamoDB's API. A table is either <em>always-writable</em>, with items that are CRDT
+ * documents, or strong. In a strong table, the write is sent to the <em>proposer</em>, the replica (owner) that orders
+ * the key's writes, which checks the condition and applies the update.
+ *
  * @param key of the item in the table's bucket
  * @param idempotencyKey the same in all attempts of a call, and in no other write of this key
  * @param mayBeRetry whether an earlier attempt may have been carried out, or may still be
  */
 public record ItemCall(Key key, ItemWrite write, Bytes idempotencyKey, boolean mayBeRetry) {
-    /** @param hasOlderOwners whether an owner of the key runs a version that can't propose writes of items */
+    /**
+     * @param hasOlderOwners whether an owner of the key runs an older version, which can't apply such a write itself
+     */
     public ItemStep begin(boolean hasOlderOwners) {
         return write.table().isAlwaysWritable()
                 ? new MergedItemWrite(this).begin()

@@ -23,9 +23,15 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Decides which items of a table with a time to live have expired, and how they are removed. */
+/**
+ * Decides which items of a table with a time to live have expired, and how they are removed.
+ *
+ * <p>In DynamoDB's API, a table may name an attribute that holds each item's expiry. A background scan finds the items
+ * whose time has passed, and deletes each under the {@link #condition} that it still has expired. A table is either
+ * strong (linearizable) or <em>always-writable</em>, with items that are CRDT documents.
+ */
 public final class ItemExpiry {
-    /** DynamoDB takes an older time for a mistake. */
+    /** As in DynamoDB, an expiry more than five years ago is taken for a mistake, and the item stays. */
     private static final long MAX_AGE_SECONDS = 5L * 365 * 86_400;
 
     /** In 2001. Anything earlier is too old. */
@@ -33,7 +39,10 @@ public final class ItemExpiry {
     /** In 2286. */
     private static final long LAST_SECOND = 10 * FIRST_SECOND;
 
-    /** Begins the idempotency keys of these deletes. No header can begin with a zero byte. */
+    /**
+     * Begins the idempotency keys of these deletes. A client's key comes in an HTTP header, and so can't begin with a
+     * zero byte.
+     */
     private static final String MARK = "\0expired";
 
     private static final Bytes MARK_BYTES = Bytes.utf8(MARK);
@@ -45,6 +54,7 @@ public final class ItemExpiry {
         return Bytes.utf8(MARK + HexFormat.of().formatHex(idempotencyKey.array()));
     }
 
+    /** Whether this is the tombstone of an expired item, and not of a client's delete. */
     public static boolean isBy(Content content) {
         return content.tombstone() && content.idempotencyKey().startsWith(MARK_BYTES);
     }
@@ -82,10 +92,12 @@ public final class ItemExpiry {
     }
 
     /**
-     * Deletes an item of a strong table. One of an always-writable table {@linkplain Expiry#now expires} instead. If
-     * that fails, the next search finds it again.
+     * Deletes an item of a strong table. In an always-writable table, the document is {@linkplain Expiry#now marked as
+     * expired} instead, so that a concurrent update keeps the whole item. If that fails, the next search finds it
+     * again.
      *
      * @param delete with the {@link #condition}
+     * @param hasOlderOwners whether a replica of the key runs a version that can't evaluate the condition itself
      */
     public static ItemStep begin(ItemCall delete, boolean hasOlderOwners) {
         ItemWrite write = delete.write();

@@ -15,13 +15,14 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answer to an {@link ItemWrite} that has succeeded. In a strong table it is computed by the owner that applies the
- * write, and is sent back {@linkplain #encode encoded}.
+ * The answer to a DynamoDB put, update or delete ({@link ItemWrite}) that has succeeded. In a strong table it is
+ * computed by the replica that applies the write, and is sent back {@linkplain #encode encoded}.
  *
  * @param attributes the returned ones, as JSON of the API; empty if there are none
  * @param units the write capacity that DynamoDB would charge for the table, and then for each of its indexes; empty
  *     unless it is wanted
- * @param indexed the keys of the new item in the table and its indexes; empty if there is no item or no index
+ * @param indexed the key attributes of the new item, for the table and its indexes. With them, the asked node's queries
+ *     find the item before the indexes are updated. Empty if there is no item or no index
  */
 public record ItemResult(Bytes attributes, List<Integer> units, Item indexed) {
     private static final int UNIT_BYTES = 1_024;

@@ -8,9 +8,9 @@ import dev.gramme.model.table.Refusal;
 import java.util.function.Function;
 
 /**
- * The next thing to do for an {@link ItemCall}. This package does no I/O, so it returns each read or write as a step.
- * The caller executes the {@code command}, and passes the outcome to {@code then} for the next step, until it gets
- * {@link Done}. The function may throw a {@link Refusal}.
+ * The next thing to do for an {@link ItemCall}, a client's write of one DynamoDB item. This package does no I/O, so it
+ * returns each read or write as a step. The caller executes the {@code command}, and passes the outcome to {@code then}
+ * for the next step, until it gets {@link Done}. The function may throw a {@link Refusal}.
  */
 public sealed interface ItemStep {
     record Get(GetCommand command, Function<GetOutcome, ItemStep> then) implements ItemStep {}

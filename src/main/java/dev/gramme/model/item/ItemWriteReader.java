@@ -19,7 +19,11 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
 
-/** Reads what {@link ItemWriteWriter} has written. The table of the result has only its keys and indexes. */
+/**
+ * Decodes an {@link ItemWrite}, a DynamoDB write with its condition and update, at the replica that applies it. Each
+ * method mirrors one of {@link ItemWriteWriter}, and reads the fields in the order of the constructor's arguments. The
+ * table of the result has only its keys and indexes.
+ */
 final class ItemWriteReader {
     private final ByteReader in;
     private final List<String> names = new ArrayList<>();
@@ -53,6 +57,7 @@ final class ItemWriteReader {
             if (type >= Value.Type.values().length) {
                 throw new MalformedException("a key has the unknown type " + type);
             }
+            // The first attribute and those with the mark belong to the partition key, the others to the sort key.
             (hashes.isEmpty() || tag != type ? hashes : ranges)
                     .add(new KeySchema.Attribute(name, Value.Type.values()[type]));
         }
@@ -119,6 +124,10 @@ final class ItemWriteReader {
                         StoredItems.decode(in.bytes("a value")).get("")));
     }
 
+    /**
+     * Reads a name or value by its number. Each is spelled out only at its first use, where it has the next unused
+     * number.
+     */
     private <T> T numbered(List<T> known, Supplier<T> reading) {
         int number = in.count("the number of a name or value", known.size());
         if (number == known.size()) {

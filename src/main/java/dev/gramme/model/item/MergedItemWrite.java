@@ -24,7 +24,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@linkplain ItemStep steps} of a write in an always-writable table, whose items are CRDT documents. It reads the
+ * The {@linkplain ItemStep steps} (the gets and puts that the caller executes) of a DynamoDB write in an
+ * <em>always-writable</em> table, whose items are CRDT documents and can be written at any single node. It reads the
  * item, checks the condition, and stores the difference as a {@link Change}. Both the read and the write fall back to a
  * single node if no quorum answers. The condition is not atomic: the read may miss concurrent writes.
  *
@@ -129,7 +130,10 @@ public final class MergedItemWrite {
         throw ItemCall.unknown("no node has confirmed it");
     }
 
-    /** Returns the operations of documents that make {@code after} of {@code before}. */
+    /**
+     * Returns the JSON of a document patch that turns {@code before} into {@code after}. The stored item has DynamoDB's
+     * typed form, so a path includes the types: the number {@code a.b} is at {@code /a/M/b/N}.
+     */
     private ObjectNode operations(@Nullable Item before, Item after) {
         ObjectNode operations = JsonNodeFactory.instance.objectNode();
         Update update = write.update();

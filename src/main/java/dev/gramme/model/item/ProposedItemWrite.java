@@ -11,16 +11,21 @@ import dev.gramme.model.version.Content;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of applying an {@link ItemWrite} in a strong table. The <em>proposer</em>, the owner that orders the
- * writes of the key, calls {@link #of} with the current value, and asks the other owners to accept the new one. The
- * node that received the request reads the outcome with {@link #resultOf}.
+ * The result of applying an {@link ItemWrite}, a DynamoDB put, update or delete, in a table whose bucket is strong. The
+ * <em>proposer</em>, the replica that orders the writes of the key, calls {@link #of} with the current value, and asks
+ * the other replicas to accept the new one. The node that received the request reads the outcome with
+ * {@link #resultOf}.
  *
  * @param content the new value of the key
- * @param result the encoded {@link ItemResult}, which the outcome shows
- * @param isWorthRemembering whether a retry needs the result
+ * @param result the answer for the client, an encoded {@link ItemResult}. The put's outcome carries it as its
+ *     {@code shown} content
+ * @param isWorthRemembering whether the key should store the result, so that a retry gets the same answer
  */
 public record ProposedItemWrite(Content content, Bytes result, boolean isWorthRemembering) {
-    /** A longer new item is not stored twice. A retry finds it in the key, unless it has changed since. */
+    /**
+     * A longer result that only repeats the new item is not remembered. A retry reads the item from the key instead,
+     * unless it has changed since.
+     */
     private static final int MAX_COPIED_BYTES = 512;
 
     /**

@@ -17,7 +17,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@linkplain ItemStep steps} of a write in a strong table. There are three ways:
+ * The {@linkplain ItemStep steps} (the gets and puts that the caller executes) of a DynamoDB PutItem, UpdateItem or
+ * DeleteItem in a table whose bucket is strong. One of the key's replicas, or <em>owners</em>, orders its writes, and
+ * the key remembers the outcome of each call by its idempotency key. There are three ways:
  *
  * <ul>
  *   <li>A write that does not depend on the stored item is an ordinary put or delete.
@@ -26,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 final class StrongItemWrite {
-    /** No version meets these terms. */
+    /** Conditions that no version meets: {@code If-Match} with an empty list of ETags. */
     private static final Terms IMPOSSIBLE = new Terms(false, new Terms.Tags(false, List.of()), null);
 
     private static final int MAX_READS = 20;
@@ -79,7 +81,8 @@ final class StrongItemWrite {
                 return done(outcome, null, null);
             });
         }
-        // With the context too, so that this is not taken for an earlier attempt that found no item and was refused.
+        // The put requires that the item is still the one that was read. It also carries the read's context, so that it
+        // is not taken for an earlier attempt that found no item and was refused.
         Version present = read.visible().latestValue();
         Terms unchanged = present == null
                 ? new Terms(true, null, Terms.Tags.ANY)
@@ -102,7 +105,10 @@ final class StrongItemWrite {
                 new PutCommand(call.key(), seen, 0, content, RequestOptions.DEFAULT).withMode(terms), then);
     }
 
-    /** A write shows no version if it was blind, or if an earlier attempt has carried it out. */
+    /**
+     * Returns the last step. An outcome without content means that the write did not depend on the stored item, or that
+     * an earlier attempt has carried it out. The result then follows from the request alone.
+     */
     private ItemStep done(PutOutcome outcome, @Nullable Item before, @Nullable Item after) {
         return new ItemStep.Done(
                 ProposedItemWrite.shownBy(outcome) == null

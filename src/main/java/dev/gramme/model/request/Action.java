@@ -14,6 +14,10 @@ import org.jspecify.annotations.Nullable;
  * {@link Patch} and {@link ItemChange} describe an update that is computed from the stored value. The
  * {@link Repeatable} actions are internal commands for keys of strong buckets, from transactions, restores and change
  * streams.
+ *
+ * <p>A strong key is linearizable: one of its replicas, the <em>proposer</em>, applies each command and has the others
+ * accept the result by Paxos. Every command for the proposer travels as a {@code PutCommand}, even one that only reads.
+ * A <em>dot</em> is the unique id of a version or a lock.
  */
 public sealed interface Action {
     /** Is the same in each attempt of a write, so that a command can safely be sent twice. */
@@ -72,7 +76,8 @@ public sealed interface Action {
     }
 
     /**
-     * Changes an item of a strong table, if a condition holds. The outcome shows the result and not the value.
+     * Changes an item of a DynamoDB table in a strong bucket, if a condition holds. The outcome carries the answer for
+     * the client, such as the old attributes, in place of the stored value.
      *
      * @param write an encoded {@link dev.gramme.model.item.ItemWrite}, which only the proposer decodes
      */
@@ -109,18 +114,25 @@ public sealed interface Action {
     /**
      * Gives a strong key its version from a backup, unless it has a later one.
      *
-     * @param fence the state is not older than this fence ({@link dev.gramme.protocol.core.PurgeFences})
-     * @param isForeign whether the backup is known to be of another cluster
+     * @param fence dates the backup relative to the purges of tombstones. A node that has purged since refuses the
+     *     state, which could bring back a deleted value ({@link dev.gramme.protocol.core.PurgeFences})
+     * @param isForeign whether the backup is known to be of another cluster, so that its Paxos ballots say nothing
+     *     about this key's
      */
     record Restore(VersionSet state, long fence, boolean isForeign) implements Repeatable {}
 
-    /** Changes nothing. The outcome shows the value of a strong key, after the owners have agreed on it. */
+    /**
+     * Reads a strong key through its proposer, as a write that changes nothing. A get falls back to this if the
+     * replicas disagree. The outcome shows the value after they have agreed on it.
+     */
     record Read() implements Repeatable {}
 
     /**
      * Locks a strong key for one attempt of a transaction. The outcome has the lock's dot, and shows the encoded state
      * of the key. That lacks the bytes of a large value unless the {@link Terms} ask for them.
      *
+     * @param transaction the key of the transaction record, a hidden key that will hold the decision to commit
+     * @param attempt the version of that record under which this attempt runs
      * @param waits whether to wait a moment for another lock to go, before the outcome is {@link Failure#LOCKED}
      */
     record Lock(Bytes transaction, Dot attempt, boolean waits) implements Repeatable {}

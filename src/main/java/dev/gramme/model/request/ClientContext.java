@@ -9,8 +9,10 @@ import org.jspecify.annotations.Nullable;
  * opaque token, which {@code protocol.codec.ContextToken} encodes.
  *
  * @param seen the versions that the client has seen
- * @param time the highest hybrid logical time that the client has seen of the key
- * @param fastest the owner that answered the read first; null if unknown
+ * @param time the highest hybrid logical time that the client has seen of the key. Its next write gets a later one,
+ *     whatever the coordinator's clock says
+ * @param fastest the replica that answered the read first, and so is preferred as coordinator of the write; null if
+ *     unknown
  */
 public record ClientContext(
         CausalContext seen, long time, @Nullable NodeId fastest) {

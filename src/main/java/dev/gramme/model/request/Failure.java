@@ -1,6 +1,10 @@
 package dev.gramme.model.request;
 
-/** The reason for which a request failed without effect. The order of the constants is part of the wire format. */
+/**
+ * The reason for which a request failed without effect. The order of the constants is part of the wire format.
+ *
+ * <p>"Since format 7" names the version of the messages between nodes that introduced a constant.
+ */
 public enum Failure {
     /** Fewer nodes can be reached than R or W asks for. */
     UNAVAILABLE,

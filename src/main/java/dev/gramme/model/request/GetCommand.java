@@ -5,7 +5,8 @@ import dev.gramme.model.ring.Key;
 /**
  * A client's read of one key.
  *
- * @param memory is charged for the state that the read finds
+ * @param memory the request's share of the node's heap. It is charged for the values that the read finds, and the read
+ *     fails if they do not fit
  */
 public record GetCommand(Key key, RequestOptions options, Reservation memory) {
     public GetCommand(Key key, RequestOptions options) {

@@ -9,19 +9,23 @@ import org.jspecify.annotations.Nullable;
 
 /** The outcome of a get. */
 public sealed interface GetOutcome {
-    /** The command's {@link Reservation} has no room for the key's state. */
+    /** The request's share of memory, its {@link Reservation}, has no room for the key's versions. */
     Failed NO_MEMORY = new Failed(Failure.OVERLOADED, "other requests in flight leave no memory for this one");
 
     /**
-     * The replies of R replicas, merged and resolved.
+     * The replies of R replicas, merged, and then resolved by the bucket's conflict policy.
      *
-     * @param versions the versions that the context covers, expired values included
+     * @param versions the resolved siblings with their causal context. Expired values are included, so that the
+     *     client's next write replaces them; {@link #visible} leaves them out
      * @param atMillis the wall-clock time of the answer at the node that was asked
      * @param fastest the owner that answered first, as coordinator for the client's next write; null if no owner
      *     answered
      * @param replies the number of replies
-     * @param replicaState the merged states of the replicas, not resolved, for a {@link Renewal}
-     * @param fence the states are not older than this fence
+     * @param replicaState the same siblings as replicas store them, not resolved, for a write that builds on this read,
+     *     such as a {@link Renewal} of the expiry
+     * @param fence dates {@code replicaState} relative to the purges of tombstones in its partition. A write that sends
+     *     the state on carries this number, and replicas that have purged since refuse it, because it could bring back
+     *     a deleted value
      */
     record Read(
             VersionSet versions,
@@ -37,7 +41,8 @@ public sealed interface GetOutcome {
         }
 
         /**
-         * The version on which the owners have agreed. They also decide whether it has expired, so no time is given.
+         * The result in a strong bucket: the version on which the replicas have agreed. They also decide whether it has
+         * expired, so no time is given.
          */
         public static Read ofStrongKey(Version version, int replies) {
             boolean isNeverWritten = version.dot().equals(Register.NEVER_WRITTEN);

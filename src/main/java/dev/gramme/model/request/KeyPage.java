@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One replica's answer to a listing: a page of the names that it holds in one partition and {@link KeyRange}, without
- * deleted and expired ones. The coordinator merges the pages of several replicas into a {@link ListOutcome}.
+ * deleted and expired ones. A name is a key, or a key and a sort key for a <em>record</em>, one of the sorted values
+ * beneath a key. The coordinator merges the pages of several replicas into a {@link ListOutcome}.
  *
  * @param keys in the order of the range, without duplicates
  * @param last the last name that was looked at, if others may follow it; null at the end of the range. Nothing is said
@@ -23,8 +24,8 @@ public record KeyPage(List<ListedKey> keys, @Nullable FullName last) {
     /**
      * @param certain whether all siblings are values ({@link dev.gramme.model.version.Visibility#VISIBLE}); otherwise
      *     only a read tells whether the key is there
-     * @param digest of a record's state; 0 for other keys
-     * @param state of a record, if it was asked for
+     * @param digest a hash of a record's siblings, by which the replicas' answers are compared; 0 for other keys
+     * @param state the siblings of a record, if they were asked for
      */
     public record ListedKey(
             FullName name,

@@ -13,16 +13,17 @@ public sealed interface ListCommand {
     }
 
     /**
-     * Asks all members for the last dot of each of their actors. A background delete uses the answer to tell the
-     * versions that exist now from those that are written later.
+     * Asks all members how far they have numbered their writes: the last <em>dot</em>, or write id, under each identity
+     * that they use. A bulk delete in the background uses the answer to tell the versions that exist now from those
+     * that are written later.
      *
-     * @param partition any; its loop asks the others
+     * @param partition any partition. It only selects the event loop of this node that sends the questions
      */
     record Dots(int partition) implements ListCommand {}
 
     /**
-     * Lists the items of a table that may have expired, without their values. This node's replica alone answers, so the
-     * list may be outdated.
+     * Lists the items of a DynamoDB table that may have expired, without their values. This node's replica alone
+     * answers, so the list may be outdated.
      *
      * @param attribute holds an item's time to live
      */
@@ -44,7 +45,7 @@ public sealed interface ListCommand {
     }
 
     /**
-     * Lists buckets with the estimate of one replica.
+     * Lists the buckets that have keys in the partition, with their sizes as one replica estimates them.
      *
      * @param after the last bucket of the page before; empty at the beginning
      */

@@ -5,12 +5,15 @@ import dev.gramme.model.version.CausalContext;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The outcome of a {@link ListCommand}. */
+/**
+ * The outcome of a {@link ListCommand}: one page of the keys or buckets in a partition, the members' latest writes, or
+ * a failure.
+ */
 public sealed interface ListOutcome {
     /**
      * Keys that a read would find, in the order of the range.
      *
-     * @param last behind this key the next page begins, which may be none of {@code entries}; null at the end of the
+     * @param last the next page begins after this name, which need not be among {@code entries}; null at the end of the
      *     range
      */
     record Keys(List<Entry> entries, @Nullable FullName last) implements ListOutcome {
@@ -24,7 +27,12 @@ public sealed interface ListOutcome {
 
     record Buckets(BucketPage page) implements ListOutcome {}
 
-    /** @param last covers the last dot of each actor of the members that answered, and so all dots before it */
+    /**
+     * Tells a bulk delete which versions existed when it began. Each version is named by a <em>dot</em>: the id under
+     * which its node numbers its writes (an <em>actor</em>), and a counter.
+     *
+     * @param last for each actor of the members that answered, the highest counter that it has used
+     */
     record Dots(CausalContext last) implements ListOutcome {}
 
     record Failed(Failure failure, String detail) implements ListOutcome {}

@@ -9,20 +9,26 @@ import org.jspecify.annotations.Nullable;
 
 /** The outcome of a put. If a write reached fewer than W nodes, it is never reported as not written. */
 public sealed interface PutOutcome {
-    /** The request's {@link Reservation} has no room for the values that the key holds. Nothing was begun. */
+    /**
+     * The request's share of memory, its {@link Reservation}, has no room for the values that the key holds. Nothing
+     * was begun.
+     */
     Failed NO_MEMORY = new Failed(Failure.OVERLOADED, GetOutcome.NO_MEMORY.detail());
 
     /**
      * At least W nodes have written the new version durably.
      *
-     * @param dot of the new version
-     * @param context covers the new version and what it replaced, but not its concurrent siblings
+     * @param dot the unique id of the new version
+     * @param time its hybrid logical time
+     * @param context the client's causal context for its next write. It covers the new version and what it replaced,
+     *     but not its concurrent siblings
      * @param acks the number of nodes that have written it
      * @param hints how many of these keep it as a hint
      * @param siblings how many versions the coordinator holds now, the new one included; expired ones and other deletes
      *     do not count
      * @param expiresMillis the wall-clock time at which the new version expires; 0 for never
-     * @param shown the content of the version, if the {@link Terms} ask for it and it is known; else null
+     * @param shown the content of the version, if a write in a strong bucket has asked for it in its {@link Terms} and
+     *     it is known; else null
      */
     record Written(
             Dot dot,

@@ -1,11 +1,13 @@
 package dev.gramme.model.request;
 
 /**
- * Decides how many values one request reads at the same time. A value's size is unknown until it has been read, so a
- * request begins with a few, and reads many at once only if those were small. Not thread-safe.
+ * Decides how many values a request for many keys, such as a listing, reads at the same time. A value's size is unknown
+ * until it has been read, so a request begins with a few, and reads many at once only if those were small. Not
+ * thread-safe.
  *
- * <p>That is only a guess, because large values may follow small ones. The hard bound is a part of the request's {@link
- * Reservation} that is full at {@link #MAX_BYTES}: the reads beyond it fail with {@link GetOutcome#NO_MEMORY}.
+ * <p>That is only a guess, because large values may follow small ones. The hard bound is enforced elsewhere: the reads
+ * are charged to the request's memory {@link Reservation}, and once they hold {@link #MAX_BYTES}, further ones fail
+ * with {@link GetOutcome#NO_MEMORY}.
  */
 public final class ReadWindow {
     public static final long MAX_BYTES = 4 << 20;

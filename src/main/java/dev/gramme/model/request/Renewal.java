@@ -4,12 +4,14 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.VersionSet;
 
 /**
- * A client's request to renew the expiry of values that it has just read. The versions stay the same, under the same
- * dots; only their expiry moves, and only to a later time. So a renewal needs no owner as coordinator. A write or
- * delete that has replaced a version meanwhile covers its dot, and with it the renewal.
+ * A client's request to renew the expiry of values that it has just read. The versions stay the same, and keep their
+ * ids (dots); only their expiry moves, and only to a later time. Since no version is created, any node can coordinate a
+ * renewal. A write or delete that has replaced a version meanwhile also replaces its renewed copy.
  *
- * @param replicaState the states that the read replicas hold, expired versions included
- * @param fence the states are not older than this fence ({@link dev.gramme.protocol.core.PurgeFences})
+ * @param replicaState the merged siblings that the read has found, expired ones included. The renewal writes them back
+ *     with the new expiry
+ * @param fence dates the read relative to the purges of tombstones. A replica that has purged since refuses the
+ *     renewal, which could bring back a deleted value ({@link dev.gramme.protocol.core.PurgeFences})
  * @param options their time to live is the new one of the values
  */
 public record Renewal(Key key, VersionSet replicaState, long fence, RequestOptions options) implements ClientWrite {

@@ -2,11 +2,14 @@ package dev.gramme.model.request;
 
 /**
  * Accounts for the memory that one request holds at the node that received it, so that concurrent requests for large
- * values can't exhaust the heap. The HTTP layer implements it. It travels with the request's commands, and whichever
- * loop reads a value reserves its size before keeping it. Several loops may use it at once.
+ * values can't exhaust the heap. The HTTP layer implements it. It travels with the request's commands, and whichever of
+ * the node's event loops reads a value reserves its size before keeping it. Thread-safe, because several may do so at
+ * once.
  */
 public interface Reservation {
-    /** For a node's own work, which has other bounds. It grants everything, and so do its parts. */
+    /**
+     * For a node's internal requests, whose memory is limited in other ways. It grants everything, and so do its parts.
+     */
     Reservation UNCOUNTED = new Reservation() {
         @Override
         public boolean take(long sizeBytes) {

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * written in between.
  *
  * @param command as the client sent it
- * @param dot the dot of the version that the first attempt wrote
+ * @param dot the unique id of the version that the first attempt wrote
  * @param time the highest hybrid logical time that the client has seen after the answer
  * @param context the causal context of the client after the answer
  * @param expiresMillis when the version expires; 0 if it never does, or if that is no longer known
@@ -30,7 +30,8 @@ public record RetriedWrite(PutCommand command, Dot dot, long time, CausalContext
     }
 
     /**
-     * Looks for an earlier attempt of a write whose key {@linkplain #isKeyReused is its own}.
+     * Looks for an earlier attempt with the command's idempotency key, among the siblings that the read has found and
+     * the writes that they have replaced. The caller must have ruled out {@link #isKeyReused}.
      *
      * @return null if there is none
      */

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The conditions of a write in a strong bucket, and whether it returns the new value. {@code match} and
  * {@code noneMatch} are HTTP's {@code If-Match} and {@code If-None-Match}, where the ETag of a value stands for its
- * dot. They are checked atomically with the write.
+ * <em>dot</em>, the unique id of the write that made it. They are checked atomically with the write.
  *
  * @param isShown whether the outcome has the value that the command has written
  * @param match the key must have one of these values; null for no such condition
@@ -26,7 +26,12 @@ public record Terms(
                 : new Terms(false, new Tags(false, List.of(value)), null);
     }
 
-    /** Returns the condition that does not hold for the key's current version; empty if all hold. */
+    /**
+     * Returns a message for the client about the condition that the key's current version fails; empty if all hold.
+     *
+     * @param seen the causal context that the client has sent. Unless it is empty, it is a third condition: it must
+     *     include the current version
+     */
     public String objection(Version current, CausalContext seen) {
         boolean hasValue = !current.content().tombstone();
         if (match != null && !(hasValue && match.names(current.dot()))) {

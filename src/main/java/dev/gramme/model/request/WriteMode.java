@@ -3,9 +3,9 @@ package dev.gramme.model.request;
 import dev.gramme.model.version.VersionSet;
 
 /**
- * Says which state of its key a {@link PutCommand} is applied to: the coordinator's own ({@link Direct}), that merged
- * with the result of a read ({@link AfterRead}), or in a strong bucket the one that the owners have agreed on
- * ({@link Terms}).
+ * Says which state (set of siblings) of its key a {@link PutCommand} is applied to: the coordinator's own
+ * ({@link Direct}), that merged with the result of a read ({@link AfterRead}), or in a strong bucket the one that the
+ * replicas have agreed on ({@link Terms}, which also holds the write's conditions).
  */
 public sealed interface WriteMode permits WriteMode.Direct, WriteMode.AfterRead, Terms {
     WriteMode DIRECT = new Direct();
@@ -18,7 +18,8 @@ public sealed interface WriteMode permits WriteMode.Direct, WriteMode.AfterRead,
      * it replaces.
      *
      * @param state the merged states of R replicas
-     * @param fence the state is not older than this fence ({@link dev.gramme.protocol.core.PurgeFences})
+     * @param fence dates the read relative to the purges of tombstones. A node that has purged since refuses the state,
+     *     which could bring back a deleted value ({@link dev.gramme.protocol.core.PurgeFences})
      */
     record AfterRead(VersionSet state, long fence) implements WriteMode {}
 }

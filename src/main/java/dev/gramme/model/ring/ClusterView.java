@@ -15,11 +15,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * The cluster as one node sees it at one moment: the rings ({@link Topology}), which members are up, and which message
  * formats they understand. Coordinators get their preference lists from {@link #forReads} and {@link #forWrites}. A
- * view is an immutable snapshot that all loops of the node share, and is replaced when anything changes.
+ * view is an immutable snapshot that all event loops (threads) of the node share, and is replaced when anything
+ * changes.
  *
  * <p>A view also caches the preference lists, because it lives for many requests. Each list is computed when it is
  * first needed. Two loops may compute the same one at once; both results are equal, so it does not matter which one
  * stays.
+ *
+ * <p>There is one ring, the <em>settled</em> one, except during a membership change. Then there is also a proposed
+ * ring: writes go to the <em>owners</em> (replicas) in both, and reads to those in one. A <em>suspect</em> is a member
+ * that has missed a ping but is not yet declared down. A <em>site</em> is a data centre, and a <em>local quorum</em> a
+ * majority of a key's owners in one site. A <em>format</em> is a version of the messages between nodes.
  */
 public final class ClusterView {
     private final Topology topology;
@@ -159,7 +165,7 @@ public final class ClusterView {
      * Whether the ring that reads use may be the cluster's current one: a majority of its members, this node included,
      * has used it since this node started, and no member has reported a later one. A node that was away may have been
      * removed, alone or with others, and other nodes may own its partitions. Until it knows better, it coordinates no
-     * strict request.
+     * request with a strict quorum, in which only owners count.
      */
     public boolean isCurrent() {
         return current;
@@ -190,7 +196,10 @@ public final class ClusterView {
         return runIds;
     }
 
-    /** Returns the id of the current run of {@code node}; 0 if this node has not heard of it since it started. */
+    /**
+     * Returns the id of the current run of {@code node}, which changes with each restart; 0 if this node has not heard
+     * of it since it started.
+     */
     public long runId(NodeId node) {
         return runIds.getOrDefault(node, 0L);
     }
@@ -251,8 +260,8 @@ public final class ClusterView {
      * Returns the owners from which this node, {@code self}, copies a partition that it receives: {@link
      * Topology#sources}, and before them the owners that it replaces in its own site.
      *
-     * <p>Its predecessor may be in another site, and lack a write that a local quorum of this site has acknowledged. If
-     * the site gains more places than it gives up, all its old owners are sources.
+     * <p>The owner whose place it takes may be in another site, and lack a write that a local quorum of this site has
+     * acknowledged. If the site gains more places than it gives up, all its old owners are sources.
      */
     public List<NodeId> sources(int partition, NodeId self) {
         List<NodeId> sources = topology.sources(partition, self);

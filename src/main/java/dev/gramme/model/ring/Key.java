@@ -14,11 +14,12 @@ import org.jspecify.annotations.Nullable;
  * everywhere.
  *
  * <p>A record lies in the partition of its first part, so all records of a key have the same owners. Its place within
- * the partition comes from both parts. So a million records spread over all leaves, and an exchange that finds one of
- * them different compares a few hundred.
+ * the partition comes from both parts. So a million records spread over all leaves, and anti-entropy, when it finds one
+ * of them different, has to compare only a few hundred.
  *
- * <p>That token depends on Q. So messages and files write a record's bucket with a slash and Q behind it, and both
- * parts {@linkplain FullName#joined joined} as its name. They treat it like any other key.
+ * <p>A record's token thus depends on Q, the number of partitions. So messages and files write a record's bucket with a
+ * slash and Q behind it, as in {@code orders/256}, and both parts {@linkplain FullName#joined joined} as its name. They
+ * treat it like any other key.
  */
 public final class Key implements Comparable<Key> {
     /** The order of listings. */

@@ -7,7 +7,10 @@ package dev.gramme.model.ring;
  * @param writable whether the member's disk accepts writes. If not, reads still go to it, and fallbacks take its writes
  */
 public record Liveness(State state, boolean writable) {
-    /** The states of SWIM. Requests ask a suspect last, and a member that is down not at all. */
+    /**
+     * The states of the SWIM failure detector. A suspect has missed a ping, and still has time to refute the suspicion.
+     * Requests ask a suspect last, and a member that is down not at all.
+     */
     public enum State {
         UP,
         SUSPECT,

@@ -11,7 +11,10 @@ public record NodeId(String name) implements Comparable<NodeId> {
 
     private static final String NO_NAME = "\1";
 
-    /** Stands where a file has room for a node and needs none. It comes before all other ids. */
+    /**
+     * A placeholder for file formats that have a field for a node id where no node is meant. It comes before all other
+     * ids.
+     */
     public static final NodeId NOBODY = new NodeId(NO_NAME);
 
     public NodeId {

@@ -7,6 +7,9 @@ package dev.gramme.model.ring;
  * the phases next to it.
  *
  * <p>The order of the constants is part of the wire format.
+ *
+ * <p>When nodes join or leave, the cluster moves from the <em>settled</em> ring to a <em>proposed</em> one, which gives
+ * some partitions other <em>owners</em> (replicas). It keeps serving requests while the new owners copy their data.
  */
 public enum Phase {
     /**

@@ -6,11 +6,11 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The nodes to ask for a partition, annotated as in Riak's {@code riak_core_apl}: first the owners that are up, called
- * primaries, then a fallback for each owner that is down.
+ * The nodes to ask for a partition, annotated as in Riak's {@code riak_core_apl}: first the <em>owners</em> (the N
+ * nodes that the ring assigns to it) that are up, called primaries, then a fallback for each owner that is down.
  *
- * @param entries different nodes that can be reached, primaries first; at most N, or during a transition as many as
- *     there are owners in both rings
+ * @param entries different nodes that can be reached, primaries first; at most N, or during a membership change as many
+ *     as there are owners in the old and the new ring together
  * @param spare more healthy nodes, clockwise, to use when an entry fails
  * @param missing the owners that are down; each has a fallback if there are enough healthy nodes
  */

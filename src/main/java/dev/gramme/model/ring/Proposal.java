@@ -12,14 +12,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>If a member dies permanently when the change can't be withdrawn any more, it is excluded from the change: see
  * {@link #without}. It is still the same change, and exclusions of two copies are combined, so they only grow. But the
- * id changes. So a member that reports its phase under the new id is known to ignore the excluded ones.
+ * id changes. Members report their progress together with that id, so one that reports the new id is known to ignore
+ * the excluded ones.
  *
  * @param number higher than any that its proposer had seen
  * @param proposer the node at which it was committed
- * @param base the version of the settled ring that it changes
+ * @param base the version of the ring in use, which it changes
  * @param target the proposed ring, of version {@code base + 1}; null for the withdrawal of an earlier proposal
- * @param excluded members that an operator has declared permanently gone (removed by force, or replaced). Nobody waits
- *     for them, and their messages are ignored
+ * @param excluded members that an operator has declared permanently gone (removed by force, or replaced by another
+ *     node). Nobody waits for them, and their messages are ignored
  */
 public record Proposal(
         long number, NodeId proposer, long base, @Nullable Ring target, SortedSet<NodeId> excluded)

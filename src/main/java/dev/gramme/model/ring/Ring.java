@@ -167,9 +167,9 @@ public final class Ring {
     }
 
     /**
-     * Identifies the cluster whose first ring this is. All later rings of the cluster keep this number, and another
-     * cluster hardly ever has the same. Nodes that start with the same list of members compute the same number. It is
-     * never 0, which means "not known".
+     * Returns the <em>lineage</em> of a cluster that begins with this ring: a number that identifies the cluster. Its
+     * nodes keep the number through all later rings, and another cluster hardly ever has the same. Nodes that start
+     * with the same list of members compute the same number. It is never 0, which means "not known".
      */
     public long lineageIfFirst() {
         return hash == 0 ? 1 : hash;

@@ -6,8 +6,8 @@ import java.util.stream.Stream;
 
 /**
  * Lists the replicas that must be copied to get from one ring to another: each partition with each node that owns it in
- * {@code to} but not in {@code from}. The plan of a membership change is based on it. The static methods tell whether a
- * change upsets the majorities of a partition.
+ * {@code to} but not in {@code from}. The plan of a membership change is based on it. {@link #regroups} tells whether a
+ * change could let a majority of a partition's new owners miss a write that a majority of the old ones has.
  *
  * @param gained in order of partition; unmodifiable
  */
@@ -38,8 +38,8 @@ public record RingDiff(Ring from, Ring to, List<Gain> gained) {
     }
 
     /**
-     * Returns the sum of what the nodes gain: no ring with these shares moves less. If zones must be kept apart, a
-     * place can't always go directly to a node that gains one, and the true minimum may be higher.
+     * Returns a lower bound for the number of replicas to copy: the sum of how many more partitions each node owns than
+     * before. The true minimum may be higher, because the replicas of a partition must stay in different zones.
      */
     public int leastPossible() {
         return to.memberIds().stream()
@@ -47,7 +47,11 @@ public record RingDiff(Ring from, Ring to, List<Gain> gained) {
                 .sum();
     }
 
-    /** See {@link Topology#regroups}. */
+    /**
+     * Whether the partition gets fewer owners, loses several owners in a zone that keeps some, or has an owner that
+     * changes its zone. An old majority may then be a minority of the new owners: four of six can become one of three.
+     * So all new owners must copy the partition, even those that had it ({@link Topology#regroups}).
+     */
     public static boolean regroups(Ring before, Ring after, int partition) {
         return shrinks(before, after, partition)
                 || Stream.concat(before.owners(partition).stream(), after.owners(partition).stream())

@@ -1,7 +1,7 @@
 package dev.gramme.model.ring;
 
 /**
- * A member of the ring, as the claim sees it.
+ * A member of the ring, with the properties that decide which partitions it is assigned.
  *
  * @param zone its failure domain, such as a rack or an availability zone
  * @param weight its capacity relative to the other members, 1 to 1000

@@ -11,11 +11,17 @@ import java.util.TreeMap;
  * The data centres of a cluster, as one node sees them (DeCandia et al. 2007, 4.6). If zones are far apart, each zone
  * is a site. Otherwise all nodes are in {@linkplain #ONE one site}, whatever their zones.
  *
+ * <p>A <em>zone</em> is the failure domain that an operator gives each node, such as a rack or a data centre. A node is
+ * <em>near</em> if it is in this node's site. A <em>local quorum</em> is a majority of those of a key's replicas, or
+ * owners, that are near.
+ *
  * @param zone this node's zone
- * @param roundTripMillis how long a message to another site and its answer take; 0 if there is only one site
- * @param zones the zone of each member of either ring, by the ring that reads use if they differ; must not be modified
- * @param isConfirmed whether a majority of this site's members has confirmed the ring: see {@link
- *     ClusterView#isCurrentInSite}
+ * @param roundTripMillis how long a message to another site and its answer take, as configured; 0 declares that there
+ *     is only one site
+ * @param zones the zone of each member. During a membership change, this includes the members of the old and the new
+ *     ring, and if the two disagree, the ring that reads use counts. Must not be modified
+ * @param isConfirmed whether a majority of this site's members is known to use the same ring as this node, so that it
+ *     may coordinate local quorums even while the other sites are cut off ({@link ClusterView#isCurrentInSite})
  */
 public record Sites(String zone, int roundTripMillis, SortedMap<NodeId, String> zones, boolean isConfirmed) {
 
@@ -37,6 +43,7 @@ public record Sites(String zone, int roundTripMillis, SortedMap<NodeId, String> 
         return areApart() ? new Sites(zone, roundTripMillis, zones, whether) : this;
     }
 
+    /** Whether the zones are separate sites. */
     public boolean areApart() {
         return roundTripMillis > 0;
     }
@@ -45,6 +52,7 @@ public record Sites(String zone, int roundTripMillis, SortedMap<NodeId, String> 
         return !areApart() || zone.equals(zones.get(node));
     }
 
+    /** Whether two nodes are in the same site. */
     public boolean areTogether(NodeId one, NodeId other) {
         return !areApart() || Objects.equals(zones.get(one), zones.get(other));
     }

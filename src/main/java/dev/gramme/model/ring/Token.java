@@ -30,7 +30,7 @@ public record Token(long high, long low) {
 
     /**
      * Scales this token into the partition of {@code other}: a token a third of the way around the ring lands a third
-     * of the way into that partition.
+     * of the way into that partition. This spreads the sorted records of a key over the key's own partition.
      */
     Token inPartitionOf(Token other, int partitions) {
         long partition = other.partition(partitions);

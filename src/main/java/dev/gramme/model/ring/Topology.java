@@ -17,9 +17,14 @@ import org.jspecify.annotations.Nullable;
  * Phase#READY}, and the new owners from then on. Both kinds of reads find what writes in both phases have stored, so no
  * acknowledged write is unreadable at any moment.
  *
- * @param epoch counts the topologies that this node has used since its start, so that a loop can report how far it has
- *     got
- * @param proposal null outside a transition; a withdrawal is not a proposal here
+ * <p>A ring lists the <em>owners</em>, or replicas, of each partition. The members pass through four phases together:
+ * {@code PREPARED} (writes go to both rings), {@code RECEIVED} (the member has copied its new partitions),
+ * {@code LOCKED} (it no longer gives up this proposal on its own), and {@code READY} (reads go to the new ring). A
+ * member is <em>excluded</em> if an operator has declared it permanently gone, so that nobody waits for it.
+ *
+ * @param epoch counts the topologies that this node has used since its start, so that each of the node's event loops
+ *     can report which one it has switched to
+ * @param proposal null outside a transition, also after a proposal was withdrawn
  * @param phase this node's phase in the transition; null if there is none
  * @param transferring whether all members that the proposal needs are prepared, so that this node may fetch the
  *     partitions that it {@linkplain #receives receives}

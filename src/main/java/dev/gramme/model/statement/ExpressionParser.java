@@ -14,7 +14,8 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
- * Reads the conditions and assignments of a statement.
+ * Parses the conditions and assignments of a PartiQL statement into the same syntax trees as DynamoDB's expressions.
+ * Syntax errors throw at once; other errors are noted in {@code checks}, and reported after the whole statement.
  *
  * <pre>
  * condition   = conjunction { OR conjunction }

@@ -10,9 +10,12 @@ import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Splits a statement into tokens, and hands them out in order. A quoted token keeps its quotes. */
+/** Splits a PartiQL statement into tokens, and hands them out in order. A quoted token keeps its quotes. */
 final class Lexer {
-    /** Keeps the recursion within the stack of an event loop, and within what a classic expression may have. */
+    /**
+     * Keeps the recursion within the stack of an event loop, and within what an expression of DynamoDB's other
+     * operations may have.
+     */
     private static final int MAX_NESTING = 100;
 
     private static final Pattern UNQUOTED = Pattern.compile(

@@ -18,10 +18,12 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides how a PartiQL SELECT reads its table. If every {@linkplain Branches alternative} of the WHERE clause fixes
- * the partition key, the plan is a list of queries, arranged to satisfy ORDER BY. Otherwise it is a scan.
+ * Decides how a PartiQL SELECT reads its table. The WHERE clause is expanded into alternatives, or {@linkplain Branches
+ * branches}, each a map from key attributes to their tests. If every branch fixes the partition key, the plan is a list
+ * of queries, arranged to satisfy ORDER BY. Otherwise it is a scan.
  *
- * @param queries in the order of their items, and without common ones; empty for a scan
+ * @param queries in the order in which their items are returned; no two find the same item. Empty for a scan
+ * @param backwards whether each query reads its sort keys in descending order
  */
 public record SelectPlan(List<KeyCondition> queries, boolean backwards) {
     /** @param key of the table or of the index that is read */
@@ -72,7 +74,9 @@ public record SelectPlan(List<KeyCondition> queries, boolean backwards) {
     }
 
     /**
-     * Sorts branches that agree before a position by their values there. If some have none, one query covers them all.
+     * Turns branches that fix the same values for the key's attributes before {@code position} into queries that do not
+     * overlap. If all have an equality at that position too, they are grouped and sorted by its value. Otherwise a
+     * single query covers them all.
      */
     private static List<KeyCondition> disjoint(
             List<Map<String, Condition.Test>> branches, KeySchema key, int position, IntPredicate descends) {
@@ -119,7 +123,10 @@ public record SelectPlan(List<KeyCondition> queries, boolean backwards) {
                         && valueAt(position, branch, key).equals(valueAt(position, branches.getFirst(), key)));
     }
 
-    /** Returns the queries from the one that has found this key on; none if no query has. */
+    /**
+     * Returns the queries that remain after a page that ended with {@code lastKey}, beginning with the one that matches
+     * that key. Returns all of them for null, and none if no query matches.
+     */
     public List<KeyCondition> from(@Nullable Item lastKey) {
         return queries.stream()
                 .dropWhile(query -> lastKey != null && !query.whole().holdsFor(lastKey))

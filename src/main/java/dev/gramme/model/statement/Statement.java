@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A parsed PartiQL statement, with its parameters filled in. {@link Change} is an UPDATE. The front end executes each
- * kind with the corresponding classic operation.
+ * kind with the corresponding operation of DynamoDB's API, such as Query or UpdateItem.
  */
 public sealed interface Statement {
     int MAX_CHARACTERS = 8_192;

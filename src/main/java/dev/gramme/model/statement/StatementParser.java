@@ -17,7 +17,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * Reads one statement by recursive descent.
+ * Parses one statement of PartiQL, DynamoDB's dialect of SQL, by recursive descent.
  *
  * <pre>
  * SELECT ( "*" | paths ) FROM name [ "." name ] [ WHERE condition ] [ ORDER BY name [ ASC | DESC ], ... ]

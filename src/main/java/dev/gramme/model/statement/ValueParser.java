@@ -14,7 +14,8 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
- * Reads literals and parameters.
+ * Parses the literals of a PartiQL statement into DynamoDB values. Each {@code ?} stands for the next of the request's
+ * parameters, and double angle brackets enclose a set, which PartiQL calls a bag.
  *
  * <pre>
  * value  = 'text' | [ sign ] number | TRUE | FALSE | NULL | "?"

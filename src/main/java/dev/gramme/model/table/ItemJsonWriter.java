@@ -11,9 +11,9 @@ import java.util.Map;
  * take 20 times as much memory.
  */
 enum ItemJsonWriter {
-    /** See {@link WireItems}. */
+    /** As DynamoDB's API has it: numbers are strings, and bytes are Base64. See {@link WireItems}. */
     WIRE,
-    /** See {@link StoredItems}. */
+    /** As buckets hold it: a single number is a JSON number, and bytes are hexadecimal. See {@link StoredItems}. */
     STORED;
 
     /** @param isTyped whether the value stands in an object that names its type */

@@ -26,7 +26,7 @@ public final class RequestJson {
     /** The body of a BatchWriteItem, as at AWS. */
     public static final int MAX_BYTES = 16 << 20;
 
-    /** The largest item with its JSON written out, and the largest placeholders. */
+    /** Enough for the JSON of the largest item, together with the largest ExpressionAttributeValues. */
     private static final int MAX_ITEM_REQUEST_BYTES = 8 << 20;
 
     private static final int MAX_TABLE_REQUEST_BYTES = 1 << 20;
@@ -45,7 +45,10 @@ public final class RequestJson {
     /** Attributes and entries of parameters also become entries of maps, paths and actions. */
     private static final int MEMBER_WEIGHT = 400;
 
-    /** Three times what an item may have, so that its own check can report a mistake. */
+    /**
+     * Each level of an item takes two of JSON. This is three times what an item may have, so that the item's own check
+     * can report a mistake.
+     */
     private static final int MAX_DEPTH = 6 * Item.MAX_DEPTH;
 
     private static final int DEPTH_OF_PUT_REQUEST = 4;

@@ -25,11 +25,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and writes items as buckets hold them. That is DynamoDB's JSON with two changes, so that indexes order all keys
- * correctly and documents can count: a single number is a JSON number, and bytes are hexadecimal.
+ * Reads and writes items as buckets hold them. That is DynamoDB's typed JSON, such as <code>{"id":{"S":"a"}}</code>,
+ * with two changes, so that indexes order all keys correctly and numbers can be incremented: a single number is a JSON
+ * number, and bytes are hexadecimal.
  *
- * <p>Concurrent changes of a document may leave an attribute with several types, or with none. Reading takes the first
- * type that has a value, and leaves out what it can't understand.
+ * <p>In a table whose items are CRDT documents, concurrent changes may leave an attribute with several types, or with
+ * none. Reading takes the first type that has a value, and leaves out what it can't understand.
  */
 public final class StoredItems {
     public static final String CONTENT_TYPE = "application/json";

@@ -21,8 +21,8 @@ import java.util.stream.Stream;
 
 /**
  * Maps DynamoDB tables to the buckets that store them. A bucket is named {@code dynamodb.NAME.HASH.NUMBER}, followed by
- * {@code s} for a strong table or {@code w} for an always-writable one. A long table name is truncated, and the hash is
- * that of the whole name.
+ * {@code s} for a strong table or {@code w} for an always-writable one, whose items are CRDT documents. A long table
+ * name is truncated, and the hash is that of the whole name.
  *
  * <p>Each new table of the same name gets a higher number, and thus an empty bucket. The items of a deleted table are
  * removed by a background delete, which is called <em>emptying</em> here.
@@ -35,7 +35,9 @@ public final class TableBuckets {
     private static final Pattern HASH = Pattern.compile("\\.[0-9a-f]{16}\\.");
     private static final Pattern OF_TABLE = Pattern.compile("dynamodb\\..{3,28}\\.[0-9a-f]{16}\\.[^.]*");
 
-    /** The end of a name. Its first digit leaves room for later tables. */
+    /**
+     * The number at the end of a bucket's name, in base 36. It can't begin with z, so that a higher one always exists.
+     */
     private static final Pattern NUMBER = Pattern.compile(".*\\.([0-9a-y][0-9a-z]{5})[sw]");
 
     private static final int RADIX = 36;

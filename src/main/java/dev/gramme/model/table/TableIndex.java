@@ -9,7 +9,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A secondary index of a table. The bucket has an index of the same attributes.
+ * A secondary index of a DynamoDB table. It is implemented by an ordinary index of the bucket that stores the table
+ * ({@link #inBucket}), whose fields point into the items' typed JSON, such as {@code /customer/S}.
  *
  * @param projected the attributes that a query returns, keys included; null for all
  */
@@ -29,7 +30,10 @@ public record TableIndex(
         return new TableIndex(description.path("IndexName").asText(), isGlobal, key, isAll ? null : projected);
     }
 
-    /** Returns the bucket's index, as it is asked for. Its name is a hash, because DynamoDB allows longer ones. */
+    /**
+     * Returns the definition of the bucket's index, not yet built. Its name is a hash, because DynamoDB allows longer
+     * ones.
+     */
     public Index inBucket() {
         return Index.of(
                 TableBuckets.hash(name),

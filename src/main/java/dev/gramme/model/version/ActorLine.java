@@ -1,8 +1,10 @@
 package dev.gramme.model.version;
 
 /**
- * Chooses a node's next actor id (see {@link Dot}) so that the ids show which actors belong to the same node, and which
- * of them came first. Background deletes use that to tell old versions from new ones.
+ * Chooses a node's next <em>actor</em>, the 64-bit identity under which it numbers its writes. An actor and a counter
+ * make the {@link Dot} that names a write, and a node needs a new actor whenever it may have forgotten writes. The ids
+ * are chosen so that they show which actors belong to the same node, and which came first. A bulk delete in the
+ * background uses that to spare the versions that were written after it began.
  *
  * <p>A node that can't continue with its last actor when it starts takes a random id. If it needs another actor while
  * it runs, it takes a slightly higher one. Two random 64-bit ids are hardly ever that close.

@@ -8,14 +8,17 @@ import java.util.List;
  * {@link VersionSet#resolve}. The context still covers a dropped version, so a merge does not bring it back. A
  * <em>write</em> here is all versions with one idempotency key: a retry may have created several.
  *
- * <p><b>Siblings are kept.</b> A version is dropped if its write is known to be replaced, unless it is the last one.
- * Two versions of one write both stay until the write is replaced. So a version that a state has seen and no longer
- * holds was replaced, and {@link VersionSet#mergeAndRemember} may remember it.
+ * <p>A <em>state</em> is all that a replica holds of a key: the siblings, the causal context of all versions that it
+ * has seen, and a list of the writes that were recently replaced. A <em>dot</em> is the unique id of a version.
  *
- * <p><b>The last write wins.</b> Only the latest version stays. The other writes are remembered as replaced, so a retry
- * creates no new version and undoes nothing. The entry contains only the time and dot of the dropped version, so that
- * replicas that merge in different orders end with equal states. A version still counts if its write is known to be
- * replaced: it may have overridden others, which would be lost with it.
+ * <p><b>If the bucket keeps siblings:</b> A version is dropped if its write is known to be replaced, unless it is the
+ * last one. Two versions of one write both stay until the write is replaced. So a version that a state has seen and no
+ * longer holds was replaced, and {@link VersionSet#mergeAndRemember} may remember it.
+ *
+ * <p><b>If the last write wins:</b> Only the latest version stays. The other writes are remembered as replaced, so a
+ * retry creates no new version and undoes nothing. The entry contains only the time and dot of the dropped version, so
+ * that replicas that merge in different orders end with equal states. A version still counts if its write is known to
+ * be replaced: it may have overridden others, which would be lost with it.
  *
  * <p>Replicas that drop versions at different times still converge under {@link VersionSet#merge}, and never drop each
  * other's last version. If the last write wins, every dropped version was overridden by a later one, and {@link
@@ -58,6 +61,7 @@ final class ConflictRules {
         return kept.isEmpty() ? state : with(state, kept);
     }
 
+    /** Keeps only the latest version of each write, so that readers do not see a retry as a sibling. */
     static VersionSet dropOlderRetries(VersionSet state) {
         if (state.siblings().size() < 2) {
             return state;

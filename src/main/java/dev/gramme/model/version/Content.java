@@ -10,8 +10,8 @@ import java.util.TreeMap;
 /**
  * The content of a client's write: a value with its type and metadata, or a delete.
  *
- * @param tombstone whether this is a delete; then the value is empty, unless the key held a document. That of a deleted
- *     document is what the delete has seen
+ * @param tombstone whether this is a delete; then the value is empty, unless the key held a CRDT document. Such a
+ *     tombstone keeps the document's history as its value, so that it can be merged with concurrent changes
  * @param contentType as the client sent it; empty for a tombstone without a value
  * @param metadata the user's metadata, with names in lower case; unmodifiable
  * @param idempotencyKey at most {@link #MAX_IDEMPOTENCY_KEY_BYTES}; empty if the client sent none

@@ -5,8 +5,8 @@ package dev.gramme.model.version;
  * (node, counter) pair that a coordinator puts into a vector clock in Dynamo, but is kept apart from the
  * {@link CausalContext} of earlier writes. No dot is ever given to two writes.
  *
- * @param actor a random 64-bit id; a node takes a new one when it may have forgotten writes (see the package
- *     description)
+ * @param actor the identity under which a node numbers its writes: a random 64-bit id. A node takes a new one when it
+ *     may have forgotten some of its writes, as after a crash
  * @param counter from 1, one sequence per actor over all keys
  */
 public record Dot(long actor, long counter) implements Comparable<Dot> {

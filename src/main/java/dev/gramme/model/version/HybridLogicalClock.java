@@ -2,7 +2,9 @@ package dev.gramme.model.version;
 
 /**
  * A hybrid logical clock (Kulkarni et al. 2014, "Logical Physical Clocks"). A reading is one comparable long: 48 bits
- * of wall-clock milliseconds and 16 bits of a logical counter. Not thread-safe; each loop has its own.
+ * of wall-clock milliseconds and 16 bits of a logical counter. It follows the wall clock, but never goes back, and
+ * stays ahead of the readings that it has seen from other nodes. Not thread-safe; each of a node's event loops has its
+ * own.
  */
 public final class HybridLogicalClock {
     /**

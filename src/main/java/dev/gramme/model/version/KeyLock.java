@@ -4,8 +4,13 @@ package dev.gramme.model.version;
  * The lock that a transaction holds on a key of a strong bucket, stored in the key's {@link Register}. It does not
  * contain the new value, which arrives when the lock is released. See the package {@code protocol.transaction}.
  *
- * @param transaction the name of the transaction's record
- * @param attempt the version of that record under which the lock was taken
- * @param dot names this lock and no other, and then the version that its release writes
+ * <p>A transaction first creates a <em>transaction record</em>, a key in a hidden bucket. It then locks its keys,
+ * commits by writing its decision to that record, and releases each lock with the new value. If its coordinator fails,
+ * the lock tells other nodes where to look up the outcome.
+ *
+ * @param transaction the key of the transaction record
+ * @param attempt the id of the version of that record under which the lock was taken. An aborted transaction may try
+ *     again under another version
+ * @param dot the unique id of this lock. The value that the release writes gets it as the id of its version
  */
 public record KeyLock(Bytes transaction, Dot attempt, Dot dot) {}

@@ -1,7 +1,8 @@
 package dev.gramme.model.version;
 
 /**
- * The current time. The pure packages get it as an argument and never read a clock.
+ * The current time. The protocol code gets it as an argument and never reads a clock, so that the simulator can control
+ * time.
  *
  * @param nanos monotonic, for measuring time spans; the zero has no meaning
  * @param wallMillis since the epoch, for {@link HybridLogicalClock} and for expiry; it may jump

@@ -19,7 +19,10 @@ public final class OrderedNumbers {
 
     private OrderedNumbers() {}
 
-    /** Returns the sign, the exponent and the digits; for a negative number the last two inverted. */
+    /**
+     * Returns the sign (1 byte), the decimal exponent (4 bytes), the digits in ASCII, and a dot. For a negative number,
+     * all bits after the sign are inverted, so that a larger magnitude sorts first.
+     */
     public static Bytes of(BigDecimal any) {
         if (any.signum() == 0) {
             return Bytes.of(new byte[] {ZERO});

@@ -10,11 +10,17 @@ import org.jspecify.annotations.Nullable;
  * accepted version, so that replication and repair carry it like any other state ({@link #merge}). The package
  * {@code protocol.strong} has the protocol.
  *
+ * <p>A <em>state</em> is all that one replica, or owner, holds of the key. The owner that carries out a write, the
+ * <em>proposer</em>, picks a ballot, gets a majority to promise to accept no lower one, and then asks them to accept
+ * the new state. A promise for a key without a state is stored with a placeholder tombstone.
+ *
  * @param accepted the ballot at which the state was proposed; {@link Ballot#NONE} if there is only a promise
  * @param promised the owner accepts no lower ballot; at least {@code accepted}
- * @param requests the encoded recent requests of the key. They belong to the accepted state, as its version does
+ * @param requests the idempotency keys and results of the key's recent requests, encoded, so that a retry gets the same
+ *     result. They belong to the accepted state, as its version does
  * @param lock null unless a transaction holds the key. It belongs to the accepted state too
- * @param changes the encoded changes that the bucket's history may still lack; empty if it has no history
+ * @param changes the encoded writes that the bucket's change stream may not have published yet; empty unless the bucket
+ *     has a stream with old and new values
  */
 public record Register(
         Ballot accepted,

@@ -5,9 +5,10 @@ package dev.gramme.model.version;
  * arrives late, the entry identifies it, so that it does not bring the old value back as a sibling.
  *
  * @param keyHash the {@linkplain #hash hash} of its idempotency key
- * @param time of the version that replaced it, or a later one. If a later write won, it is before that write's:
- *     its own ({@link ConflictRules}), or one just before ({@link VersionSet#rememberingOverridden}). {@link
- *     ReplacedWrites} forgets the entries with the earliest times
+ * @param time when it was replaced, by the hybrid logical clock; {@link ReplacedWrites} forgets the earliest entries
+ *     first. Usually this is the time of the replacing version, or a later one. For a write that lost under
+ *     last-write-wins, it is the write's own time ({@link ConflictRules}), or the time just before the winner's
+ *     ({@link VersionSet#rememberingOverridden})
  * @param dot of the replaced version
  * @param valueDigest of the value that it wrote; 0 if unknown, because a member with an older version remembered the
  *     write

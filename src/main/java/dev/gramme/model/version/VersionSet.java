@@ -11,8 +11,9 @@ import org.jspecify.annotations.Nullable;
  * and the writes that were recently replaced. This is the dotted version vector set that takes the place of Dynamo's
  * list of versions with vector clocks. Replicas store it and send it to each other. Immutable.
  *
- * <p>A dot that the context covers, but that no sibling has, belongs to a replaced version. The main operations follow
- * from that:
+ * <p>Each version is named by a <em>dot</em>, the id of the writing node (its <em>actor</em>) and a counter, and the
+ * context is the set of all dots that the state has seen, or <em>covers</em>. A dot that the context covers, but that
+ * no sibling has, belongs to a replaced version. The main operations follow from that:
  *
  * <ul>
  *   <li>{@link #put} adds a client's write at its coordinator, and drops the siblings that the client had seen.
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param siblings in order of their dots, tombstones included; unmodifiable
  * @param replaced the idempotency keys of recently replaced versions, because a retry may have created other versions
  *     of the same writes
- * @param register null unless the key belongs to a strong bucket
+ * @param register the Paxos ballots of a key in a strong bucket; null for any other key
  */
 public record VersionSet(
         CausalContext context,
@@ -107,8 +108,8 @@ public record VersionSet(
     }
 
     /**
-     * Returns the state as members with an older version understand it, which know neither separate dots nor digests of
-     * replaced values. It claims less than this state, and nothing wrong.
+     * Returns the state as members with an older version understand it, which know neither dots beyond the version
+     * vector nor digests of replaced values. It claims less than this state, and nothing wrong.
      */
     public VersionSet forOlderMembers() {
         return new VersionSet(context.vector(), siblings, replaced.withoutValueDigests(), register);

@@ -1,8 +1,8 @@
 package dev.gramme.model.version;
 
 /**
- * Whether a read would find a key, as far as the state of one replica tells. Listings use it to leave out deleted keys,
- * and to find those keys for which only a quorum read can decide.
+ * Whether a read would find a key, as far as one replica's <em>state</em>, its siblings of the key, tells. Listings use
+ * it to leave out deleted keys, and to find those keys for which only a quorum read can decide.
  */
 public enum Visibility {
     /**
@@ -15,12 +15,18 @@ public enum Visibility {
     /** Some siblings are values and some are not; or the answer depends on the time. */
     UNCERTAIN;
 
-    /** The answer for all times. It is uncertain for values that expire. */
+    /**
+     * Returns an answer that does not depend on the clock, and so can be stored with the state. It is
+     * {@link #UNCERTAIN} if any sibling has an expiry.
+     */
     public static Visibility of(VersionSet state) {
         return of(state, 0);
     }
 
-    /** @param wallMillis now; 0 for the answer that holds at all times */
+    /**
+     * @param wallMillis the current time, against which expiries are checked; 0 to get {@link #UNCERTAIN} for any state
+     *     with an expiry
+     */
     public static Visibility of(VersionSet state, long wallMillis) {
         boolean isAnyValue = false;
         boolean isAnyOther = false;

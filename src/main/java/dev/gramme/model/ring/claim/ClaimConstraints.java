@@ -11,13 +11,15 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * The input of a {@link Claim} in the form that its steps compute with: nodes and zones are array indexes, in the order
- * of their names. A placement is an {@code int[partition][position]} of node indexes, with -1 for an open position.
- * This class also converts, counts and orders such placements.
+ * The input of a {@link Claim}, the assignment of partitions to nodes, in the form that its steps compute with: nodes
+ * and zones are array indexes, in the order of their names. A placement is an {@code int[partition][position]} of node
+ * indexes, with -1 for an open position. This class also converts, counts and orders such placements.
  *
- * <p>Each zone holds at least {@link #zoneLeast} and at most {@link #zoneMost} of the owners of every partition. The
- * two differ by one, or are equal for a zone that contributes all its nodes. They are the lowest limits with which all
- * zones together reach the required number of owners.
+ * <p>The N owners (replicas) of a partition are spread as evenly as possible over the zones, which are failure domains
+ * such as racks. Each zone holds at least {@link #zoneLeast} and at most {@link #zoneMost} of the owners of every
+ * partition. The two differ by one, or are equal for a zone that contributes all its nodes. They are the lowest limits
+ * with which all zones together reach the required number of owners. For example, with N = 3 and two large zones, each
+ * has at least one and at most two.
  */
 final class ClaimConstraints {
     private final int partitions;

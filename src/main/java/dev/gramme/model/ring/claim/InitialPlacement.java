@@ -4,9 +4,10 @@ import java.util.Arrays;
 
 /**
  * Drafts the owners of a cluster's first ring, greedily, partition by partition. Each partition takes the nodes that
- * are furthest behind their {@link Quota}. Among those, it prefers nodes that have had few <em>meetings</em> with its
- * other owners and with those of the previous partition; two nodes meet when they own the same or adjacent partitions.
- * So when a node dies, many others share its work.
+ * are furthest behind their {@link Quota}, the number of replicas, or <em>places</em>, that they should hold in the
+ * end. Among those, it prefers nodes that have had few <em>meetings</em> with its other owners and with those of the
+ * previous partition; two nodes meet when they own the same or adjacent partitions. So when a node dies, many others
+ * share its work.
  *
  * <p>It may leave places open, which {@link PlacementRepair} fills.
  */
@@ -102,6 +103,7 @@ final class InitialPlacement {
             if (other == node) {
                 sum += 1;
             } else if (other >= 0) {
+                // Each place of this node meets the owners of three partitions: its own and the two adjacent ones.
                 sum += meetings[node][other] - (double) count[node] * 3 * constraints.width() * share(other);
             }
         }

@@ -8,6 +8,9 @@ import java.util.PriorityQueue;
  * after Edmonds and Karp 1972), and fills all of them at once (blocking flows, after Dinic 1970).
  *
  * <p>Edge {@code e} and its reverse {@code e ^ 1} share their flow: what one carries is free capacity of the other.
+ *
+ * <p>The assignment of partitions to nodes uses it to find the placement that moves the fewest replicas. Add all edges,
+ * optionally {@link #push} a starting flow, call {@link #maximise}, and read the result with {@link #isFull}.
  */
 final class MinimumCostFlow {
     private static final int INFINITE = Integer.MAX_VALUE;

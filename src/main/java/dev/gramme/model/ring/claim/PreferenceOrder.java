@@ -3,8 +3,10 @@ package dev.gramme.model.ring.claim;
 import java.util.Arrays;
 
 /**
- * The last step of a {@link Claim}. It orders the owners of each partition so that every node is first for its share of
- * the partitions that it owns, second for its share of the rest, and so on, to within one.
+ * The last step of a {@link Claim}, the assignment of partitions to nodes. The owners (replicas) of each partition are
+ * already chosen, but requests prefer the first ones, so their order affects the load. This step orders the owners of
+ * each partition so that every node is first for its share of the partitions that it owns, second for its share of the
+ * rest, and so on, to within one.
  *
  * <p>Positions are filled one after the other, each by a flow from nodes to partitions. A solution always exists:
  * giving each owner the same fraction of every partition is a flow, and so there is one in whole numbers.
@@ -15,7 +17,10 @@ final class PreferenceOrder {
 
     private PreferenceOrder() {}
 
-    /** Reorders the lists of {@code owners} in place. A balanced order stays as it is. */
+    /**
+     * Reorders the lists of {@code owners} in place: one list of node indexes for each partition. A balanced order
+     * stays as it is.
+     */
     static void balance(ClaimConstraints constraints, int[][] owners) {
         for (int place = 0; place < constraints.width() - 1; place++) {
             balance(constraints, owners, place);
@@ -37,6 +42,8 @@ final class PreferenceOrder {
         if (isBalanced(owners, place, candidacies, choices)) {
             return;
         }
+        // The network is source -> node -> partition -> sink. A unit of flow from a node to a partition gives the node
+        // this position there. It starts with the present holders, as far as their shares allow.
         MinimumCostFlow flow = new MinimumCostFlow(
                 2 + constraints.nodes() + owners.length, constraints.nodes() + owners.length * (choices + 1));
         int[] fromSource = new int[constraints.nodes()];
