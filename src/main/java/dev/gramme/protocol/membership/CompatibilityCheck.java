@@ -11,8 +11,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Checks, when another node introduces itself, that it belongs to this cluster and that its record is valid. A node
- * that fails a check is refused with the text that the check returns.
+ * Checks, when another node introduces itself, that it belongs to this cluster and that its <em>record</em>, the
+ * description of itself that gossip will spread, is valid. The introduction is an {@link Exchange} message. A node that
+ * fails a check is refused with the text that the check returns.
+ *
+ * <p>A record has an <em>incarnation</em>, a counter that starts at the node's wall-clock time. The node raises it to
+ * refute a rumour that it is down, so there must always be room for a higher one.
  */
 public final class CompatibilityCheck {
     private static final Pattern ADDRESS =
@@ -54,8 +58,9 @@ public final class CompatibilityCheck {
 
     /**
      * Returns why the sender's N, or a change that it would not understand, keeps it out; empty if neither does. Most
-     * nodes take N from the ring, but older versions do not, and founders have no ring yet.
+     * nodes take N from the ring, but older versions do not, and the first members of a new cluster have no ring yet.
      *
+     * @param theirs the sender's N
      * @param mine this node's ring table. Without a ring, it has the configured N
      * @param isListed whether the sender is among this node's configured members
      */
@@ -96,8 +101,8 @@ public final class CompatibilityCheck {
     }
 
     /**
-     * Whether the member in question can still refute this rumour with a higher incarnation, again and again. If
-     * incarnations above half of the limit were accepted, the member would run out of higher ones.
+     * Whether the member in question can still refute this rumour with a higher incarnation, again and again. A rumour
+     * close to the limit would leave it no valid incarnation to do that with, so only the lower half counts.
      */
     static boolean isRefutable(Rumour rumour) {
         return rumour.incarnation() < MAX_INCARNATION / 2;

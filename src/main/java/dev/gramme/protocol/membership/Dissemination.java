@@ -12,9 +12,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The rumours that this node still passes on. Each is sent {@link #RETRANSMISSIONS} times the logarithm of the number
- * of members; after that, all members have heard it with high probability (Das et al. 2002, 4.1). Rumours that were
- * sent least come first, so that a fresh one never waits behind old ones.
+ * The queue of rumours that this node still piggybacks on its gossip. A <em>rumour</em> is either a member's own record
+ * ({@code Alive}), or another's accusation that it is suspect or down. It carries the member's <em>incarnation</em>, a
+ * counter that the member raises to override older rumours.
+ *
+ * <p>Each rumour is sent {@link #RETRANSMISSIONS} times the logarithm of the number of members; after that, all members
+ * have heard it with high probability (Das et al. 2002, 4.1). Rumours that were sent least come first, so that a fresh
+ * one never waits behind old ones.
  */
 final class Dissemination {
     /** SWIM's lambda. */
@@ -24,8 +28,8 @@ final class Dissemination {
     static final int MAX_BYTES = 1_300;
 
     /**
-     * The subject of a rumour. The suspicions of different accusers are separate subjects, because confirmations must
-     * spread.
+     * The subject of a rumour. The suspicions of different accusers are separate subjects, because each further accuser
+     * shortens the suspect's time to refute, and so must be heard. The accuser is empty for a member's own record.
      */
     private record Subject(NodeId member, String accuser) implements Comparable<Subject> {
         private static final Comparator<Subject> ORDER =

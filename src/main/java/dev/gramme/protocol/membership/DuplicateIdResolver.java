@@ -19,7 +19,9 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>Each process has a <em>run id</em> of its own. A <em>rival</em> is a process that uses a member's id with another
- * run id than the known one. A <em>dispute</em> lasts while the known address is being pinged.
+ * run id than the known one. A <em>dispute</em> lasts while the known address is being pinged. A process describes
+ * itself, with its address ({@code bridge}), in a <em>record</em>, and in an <em>exchange</em> two nodes send each
+ * other these records.
  */
 final class DuplicateIdResolver {
     /** After this many pings without an answer, each lasting {@link Timings#probeMillis}, nobody is there. */
@@ -67,9 +69,13 @@ final class DuplicateIdResolver {
     }
 
     /**
-     * Makes a process the member, because nobody else answers as that member any more. If its clock is behind that of
-     * the earlier process, its incarnation is too low. Then it is sent the earlier record, to choose a higher one. The
-     * message goes to its current address, because the known one is out of date.
+     * Makes a process the member, because nobody else answers as that member any more. Returns MEMBER if that has
+     * worked.
+     *
+     * <p>Of two records, the one with the higher <em>incarnation</em> holds, a number that starts at the process's
+     * wall-clock time. So the new record loses if its clock is behind that of the earlier process. The process then
+     * stays a RIVAL, and is sent the earlier record, to choose a higher incarnation. The message goes to its current
+     * address, because the known one is out of date.
      */
     SenderKind takePlace(MemberRecord record) {
         members.readmit(record.id());

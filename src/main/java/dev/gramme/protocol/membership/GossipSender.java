@@ -9,8 +9,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds and sends the messages of {@link Swim}. Each carries some pending rumours ({@link Dissemination}) and the
- * digests of this node's tables, by which the receiver notices that it differs.
+ * Builds and sends the messages of {@link Swim}, the failure detector: a <em>ping</em>, the <em>ack</em> that answers
+ * it, a request to ping a silent member on the sender's behalf, and the <em>nack</em> that says that this got no answer
+ * either.
+ *
+ * <p>Each message also carries gossip: some <em>rumours</em>, which are members' records of themselves and accusations
+ * that a member is suspect or down, and hashes of this node's ring, bucket properties and member table. A receiver
+ * whose hashes differ begins an <em>exchange</em>, in which the two send each other these tables.
  */
 final class GossipSender {
     private final Members members;
@@ -45,7 +50,10 @@ final class GossipSender {
         return gossip(members.membershipTable().allRumours());
     }
 
-    /** Returns this node's own record and, if there is one, the accusation against {@code to}. */
+    /**
+     * Returns this node's own record and, if there is one, the accusation against {@code to}, so that it can refute
+     * that.
+     */
     Gossip introduction(@Nullable NodeId to) {
         List<Rumour> rumours = new ArrayList<>();
         rumours.add(new Rumour.Alive(members.localRecord()));

@@ -1,14 +1,16 @@
 package dev.gramme.protocol.membership;
 
 /**
- * How well this node itself works: 0 is healthy, and each point makes its timeouts longer by their original length
- * (Lifeguard, section IV.A: local health multiplier).
+ * Keeps a slow node from declaring healthy members down. A node that is overloaded misses the answers to its pings, so
+ * it keeps a score of its own trouble: 0 is healthy, and each point lengthens the timeouts of its failure detector by
+ * their original length. This is the local health multiplier of Lifeguard (Dadgar et al. 2018, IV.A).
  *
- * <p>Three things add points: a probe that fails without the nacks that a healthy node would have received, a suspicion
- * that the node had to refute, and a late tick. A successful probe removes one.
+ * <p>Three things add points: a failed probe for which the members that were asked to help did not even report their
+ * own failure (a <em>nack</em>), being suspected by others, and a pause of this process. A successful probe removes
+ * one.
  */
 final class LocalHealth {
-    /** Lifeguard's S. */
+    /** The highest score, which Lifeguard calls S. */
     static final int MAX = 8;
 
     private final boolean enabled;

@@ -1,6 +1,9 @@
 package dev.gramme.protocol.membership;
 
-/** The state of a member, as the members have agreed on it. */
+/**
+ * The failure detector's verdict on a member, which gossip spreads to all nodes. A member refutes a suspicion by
+ * announcing that it is alive.
+ */
 public enum MemberStatus {
     ALIVE,
     /** Some member gets no answer from it, and it still has time to refute that. */

@@ -6,7 +6,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
-/** Recent problems with other nodes, as text for the operator. A warning that is not repeated is dropped. */
+/**
+ * Recent problems with other nodes, such as a wrong cluster name, as text for the cluster's status. Each node has at
+ * most one warning, which is dropped unless it is repeated within ten seconds. Warnings about members are shown with
+ * the member; those about senders that are not known as members are listed separately.
+ */
 public final class MemberWarnings {
     /** Longer than several probes, and short enough for an operator who watches. */
     public static final long REMEMBERED_NANOS = TimeUnit.SECONDS.toNanos(10);

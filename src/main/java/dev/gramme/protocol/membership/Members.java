@@ -15,12 +15,15 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * The members as this node knows them. Each rumour that brings news changes the table and is passed on. An accusation
- * against another member also starts a suspicion, which marks that member as down if it is not refuted in time. An
- * accusation against this node is refuted at once.
+ * The members as this node knows them, kept up to date by the rumours of the SWIM gossip protocol. A <em>rumour</em> is
+ * either a member's own record (its address, zone and state), or an <em>accusation</em> that a member is suspect or
+ * down. Each rumour that brings news changes the table and is passed on. An accusation against another member also
+ * starts a suspicion, which marks that member as down if it is not refuted in time. An accusation against this node is
+ * refuted at once.
  *
- * <p>An <em>incarnation</em> is a counter that only the member itself raises, to override older rumours about it. A
- * <em>run id</em> tells apart the processes that have used one node id.
+ * <p>An <em>incarnation</em> is a counter that only the member itself raises, to override older rumours about it. To
+ * <em>refute</em> an accusation is to announce a higher one. A <em>run id</em> tells apart the processes that have used
+ * one node id.
  */
 final class Members {
     /** After this process was paused for so long, connections may have ended. They get time to be made again. */
@@ -159,8 +162,8 @@ final class Members {
     }
 
     /**
-     * When a cut link returns, the other site reports all members of this one as down. That counts only as a suspicion,
-     * or local requests would fail until they have refuted it.
+     * Whether a node in another data centre (site) calls a member of this one down. When a cut link returns, it says so
+     * of all of them. That counts only as a suspicion, or local requests would fail until they have refuted it.
      */
     private boolean isDownVerdictOfOtherSite(Rumour.Accused accused) {
         return accused.down()
@@ -254,7 +257,10 @@ final class Members {
         return unknownSince.containsKey(id);
     }
 
-    /** Counts a further accuser of a suspect, which shortens the suspicion (Lifeguard), and passes that on. */
+    /**
+     * Counts a further accuser of a suspect, which shortens the suspicion (an extension of SWIM from the Lifeguard
+     * paper), and passes that on.
+     */
     private void confirm(Rumour.Accused accused) {
         boolean suspected = membershipTable.status(accused.member()) == MemberStatus.SUSPECT;
         Suspicion suspicion = suspicions.get(accused.member());

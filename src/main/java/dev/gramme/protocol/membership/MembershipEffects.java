@@ -4,8 +4,9 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.message.Message;
 
 /**
- * The port through which {@link Swim} and {@link Discovery} send messages. Implementations must not deliver anything
- * before the calling method has returned.
+ * The interface through which failure detection ({@link Swim}) and the search for other members ({@link Discovery})
+ * send messages, so that they do no I/O themselves. Implementations must not deliver anything before the calling method
+ * has returned.
  */
 public interface MembershipEffects {
     /** Sends one message, which may be lost. */
@@ -14,7 +15,7 @@ public interface MembershipEffects {
     /**
      * Introduces this node to another one and asks for the same in return.
      *
-     * @param everything whether to send all that is known of members, or only this node's own record
+     * @param everything whether to send all that is known of members, or only this node's description of itself
      */
     void exchange(NodeId to, boolean everything);
 
@@ -24,7 +25,7 @@ public interface MembershipEffects {
     /**
      * Refuses a process that uses the id of another one.
      *
-     * @param runId the run id of the refused process
+     * @param runId the random number that the refused process chose at its start, which tells the two apart
      */
     void refuse(NodeId id, long runId, String reason);
 }

@@ -13,12 +13,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node's knowledge of the members: for each, the latest record that it gave of itself, and the latest accusation
- * against it. Both are maxima under a total order, so the table is a join-semilattice: rumours lead to the same result
- * in any order, however late or often they arrive.
+ * This node's knowledge of the members, as gossip has brought it in <em>rumours</em>: for each member, the latest
+ * record that it gave of itself, and the latest accusation by another that it is suspect or down. Both are maxima under
+ * a total order, so the table is a join-semilattice: rumours lead to the same result in any order, however late or
+ * often they arrive.
  *
- * <p>The precedence is SWIM's (Das et al. 2002, 4.2). An accusation holds until the member's own record has a higher
- * incarnation. Within one incarnation, "down" overrides "suspect", and "suspect" overrides "alive".
+ * <p>The precedence is SWIM's (Das et al. 2002, 4.2). Both carry the member's <em>incarnation</em>, a counter that only
+ * the member raises. An accusation holds until the member refutes it by a record with a higher incarnation. Within one
+ * incarnation, "down" overrides "suspect", and "suspect" overrides "alive".
  */
 final class MembershipTable {
     private static final Comparator<MemberRecord> RECORDS =

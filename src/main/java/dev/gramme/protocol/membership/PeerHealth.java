@@ -2,8 +2,8 @@ package dev.gramme.protocol.membership;
 
 /**
  * This node's own observations of one peer: when it was last heard, whether it answers pings, and since when it is
- * down. Unlike the {@link MembershipTable} they are never gossiped, so a node can route around a peer that only it
- * can't reach.
+ * down. Unlike the members' shared verdicts in the {@link MembershipTable}, they are never gossiped, so a node can
+ * route around a peer that only it can't reach.
  */
 final class PeerHealth {
     /**
@@ -86,6 +86,7 @@ final class PeerHealth {
         return connecting;
     }
 
+    /** Notes that gossip has the peer as down or about to restart. That is independent of {@link #isUnreachable}. */
     void markDown(long nowNanos) {
         if (!down) {
             down = true;
@@ -102,8 +103,8 @@ final class PeerHealth {
     }
 
     /**
-     * Whether the peer's accusations count. A peer that is down, or was until a moment ago, may have been cut off. Then
-     * it took all others for down.
+     * Whether to believe the peer when it says that other members are suspect or down. A peer that is down, or was
+     * until a moment ago, may have been cut off. Then it took all others for down.
      */
     boolean isCredible(long nowNanos) {
         return !down && !(returned && nowNanos - returnedNanos < RETURNING_NANOS);

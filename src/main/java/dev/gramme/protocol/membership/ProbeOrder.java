@@ -10,9 +10,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The order in which members are probed. It is reshuffled for each round, so that every member is probed once a
- * round and waits for two rounds at most (Das et al. 2002, 4.3: round-robin probe target selection). A new member is
- * inserted at a random place. Also picks random members, for gossip and as proxies of a ping.
+ * The order in which the failure detector probes (pings) the other members, one at a time. It is reshuffled for each
+ * round through the list, so that every member is probed once a round and waits for two rounds at most (Das et al.
+ * 2002, 4.3: round-robin probe target selection). A new member is inserted at a random place. Also picks random
+ * members, to gossip to, or to ping a silent member on this node's behalf.
  */
 final class ProbeOrder {
     private final SplittableRandom random;

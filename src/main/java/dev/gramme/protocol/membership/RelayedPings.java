@@ -6,7 +6,12 @@ import java.util.TreeMap;
 import java.util.function.LongSupplier;
 
 /**
- * Pings members on behalf of others that do not reach them, and passes on the answer or a nack (Das et al. 2002, 3.1).
+ * This node's part as a proxy in SWIM's failure detection (Das et al. 2002, 3.1). A member whose ping goes unanswered
+ * asks a few others to ping the same target, in case only its own link is bad. This class sends such a ping, and passes
+ * the target's ack on to the requester.
+ *
+ * <p>If no ack comes in time, the requester gets a <em>nack</em>, which shows that its own connection to this node
+ * works. Nacks belong to Lifeguard, an extension of SWIM that can be switched off.
  */
 final class RelayedPings {
     /** Beyond this number, requests of other nodes are ignored. */
@@ -23,9 +28,11 @@ final class RelayedPings {
     private final Timings timings;
     private final GossipSender sender;
     private final LongSupplier sequence;
+
+    /** By the sequence number of this node's ping, which the ack repeats. */
     private final SortedMap<Long, Relay> relays = new TreeMap<>();
 
-    /** @param sequence shared with this node's own probes, because the answers look the same */
+    /** @param sequence numbers the pings. It is shared with this node's own probes, because the acks look the same */
     RelayedPings(Timings timings, GossipSender sender, LongSupplier sequence) {
         this.timings = timings;
         this.sender = sender;

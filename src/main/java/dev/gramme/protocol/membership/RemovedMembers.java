@@ -6,8 +6,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Remembers members that were removed from the table, so that gossip does not bring them back. Other nodes remove them
- * a little later and still spread rumours about them. Only a rumour with a higher incarnation counts.
+ * Remembers the nodes that this node has dropped from its member table, because they were outside the ring and down for
+ * long. Other nodes drop them a little later and still spread rumours about them, which must not bring them back.
+ *
+ * <p>Each rumour carries the node's <em>incarnation</em>, a counter that only that node raises. So a rumour with a
+ * higher one than at the removal shows that the node is really back.
  */
 final class RemovedMembers {
     /** Beyond this number, the entry with the first id is dropped. At worst its member appears as down once more. */
@@ -38,6 +41,7 @@ final class RemovedMembers {
         removals.remove(id);
     }
 
+    /** Whether the rumour is about a removed node and no newer than its removal, so that it must be ignored. */
     boolean covers(Rumour rumour) {
         Removal removal = removals.get(rumour.member());
         return removal != null && rumour.incarnation() <= removal.incarnation();

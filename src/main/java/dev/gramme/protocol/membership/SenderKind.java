@@ -1,6 +1,9 @@
 package dev.gramme.protocol.membership;
 
-/** The kind of node that a message came from. */
+/**
+ * How the sender of a gossip message relates to the members that this node knows. Besides its node id, a sender names
+ * its run id, a random number that is new at each start, so two processes with one node id can be told apart.
+ */
 public enum SenderKind {
     /** The current process of a known member. */
     MEMBER,

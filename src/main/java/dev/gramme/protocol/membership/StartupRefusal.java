@@ -4,21 +4,22 @@ import dev.gramme.protocol.message.Message.Refusal;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides whether this process must stop because members refuse it. Three rules keep a healthy node from being stopped
- * by a wrong or late refusal:
+ * Decides whether this process must stop because members refuse it. A member sends a {@link Refusal} to a node that
+ * can't belong to its cluster, for example because it has another cluster name or the id of a running node. Three rules
+ * keep a healthy node from being stopped by a wrong or late refusal:
  *
  * <ul>
- *   <li>A refusal names the process that it is for. One meant for an earlier or another process with this id is
- *       ignored.
+ *   <li>A refusal names the process that it is for by its run id, a random number that is new at each start. One meant
+ *       for an earlier or another process with this id is ignored.
  *   <li>Only a young process obeys, and only if no member accepts it. If one node is misconfigured, it and the others
- *       all refuse each other, but the others accept one another, and nobody accepts the one.
+ *       all refuse each other, but the others accept one another, so only the misconfigured node stops.
  *   <li>The process waits before it obeys, so that members that accept it have time to say so. It obeys only if it is
  *       still being refused then.
  * </ul>
  *
- * <p>An older process that is refused runs on and shows the reason: it was replaced while it was cut off. It can do no
- * harm. The others talk to its successor, so it hears nobody, takes every member for down, and reaches no quorum but W
- * = 1.
+ * <p>A process that is refused later in its life keeps running and shows the reason. Typically another process has
+ * taken over its id while it was cut off. It can do no harm. The others talk to its successor, so it hears nobody,
+ * takes every member for down, and reaches no quorum but W = 1.
  */
 public final class StartupRefusal {
     /** How long the process waits for a member that accepts it. */
@@ -30,7 +31,10 @@ public final class StartupRefusal {
     private final long runId;
     private final long startedNanos;
     private final long youngNanos;
+
+    /** The text of the first refusal that counts, which came at {@link #firstNanos}; empty if there is none. */
     private String reason = "";
+
     private long firstNanos;
     private long latestNanos;
 

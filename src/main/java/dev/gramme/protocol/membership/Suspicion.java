@@ -5,10 +5,12 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The time in which a suspect must refute. It is long at first, and shorter with each other member that independently
+ * The timer for a <em>suspect</em>, a member that has not answered pings. Unless it announces that it is alive before
+ * the time is up, it is declared down. The time is long at first, and shorter with each other member that independently
  * suspects the same node, because then the accuser is less likely to be the slow one.
  *
- * <p>Lifeguard, section IV.B: with C confirmations of K, the time is {@code max - (max - min) log(C+1) / log(K+1)}.
+ * <p>Each such further accuser is a <em>confirmation</em>. By the Lifeguard paper (Dadgar et al. 2018, IV.B), with C
+ * confirmations of the K that are wanted, the time is {@code max - (max - min) log(C+1) / log(K+1)}.
  */
 final class Suspicion {
     /** Lifeguard's K: more confirmations change nothing. */

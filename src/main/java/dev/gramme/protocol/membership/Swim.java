@@ -12,8 +12,11 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One node's part of SWIM with Lifeguard: it probes the other members in turn, agrees with them on who is down, and
- * passes on what it hears. The essay of this package describes the protocol.
+ * One node's part of failure detection and gossip, by the SWIM protocol (Das et al. 2002) with the extensions of
+ * Lifeguard (Dadgar et al. 2018). In each period the node <em>probes</em> one member: it pings it, and without an ack
+ * asks others to ping it too. If none gets an answer, it <em>accuses</em> the member as suspect, and later as down,
+ * unless the member refutes that by raising its <em>incarnation</em>, a counter in the record that it publishes about
+ * itself. Records and accusations spread as <em>rumours</em>, piggybacked on all these messages.
  *
  * <p>This is the entry point for the control plane, which passes it messages and ticks and reads the members' records.
  * It keeps the timers; {@link MemberProbes} does the pinging, {@link Members} applies rumours, and {@link GossipSender}
@@ -24,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>In an <em>exchange</em>, two nodes send each other their own records, or all that they know. A member is
  * <em>doubtful</em> if it missed this node's last ping or could not be sent a message; unlike a suspicion, that is not
- * gossiped.
+ * gossiped. A <em>run id</em> is a random number that tells apart the processes that use one node id.
  */
 public final class Swim {
     /**
@@ -44,8 +47,8 @@ public final class Swim {
     static final int FAREWELL_FANOUT = 64;
 
     /**
-     * Digests differ while rumours spread. They are a reason for a full exchange only if nothing has changed for this
-     * long.
+     * Messages carry a digest (hash) of the sender's member table. Digests differ while rumours spread, so they are a
+     * reason for a full exchange only if nothing has changed for this long.
      */
     private static final long QUIET_NANOS = 1_000_000_000L;
 

@@ -17,12 +17,13 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The control plane's copy of the cluster's access keys. It validates and applies an operator's changes, merges the
- * tables that other members send ({@link TableExchange}), and publishes each new table with an {@link
- * Effect.PublishAccessKeys}.
+ * This node's copy of the cluster's access keys, the credentials of clients. It validates and applies an operator's
+ * changes, merges the tables that other members send ({@link TableExchange}), and publishes each new table with an
+ * {@link Effect.PublishAccessKeys}.
  *
- * <p>The table is a CRDT in which each new secret is identified by a dot, so any node may change it. {@link
- * dev.gramme.protocol.node.admin.KeyAgreement} checks whether a majority has the same table.
+ * <p>The table is a CRDT, so any node may change it. Each new secret is identified by a <em>dot</em>: the random id of
+ * the process (<em>run</em>) that created it, and a counter. A key's id is the dot of its first secret.
+ * {@link dev.gramme.protocol.node.admin.KeyAgreement} checks whether a majority has the same table.
  *
  * <p>The table is <em>open</em> if the cluster has never had a key. Requests then need none.
  */
@@ -30,7 +31,7 @@ final class AccessKeyRegistry {
     /** How long a key is still listed after it has expired. Then the next new key takes its place. */
     private static final long LISTED_AFTER_END_MILLIS = TimeUnit.DAYS.toMillis(7);
 
-    /** The actor of the dots that this run creates. No other run has the same. */
+    /** The first part of the dots that this process creates. No other process has the same. */
     private final long runId;
 
     /** Whether an earlier run has stored a table. */

@@ -28,9 +28,10 @@ import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The control plane's copy of the catalogue: the properties of all buckets. It validates and applies the changes that
+ * This node's copy of the <em>catalogue</em>: the properties of all buckets, such as their quorums and indexes. Any
+ * node may change a property, and the change with the later time wins. It validates and applies the changes that
  * clients ask for, merges those that other members send ({@link TableExchange}), and publishes each new catalogue to
- * the data planes with an {@link Effect.PublishBuckets}.
+ * the data planes, which serve the keys, with an {@link Effect.PublishBuckets}.
  *
  * <p>Much of this class serves rolling upgrades. A property is refused until all members run a version that supports
  * it, and a node whose version does not support a property in use is kept out. An <em>older member</em> is one that
@@ -66,7 +67,7 @@ final class BucketRegistry {
         return table.hash();
     }
 
-    /** Whether the member's version sends its table whole, and has one time for all properties of a bucket. */
+    /** Whether the member's version sends its catalogue whole, and has one time for all properties of a bucket. */
     static boolean isOlder(MemberRecord member) {
         return member.wireFormat() < Formats.CATALOGUES;
     }
@@ -89,8 +90,8 @@ final class BucketRegistry {
     /**
      * Returns the whole catalogue in the form that an older member understands.
      *
-     * @param theirs the catalogue that the member has just sent. If it still uses a table that was deleted here, the
-     *     deletion is added to the result
+     * @param theirs the catalogue that the member has just sent. If it still uses a DynamoDB table whose bucket was
+     *     deleted (retired) here, the deletion is added to the result
      */
     Message.BucketTable forOlderMember(Message.@Nullable BucketTable theirs) {
         List<BucketProperties> all = new ArrayList<>(ofOlderMembers().buckets());
@@ -137,7 +138,10 @@ final class BucketRegistry {
         effects.add(answer);
     }
 
-    /** Answers as {@link #set} does, but changes nothing. */
+    /**
+     * Answers as {@link #set} does, but changes nothing. A change of a DynamoDB table is checked this way before the
+     * nodes agree on it by compare-and-set, and is only then merged into the catalogue.
+     */
     Effect.BucketSet draft(
             Event.DraftBucket draft, SortedMap<NodeId, MemberRecord> members, SortedSet<NodeId> ringMembers, Now now) {
         BucketProperties asked = draft.properties();

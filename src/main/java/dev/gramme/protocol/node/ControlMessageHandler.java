@@ -24,15 +24,17 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Receives and sends the messages of the {@link ControlPlane}. It refuses senders that can't be members of this
- * cluster, and passes the messages of the others to failure detection ({@link Swim}), {@link Discovery} and the {@link
- * TableExchange}. It owns these components, and collects what they send as {@link #effects}.
+ * Receives and sends the messages of the {@link ControlPlane}, the state machine that gossips about members and three
+ * <em>tables</em>: the ring, the bucket properties and the access keys. It refuses senders that can't be members of
+ * this cluster, and passes the messages of the others to failure detection ({@link Swim}), {@link Discovery} and the
+ * {@link TableExchange}. It owns these components, and collects what they send as {@link #effects}.
  *
  * <p>An <em>exchange</em> here is a {@link Message.Exchange}, by which two nodes introduce themselves and compare their
  * tables. It has nothing to do with anti-entropy.
  *
  * <p>A <em>run id</em> identifies one process, so it tells a restarted or duplicate node from another with the same
- * node id. A <em>bridge</em> is the address at which a node listens to other nodes. Ring version 0 means "no ring yet".
+ * node id. A <em>record</em> is what a node gossips about itself. A <em>bridge</em> is the address at which a node
+ * listens to other nodes. Ring version 0 means "no ring yet".
  */
 final class ControlMessageHandler implements MembershipEffects {
     /**

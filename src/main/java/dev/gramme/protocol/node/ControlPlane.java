@@ -35,7 +35,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each event goes to the component that it concerns: {@link ControlMessageHandler} for gossip, {@link RingAgreement}
  * for the ring, {@link BucketRegistry} and {@link AccessKeyRegistry} for the two other tables. Afterwards, any changes
- * are published to the other members and to this node's data planes.
+ * are published to the other members and to this node's <em>data planes</em>, the state machines that serve the keys.
+ *
+ * <p>An <em>effect</em> is an action such as sending a message or writing a file. The <em>topology</em> is the ring in
+ * use (the <em>settled</em> one; version 0 if there is none) with any change in progress, and the <em>view</em> adds
+ * which members are up. A <em>member record</em> is what a node gossips about itself.
  *
  * <p>Not thread-safe: it runs on a serial loop of its own. That loop must tick it when a tick is {@linkplain #dueNanos
  * due}, because it takes a late tick for a pause of the process.
@@ -94,7 +98,10 @@ public final class ControlPlane {
         this.publisher = new ViewPublisher(settings, ring.topology(), ringConfirmation);
     }
 
-    /** Makes this node follow the sizes in {@link Event.PodObserved}. Call it before the first event. */
+    /**
+     * Makes the ring follow the number of pods in this node's Kubernetes StatefulSet, as {@link Event.PodObserved}
+     * reports it. Call it before the first event.
+     */
     public void follow(FollowTimings timings) {
         sizeFollowing.begin(timings);
     }

@@ -9,19 +9,21 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The configuration of a control plane.
+ * The configuration of a node's control plane, the state machine that gossips with the other nodes about members, the
+ * ring, bucket properties and access keys.
  *
  * @param runId a random number, new at each start: it tells two processes with one node id apart, and seeds all
  *     randomness
  * @param cluster name of the cluster; nodes with another name are refused
- * @param partitions Q
+ * @param partitions Q, the number of equal ranges into which the hash ring is divided
  * @param replicas N of the first ring. Any later ring may have another one
  * @param zone this node's failure domain
- * @param weight this node's capacity, as configured
- * @param bridge address of this node's bridge as others reach it, host:port
+ * @param weight this node's share of the partitions relative to the others, as configured
+ * @param bridge the address at which other nodes connect to this one, host:port
  * @param http address of this node's REST interface as others reach it, host:port
  * @param program the version of Gramme, for operators
- * @param loops K, the number of data planes
+ * @param loops the number of data planes, the state machines among which this node divides its partitions
+ * @param timings of failure detection and gossip
  * @param initial the first ring of a new cluster, if this node was given the list of its members; null if it joins a
  *     cluster
  * @param bridges addresses (host:port) of the other configured members; unmodifiable

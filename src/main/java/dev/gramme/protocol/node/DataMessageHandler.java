@@ -26,11 +26,16 @@ import dev.gramme.protocol.strong.Acceptor;
 import dev.gramme.protocol.tombstone.TombstonePurge;
 
 /**
- * Routes the messages that reach a {@link DataPlane}: requests of other nodes, replies, and reports of failed
- * deliveries.
+ * Routes the messages that reach a {@link DataPlane}, the state machine for a share of this node's partitions: requests
+ * of other nodes, replies, and reports of failed deliveries.
  *
  * <p>A request is routed by its type. Most replies are routed by their id, which says whether the {@link Coordinator}
  * or some background work has sent the request ({@link RequestIds}).
+ *
+ * <p>Requests about a key are refused unless both nodes are in the ring ({@link RingAccess}). A batch of
+ * {@code Requests} or {@code Replies} concerns the sorted records of one key, and is handled inside
+ * {@code coordinator.together}, so that limits on the load admit all of its parts or none. The runtime delivers some
+ * types of message elsewhere, so one that arrives here is {@link #misrouted}, which is a bug.
  */
 final class DataMessageHandler {
     private final RingAccess ringAccess;

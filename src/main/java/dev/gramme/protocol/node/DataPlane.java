@@ -23,9 +23,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state machine for the keys of one serial loop: those in the partitions with {@code partition % loops == loop}.
- * The runtime, or the simulator, calls {@link #handle} with one event at a time and carries out the effects that it
- * returns. Not thread-safe.
+ * The state machine that serves a share of this node's keys. A node has several, each on a <em>loop</em>, a queue whose
+ * events are handled one at a time, and each has the partitions with {@code partition % loops == loop}. The runtime, or
+ * the simulator, calls {@link #handle} with one event at a time and carries out the effects that it returns, such as
+ * messages and log writes. A separate <em>control plane</em> gossips with other nodes, and sends this one the bucket
+ * properties and the <em>view</em>: the ring, and which members are up. Not thread-safe.
  *
  * <p>The work is done by the {@link PlaneComponents}: coordinator, replica, anti-entropy and so on. This class takes
  * each event through four steps:
@@ -62,7 +64,7 @@ public final class DataPlane {
     /** Created by the first event, because request ids are seeded with its time. */
     private @Nullable PlaneEffects effects;
 
-    /** @param control shared by all planes of the node */
+    /** @param control throttles background work by the latency that clients see; shared by all planes of the node */
     public DataPlane(
             DataPlaneSettings settings,
             int loop,
@@ -109,7 +111,10 @@ public final class DataPlane {
         return parts.notices.lagMillis(wallMillis);
     }
 
-    /** Whether {@link #handle} may wait for the disk with this event. If not, an event loop may call it. */
+    /**
+     * Whether {@link #handle} may wait for the disk with this event. If not, a thread that must never block may call
+     * it.
+     */
     public boolean mayWaitForDisk(Event event) {
         return parts.diskWaits.arePossible(unwrap(event), clusterState)
                 && !parts.parked.holdsBackRequest(event, clusterState);
@@ -264,7 +269,10 @@ public final class DataPlane {
         return done;
     }
 
-    /** Shows a write to the components that track writes, and returns it with the outbox entries that it causes. */
+    /**
+     * Shows a write to the components that track writes, and returns it with the outbox entries that it causes. These
+     * note follow-up work, such as an index update, in the same log record, so that a crash keeps both or neither.
+     */
     private Effect.Persist beforeWrite(Effect.Persist write, EventContext context) {
         List<Mutation> record = write.mutations();
         parts.purge.written(record, context);
@@ -285,8 +293,9 @@ public final class DataPlane {
      * Tells the control plane, once for each topology, that all requests begun under an older one have been answered. A
      * ring transition waits for this report from every loop.
      *
-     * <p>The epoch numbers the topologies. The report also waits until this loop knows the purge fences, by which it
-     * recognizes states that are older than a purge of tombstones.
+     * <p>A topology is the ring with any change in progress, and the epoch is its version. The report also waits until
+     * this loop knows the purge fences, the numbers by which it recognizes states that are older than a purge of
+     * tombstones.
      */
     private void reportCaughtUp(PlaneEffects out) {
         long epoch = clusterState.view().topology().epoch();

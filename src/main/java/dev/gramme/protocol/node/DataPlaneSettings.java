@@ -6,20 +6,22 @@ import dev.gramme.protocol.hints.HintLimits;
 import dev.gramme.protocol.tombstone.PurgeLimits;
 
 /**
- * The limits of a node's data planes.
+ * The limits of a node's data planes. A node divides its partitions among several data planes. Each is a state machine
+ * that handles the requests and background work of its partitions one event at a time, on a <em>loop</em> of its own.
  *
  * @param loops K, the number of data planes
  * @param maxRequestsPerLoop clients' requests in progress in one plane; further ones are refused as overloaded
  * @param maxInFlightPerPeer unanswered replica requests from one plane to one peer; beyond, the peer counts as
  *     unreachable
- * @param hedgeCapMillis the longest wait before a read asks one more replica
+ * @param hedgeCapMillis the longest that a read waits for a slow replica before it asks one more
  * @param replicaTimeoutMillis how long a put waits for a replica before it asks a fallback
  * @param hintBatch hints in delivery to one owner at once
- * @param pullsAtOnce partitions that this node receives at once, split over its loops; each loop receives at least one
- * @param pullPageBytes the approximate size of the states that a transfer asks for at once
+ * @param pullsAtOnce partitions that this node copies from their former owners at once when the ring changes, split
+ *     over its loops; each loop copies at least one
+ * @param pullPageBytes the approximate amount of data that such a copy asks for in one request
  * @param exchanges limits of anti-entropy
  * @param hints limits of the hints for owners that are down
- * @param purges limits of the tombstone purge
+ * @param purges limits of the garbage collection of tombstones
  */
 public record DataPlaneSettings(
         NodeId self,

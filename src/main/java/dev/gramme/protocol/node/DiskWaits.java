@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Predicts whether handling an event may block on the disk, for {@link DataPlane#mayWaitForDisk}. If it can't, the
- * runtime may handle the event on an event loop, which must never block.
+ * runtime may handle the event on a network thread (a Vert.x event loop), which must never block. Otherwise it needs a
+ * thread that may.
  *
  * <p>The prediction errs on the side of "may block". The main exception is a request or reply about one key whose state
  * is in memory, in a partition of which this node keeps no hint.
@@ -67,6 +68,8 @@ final class DiskWaits {
         return switch (message) {
             case Message.Requests several -> true;
             case Message.KeyRequest request -> isNeededFor(request.key(), clusterState);
+            // A reply continues the operation that waits for it. onlyKeyAfterReply names the one key that this can
+            // touch, or is null if there may be others.
             case Message.ReplicaPutReply reply -> isNeededFor(coordinator.onlyKeyAfterReply(reply.id()), clusterState);
             case Message.CoordinatePutReply reply ->
                 isNeededFor(coordinator.onlyKeyAfterReply(reply.id()), clusterState);
@@ -80,8 +83,8 @@ final class DiskWaits {
     }
 
     /**
-     * Whether a request about this key may need the disk: to reserve more dots (version ids), or to read hints, outbox
-     * entries or the key's own state.
+     * Whether a request about this key may need the disk: to reserve more dots (version ids), or to read hints, the
+     * key's own versions, or the outbox, which lists the follow-up work of writes, such as index updates.
      *
      * @param key null if the states of other keys may be needed too
      */

@@ -33,6 +33,11 @@ import java.util.TreeMap;
  * An action that a {@link DataPlane} or the {@link ControlPlane} returns instead of performing it, such as sending a
  * message, writing to the log or answering a client. The runtime, or the simulator, carries out the effects of an event
  * in order, before the plane's next event. Results come back as {@link Event}s.
+ *
+ * <p>Planes are state machines without I/O. A node has one control plane, for members, ring, bucket properties and
+ * access keys, and several data planes, which divide the partitions among them. Each runs on its own queue of events,
+ * its <em>loop</em>. An answer repeats the {@code request} number of the event that asked. A <em>bridge</em> is the
+ * address at which a node listens to other nodes.
  */
 public sealed interface Effect {
     /** Only from the control plane. */
@@ -57,7 +62,10 @@ public sealed interface Effect {
     /** Run this read on another thread. {@link Event.ReadEnded} answers. */
     record Read(DiskRead read) implements OfData {}
 
-    /** A parked event can be handled now: add an {@link Event.Resumed} to the end of this loop's queue. */
+    /**
+     * An event that was set aside until its keys were read from the disk can be handled now: add an
+     * {@link Event.Resumed} to the end of this loop's queue.
+     */
     record Resume(long id) implements OfData {}
 
     record PutDone(long request, PutOutcome outcome) implements OfData {}
@@ -77,7 +85,7 @@ public sealed interface Effect {
     /** Answers {@link Event.Restore}. */
     record RestoreDone(long request, RestoreOutcome outcome) implements OfData {}
 
-    /** Give this view to every plane of this node. */
+    /** Give this view (the ring, and which members are up) to every plane of this node. */
     record PublishView(ClusterView view) implements OfControl {}
 
     /**
@@ -116,12 +124,12 @@ public sealed interface Effect {
     }
 
     /**
-     * Store the ring and the addresses of its members for the next start, in place of what was stored before. {@link
-     * Event.TopologyPersisted} answers; no other node hears of the ring until then.
+     * Store the ring and the addresses of its members for the next start, in place of what was stored before.
+     * {@link Event.TopologyPersisted} answers; no other node hears of the ring until then.
      *
-     * @param incompleteBefore if not 0, first mark as incomplete everything that topologies before this epoch held
-     *     ({@link dev.gramme.protocol.core.IncompletePartitions#markAllIncomplete}). After a crash between the two this
-     *     node finds the same again
+     * @param incompleteBefore if not 0, first mark all partitions that this node held before this epoch (version of its
+     *     topology) as incomplete, so that they are compared with the other owners. After a crash between the two
+     *     writes, the old ring is still stored, so the node discovers the loss again
      */
     record PersistTopology(long sequence, PersistedTopology topology, long incompleteBefore) implements OfControl {}
 
@@ -141,7 +149,7 @@ public sealed interface Effect {
     record TellControl(Event.ForControl event) implements OfData {}
 
     /**
-     * An exchange with another owner has ended, for operators to see.
+     * An anti-entropy exchange with another owner has ended, for operators to see.
      *
      * @param remaining exchanges of loop {@code loop} that an {@link Event.RepairNow} asked for and that are still to
      *     come
@@ -155,17 +163,17 @@ public sealed interface Effect {
     record VersionAltered(Key key) implements OfData {}
 
     /**
-     * A transaction has left a lock or an unfinished record at {@code key} for too long. Have this node's {@link
-     * dev.gramme.protocol.transaction.Transactions} commit or abort it.
+     * A transaction has held a lock on {@code key} for too long, or has left unfinished the hidden {@code key} that
+     * holds its outcome. Have this node's {@link dev.gramme.protocol.transaction.Transactions} commit or abort it.
      */
     record Overdue(Key key, KeyLock lock) implements OfData {}
 
-    /** A purge round that loop {@code loop} led has ended, for operators to see. */
+    /** A round of purging old tombstones that loop {@code loop} led has ended, for operators to see. */
     record PurgeRoundEnded(int loop, PurgeReport purgeReport) implements OfData {}
 
     /**
-     * Carry out this decision of the {@link dev.gramme.protocol.node.follow.SizeFollower}. If it is to create the first
-     * ring, the control plane has done that already.
+     * Carry out this decision of the {@link dev.gramme.protocol.node.follow.SizeFollower}, which makes the ring match a
+     * Kubernetes StatefulSet. If it is to create the first ring, the control plane has done that already.
      */
     record Followed(FollowDecision decision) implements OfControl {}
 

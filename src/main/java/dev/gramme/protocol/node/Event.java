@@ -32,6 +32,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The input of a {@link DataPlane} or the {@link ControlPlane}: a client's request, a message, the result of an earlier
  * {@link Effect}, or the passing of time. A plane handles one event at a time.
+ *
+ * <p>Planes are state machines without I/O. A node has one control plane, for members, ring, bucket properties and
+ * access keys, and several data planes, which divide the partitions among them. Each runs on its own queue of events,
+ * its <em>loop</em>. A key's <em>state</em> is all that a replica holds of it.
  */
 public sealed interface Event {
     /** Only for the control plane. */
@@ -48,7 +52,10 @@ public sealed interface Event {
     /** A client writes. {@link Effect.PutDone} answers. */
     record Put(long request, PutCommand command) implements ClientRequest {}
 
-    /** A client writes records beneath one key, which each owner stores together. Each has its own answer. */
+    /**
+     * A client writes several records (items with a sort key) of one key, which each owner stores together. Each has
+     * its own answer.
+     */
     record PutTogether(List<Put> puts) implements ForData {}
 
     /** A client renews the expiry of a value that it has read. {@link Effect.PutDone} answers. */
@@ -74,7 +81,8 @@ public sealed interface Event {
     record BackUp(long request, BackupRequest asked) implements ForData {}
 
     /**
-     * A backup takes a step of its snapshot. {@link Effect.SnapshotDone} answers.
+     * A consistent backup takes a step of its snapshot, which preserves the strong keys as of one instant.
+     * {@link Effect.SnapshotDone} answers.
      *
      * @param maxBytes the heap that the snapshot may take in this loop
      */
@@ -109,13 +117,13 @@ public sealed interface Event {
     /** The read of an {@link Effect.Read} has run. */
     record ReadEnded(DiskRead read) implements ForData {}
 
-    /** Answers {@link Effect.Resume}. */
+    /** Answers {@link Effect.Resume}: handle the event that was set aside until its keys were read from the disk. */
     record Resumed(long id) implements ForData {}
 
     /** The keys that a component has asked for are in memory now. Only the plane itself creates this event. */
     record Loaded(Consumer<EventContext> then) implements ForData {}
 
-    /** The control plane published a new view. */
+    /** The control plane published a new view: the ring, and which members are up. */
     record ViewChanged(ClusterView view) implements ForData {}
 
     /** The control plane published new bucket properties. The map, by bucket, is unmodifiable. */
@@ -133,10 +141,16 @@ public sealed interface Event {
         }
     }
 
-    /** See {@link dev.gramme.protocol.catalogue.TableAgreement.Node#draft}. {@link Effect.BucketSet} answers. */
+    /**
+     * Validate the new properties of a DynamoDB table's bucket and give them a time, but do not store them, because the
+     * nodes must agree on them first. {@link Effect.BucketSet} answers.
+     */
     record DraftBucket(long request, BucketProperties properties) implements ForControl {}
 
-    /** Merge these buckets of tables, on which nodes have agreed. {@link Effect.BucketSet} answers. */
+    /**
+     * Merge the properties of these DynamoDB tables' buckets, on which the nodes have agreed. {@link Effect.BucketSet}
+     * answers.
+     */
     record LearnBuckets(long request, List<BucketProperties> buckets) implements ForControl {}
 
     /** All partitions have the entries of this index. */
@@ -166,7 +180,7 @@ public sealed interface Event {
     /** The approximate size of the states that this node holds as an owner, in bytes. Reported periodically. */
     record StoredBytesChanged(long bytes) implements ForControl {}
 
-    /** A node that {@linkplain ControlPlane#follow follows a size} has read it again. */
+    /** A node with {@code --follow} has read again how many pods its Kubernetes StatefulSet asks for. */
     record PodObserved(PodObservation observation) implements ForControl {}
 
     /** An operator sends a command about the ring. {@link Effect.Administered} answers. */
@@ -179,12 +193,14 @@ public sealed interface Event {
     record TopologyPersisted(long sequence, String error) implements ForControl {}
 
     /**
-     * Loop {@code loop} has answered all requests that it began before the topology of {@code epoch}: {@link
-     * Effect.CaughtUp}.
+     * Loop {@code loop} has answered all requests that it began before version {@code epoch} of this node's routing
+     * (its topology). A ring change waits for this {@link Effect.CaughtUp} from every loop.
      */
     record LoopCaughtUp(int loop, long epoch) implements ForControl {}
 
-    /** A data plane reports that everything that the proposal moves here of {@code partition} is durable. */
+    /**
+     * A data plane reports that it has durably copied {@code partition}, as the ring change {@code proposal} requires.
+     */
     record PartitionReceived(Proposal.Id proposal, int partition, long keys, long bytes) implements ForControl {}
 
     /**

@@ -14,9 +14,11 @@ import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.pending.PendingRequests;
 
 /**
- * Groups the anti-entropy components of one data plane: the {@link ExchangeInitiator} for the exchanges that this node
- * begins, the {@link ExchangeResponder} for those that other owners begin, and the queue that builds Merkle trees for
- * both.
+ * Creates and ticks the anti-entropy components of one data plane, the state machine for a share of this node's
+ * partitions. In an <em>exchange</em>, two owners compare their Merkle trees of a partition and repair the differences.
+ * The {@link ExchangeInitiator} runs the exchanges that this node begins, the {@link ExchangeResponder} answers those
+ * that other owners begin, and a queue builds the trees for both. Each side has a {@link BackgroundBudget}, which
+ * throttles it in favour of clients.
  */
 final class Exchanges {
     private final ExchangeInitiator initiator;

@@ -18,8 +18,13 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Adapts the store, replica and coordinator of a data plane to the {@link IndexStore} port, through which {@link
- * dev.gramme.protocol.index.IndexUpkeep} maintains secondary indexes.
+ * Gives the code that maintains secondary indexes ({@link dev.gramme.protocol.index.IndexUpkeep}) access to the data of
+ * one data plane, the state machine that serves a share of this node's partitions. That code scans local keys to build
+ * or check an index, and stores index entries as hidden keys.
+ *
+ * <p>All methods only delegate. {@link #get} is a read from the key's replicas, like a client's; the others use this
+ * node alone. A partition is <em>incomplete</em> if this node may have lost some of it, and {@link #merge} returns the
+ * tokens that identify its log writes.
  */
 final class LocalIndexStore implements IndexStore {
     private final Replica replica;

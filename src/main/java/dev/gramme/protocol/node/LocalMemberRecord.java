@@ -9,10 +9,11 @@ import dev.gramme.protocol.message.TransitionProgress;
 import java.util.Objects;
 
 /**
- * Keeps this node's own {@link MemberRecord}, which gossip spreads, up to date. The control plane calls {@link #update}
- * after each event.
+ * Keeps this node's own {@link MemberRecord} up to date: the description of itself that gossip ({@link Swim}) spreads,
+ * with its addresses, whether it takes requests (its <em>standing</em>), and its progress in a ring change. The control
+ * plane, the state machine for members and ring, calls {@link #update} after each event.
  *
- * <p>Changes that other members must act on, such as a full disk or a new phase of a ring transition, are published at
+ * <p>Changes that other members must act on, such as a full disk or a new phase of a ring change, are published at
  * once. Statistics, such as the stored bytes, are published at most once a second.
  */
 final class LocalMemberRecord {
@@ -34,6 +35,7 @@ final class LocalMemberRecord {
         this.settings = settings;
     }
 
+    /** The first record of this process. Its <em>incarnation</em> is a version number: the highest record holds. */
     MemberRecord initial(Now now) {
         return new MemberRecord(
                 settings.self(),

@@ -29,12 +29,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Implements the {@link PurgeStore} port, through which {@link dev.gramme.protocol.tombstone.TombstonePurge} reaches
- * the store, the hints and the coordinator of one data plane. The essay of {@code tombstone} explains the purge and its
- * fences.
+ * Gives the <em>purge</em>, the garbage collection of tombstones, access to the store, the hints and the coordinator of
+ * one data plane, the state machine for a share of this node's partitions.
+ *
+ * <p>A tombstone may go only when no older copy of its key can return. So in a purge, the owners agree on the keys, all
+ * nodes <em>promise</em> to keep no older hint, and then the owners drop the keys. A node whose disk has missed a purge
+ * sets the partition aside in <em>quarantine</em>, and marks it as <em>incomplete</em> until it has fetched it again
+ * from the other owners.
  *
  * <p>Besides delegating, this class decides which states are old enough to be purged: those that hold only tombstones
- * or expired values, and take part in no undecided proposal or transaction.
+ * or expired values, and take part in no undecided write of a strong key or transaction.
  *
  * <p>A <em>fence</em> is the number of a purge, and begins with its time. A <em>ballot</em> numbers a proposal in the
  * consensus on a strong key, and has a time too. An <em>actor</em> is the identity under which this node creates
@@ -183,8 +187,8 @@ final class LocalPurgeStore implements PurgeStore {
 
     /**
      * Whether the key holds nothing that restoring a backup could bring back. Either restores leave the key out, or it
-     * only carries the ballots of requests that found no value. The record of a transaction is restored, but only until
-     * it expires.
+     * is a strong key that was never written, and only stores ballots. The hidden key with a transaction's outcome
+     * counts too: it is restored, but only until it expires.
      */
     private static boolean isInternal(ReplicaStore.Entry entry) {
         return !BackupContents.isOfClient(entry.key())
@@ -229,7 +233,10 @@ final class LocalPurgeStore implements PurgeStore {
                 .reduce(promisedMillis(state), Math::max);
     }
 
-    /** The fence of a purge must be later than this, because its time is the floor for ballots. */
+    /**
+     * The time of the highest ballot that a strong key has promised. A purge forgets that promise, and owners then
+     * refuse all ballots before the time of its fence instead, so the fence must be later than this.
+     */
     private static long promisedMillis(VersionSet state) {
         return HybridLogicalClock.millis(Register.of(state).promised().time());
     }

@@ -27,6 +27,10 @@ import org.jspecify.annotations.Nullable;
  * Derives the status of each node from gossip, the ring, and this node's own probes. {@link ViewPublisher} takes the
  * liveness for routing from it, and {@link ControlPlane#snapshot} the status for operators. An instance is made for one
  * topology, and used at once.
+ *
+ * <p><em>Liveness</em> says whether a node is up, suspect or down, and whether its disk takes writes. Each node gossips
+ * a <em>record</em> about itself, whose <em>standing</em> says whether it takes requests. The <em>topology</em> is the
+ * ring in use (the <em>settled</em> one) together with the proposed next ring, if a change is in progress.
  */
 public final class MemberStatusEvaluator {
     private final ControlSettings settings;
@@ -53,7 +57,8 @@ public final class MemberStatusEvaluator {
 
     /**
      * The liveness of every member of the ring, for routing. Unlike in {@link #livenessOfAll}, another member also
-     * counts as down if a ring change excludes it, or if it has not announced that it is serving.
+     * counts as down if an operator has declared it permanently gone in the ring change in progress, or if it has not
+     * announced that it is serving.
      */
     public SortedMap<NodeId, Liveness> livenessForRouting() {
         SortedMap<NodeId, Liveness> livenessForRouting = new TreeMap<>();
@@ -140,7 +145,7 @@ public final class MemberStatusEvaluator {
                 swim.roundTripNanos(id));
     }
 
-    /** See {@link MemberState#lastHeardMillis}. */
+    /** The age of the node's last message; 0 for this node, and -1 if none has come. */
     private long lastHeardMillis(NodeId id) {
         long silenceNanos = swim.silenceNanos(id);
         if (id.equals(settings.self())) {
@@ -149,7 +154,7 @@ public final class MemberStatusEvaluator {
         return silenceNanos < 0 ? -1 : TimeUnit.NANOSECONDS.toMillis(silenceNanos);
     }
 
-    /** The weight that the claim uses: the ring's, if the node is in it. */
+    /** The weight by which the node is given partitions: the ring's if it is in the ring, otherwise its own setting. */
     private int weight(NodeId id, @Nullable MemberRecord record) {
         return record == null || topology.members().contains(id)
                 ? ringMember(id).weight()

@@ -16,9 +16,18 @@ import dev.gramme.protocol.transfer.PartitionCleanup;
 import dev.gramme.protocol.transfer.TransferSource;
 
 /**
- * Groups the components of one data plane that hand data to other owners in the background: hinted handoff, both sides
- * of a partition's transfer when the ring changes, the sending side of bulk copies, and the removal of partitions that
- * this node no longer owns.
+ * Creates and ticks the components that move data to its owners in the background, for one data plane, the state
+ * machine that serves a share of this node's partitions:
+ *
+ * <ul>
+ *   <li>{@link HintDelivery} hands hints to owners that are back.
+ *   <li>{@link IncomingTransfers} fetches the partitions that this node gains in a ring change, and
+ *       {@link TransferSource} answers such requests of other nodes, page by page.
+ *   <li>{@link BulkSource} sends a partition as a whole file, which is faster than key by key.
+ *   <li>{@link PartitionCleanup} removes the partitions that this node no longer owns.
+ * </ul>
+ *
+ * <p>Each {@link BackgroundBudget} throttles one kind of this work in favour of clients.
  */
 final class PartitionHandoffs {
     private final HintDelivery hintDelivery;
@@ -86,7 +95,7 @@ final class PartitionHandoffs {
                 new PartitionCleanup(self, loop, loops, stores, stores.hints(), stores.replica()::renewActor));
     }
 
-    /** Must be called with each topology, from the first on. */
+    /** Must be called with the initial topology (the ring and any change in progress), and with each later one. */
     void topologyChanged(Topology topology) {
         incomingTransfers.topologyChanged(topology);
         partitionCleanup.topologyChanged(topology);

@@ -22,9 +22,13 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Collects the {@link Effect}s of a data plane while it handles one event. Components see it as the {@link Effects}
- * port, and the plane {@linkplain #take takes} the list at the end of the event. It also issues the ids of requests and
- * the tokens that identify writes.
+ * Collects the {@link Effect}s of a data plane while it handles one event. A data plane is the state machine for a
+ * share of this node's partitions, and {@code loop} is its number. It does no I/O: its components call the methods of
+ * {@link Effects} to send, write or answer, and each call only adds to a list. The plane {@linkplain #take takes} that
+ * list at the end of the event, for the runtime to carry out.
+ *
+ * <p>This class also issues the ids of requests to other nodes, and the <em>tokens</em> that identify writes to the
+ * log. A component can {@link #await} a token, to be called back when that write is durable or has failed.
  */
 public final class PlaneEffects implements Effects {
     /** One shared effect for each metric, so that counting allocates nothing. */

@@ -16,13 +16,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Plans the log records with which a node discards outdated data of a partition. A node whose disk has missed a purge,
- * for example because it was restored from a snapshot, may hold values that were deleted since. It moves the partition
- * to quarantine and drops the hints. Only versions that it has written since it started are known to be fresh, and this
- * class picks them out for {@link LocalPurgeStore}.
+ * Plans the log records with which a node discards outdated data of a partition. A node whose disk has missed a
+ * <em>purge</em>, the garbage collection of tombstones, for example because it was restored from a snapshot, may hold
+ * values that were deleted since. It moves the partition's data to <em>quarantine</em>, a directory that is not read,
+ * and drops the hints. Only versions that it has written since it started are known to be fresh, and this class picks
+ * them out for {@link LocalPurgeStore}.
  *
- * <p>Each record is small enough for the queue of a busy log. A larger one might be refused again and again, and the
- * outdated data would stay in use.
+ * <p>A log record is a list of mutations that are written atomically. Each is small enough for the queue of a busy log.
+ * A larger one might be refused again and again, and the outdated data would stay in use.
  *
  * <p>To <em>mint</em> a version is to create it as its coordinator. A <em>fence</em> is the number of a purge; later
  * purges have higher ones.

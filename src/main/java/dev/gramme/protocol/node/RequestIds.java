@@ -6,15 +6,17 @@ import dev.gramme.model.version.Now;
 import dev.gramme.protocol.core.RequestOrigin;
 
 /**
- * Gives out the ids of a data plane's requests. An id names the loop and the part of it that sends the request, so a
- * reply needs no table to find them.
+ * Gives out the ids of the requests that one data plane sends to other nodes. A node divides its partitions among
+ * several data planes, each a state machine on its own numbered event queue, or <em>loop</em>. A reply repeats the id,
+ * which says where to deliver it: the low 44 bits are a sequence number, and the bits above them encode the loop and
+ * the <em>origin</em>, which is either the coordinator of clients' requests or background work.
  *
- * <p>A reply may arrive after this node was restarted. It must not match a request of the new run, because an
- * acknowledgement of another request could report a put as written. So each run begins at an id of its own.
+ * <p>A reply may arrive after this node was restarted. It must not match a request of the new process (<em>run</em>),
+ * because an acknowledgement of another request could report a put as written. So each run begins at an id of its own.
  *
- * <p>The sequence number is in the lowest bits, because ids are the keys of hash tables. If they shared those bits,
- * their entries would form chains. A removed entry in the old generation then keeps its successors and their requests
- * alive, and each young collection has to copy them.
+ * <p>The sequence number is in the lowest bits, because ids are the keys of hash tables. Ids with equal low bits would
+ * collide and form chains, which slows the garbage collector: a removed entry in the old generation keeps the rest of
+ * its chain alive.
  */
 public final class RequestIds {
     /** Leaves room for the origin and 2^16 loops in a positive long. */
@@ -25,7 +27,10 @@ public final class RequestIds {
     private final long loop;
     private long sequence;
 
-    /** Begins a run. Its actors are renewed after an unclean stop; the time tells clean restarts apart. */
+    /**
+     * Derives the first sequence number from values that differ between runs: the two <em>actors</em>, the identities
+     * under which the loop numbers its writes, are new after a crash, and the time tells clean restarts apart.
+     */
     RequestIds(int loop, long actor, long hintActor, Now now) {
         this.loop = loop;
         this.sequence = mix(mix(mix(actor) ^ hintActor) ^ now.wallMillis()) >>> (Long.SIZE - SEQUENCE_BITS);

@@ -17,6 +17,9 @@ import dev.gramme.protocol.node.admin.RestoreOutcome;
  * Decides which requests this node accepts: clients' requests only while it is in the ring, and requests about keys
  * only from nodes in the ring. A node that was removed may have been cut off for long and still use an old ring, so its
  * requests are refused.
+ *
+ * <p>During a ring change, the members of both rings count as in the ring ({@code view.serves}), except for those that
+ * were removed by force. Each {@code admits} that takes {@code out} also adds the refusal to it.
  */
 final class RingAccess {
     private final NodeId self;
@@ -57,8 +60,9 @@ final class RingAccess {
 
     /**
      * Whether the request delivers a hint that a former member kept for this node, and may be merged now. It may not
-     * while this node is giving the partition away (it has successors): ring transitions do not wait for former
-     * members, so the new owner could miss the hint. The hint then waits until the transition is done.
+     * while this node is giving the partition away (new owners, its <em>successors</em>, copy it from this node): ring
+     * transitions do not wait for former members, so the new owner could miss the hint. The hint then waits until the
+     * transition is done.
      */
     private boolean isHintFromFormerMember(Message.KeyRequest request, ClusterView view) {
         return request instanceof Message.ReplicaPut put

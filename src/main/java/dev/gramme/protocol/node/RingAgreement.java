@@ -38,9 +38,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * This node's part in agreeing on the ring. The {@link ControlPlane} passes it the ring tables and member records that
- * gossip brings, the reports of the data planes, and operators' commands. After each event it asks for the {@link
- * #topology} to use, the {@link #progress} to publish, and the {@link #effects}. The essay of {@code node.transition}
- * explains the protocol.
+ * gossip brings, the reports of the data planes, and operators' commands. After each event it asks for the
+ * {@link #topology} to use, the {@link #progress} to publish, and the {@link #effects}.
+ *
+ * <p>There is no leader. Operators <em>stage</em> changes and commit them at any member, and gossip spreads the result
+ * in a <em>ring table</em>. Each member then goes through phases, each once all have reached the one before: it writes
+ * to the new owners too, copies the partitions that it gains, becomes LOCKED, and reads from the new owners. The
+ * <em>topology</em> says which owners the data planes, which serve the keys, must use at present.
  *
  * <p>{@link RingAdoption} decides whether another member's settled ring replaces this node's. {@link RingTransition}
  * takes a proposed ring through its phases. This class connects the two with each other and with the disk.
@@ -50,8 +54,9 @@ import org.jspecify.annotations.Nullable;
  * empty disk learns from a LOCKED member the proposal that can still succeed.
  *
  * <p>The <em>settled</em> ring is the last one that all members completed; version 0 means that there is none yet. A
- * <em>proposal</em> is a committed change to it. A member in phase LOCKED keeps its proposal unless another member has
- * left it. The <em>lineage</em> is a number that identifies the cluster by its first ring.
+ * <em>proposal</em> is a committed change to it, and a <em>withdrawal</em> cancels one; of two proposals, the higher
+ * wins. A member in phase LOCKED keeps its proposal unless another member has left it. The <em>lineage</em> is a number
+ * that identifies the cluster by its first ring.
  */
 public final class RingAgreement {
     private final ControlSettings settings;
@@ -340,7 +345,10 @@ public final class RingAgreement {
         return answer;
     }
 
-    /** The claim that the plan of this command needs; null if none. */
+    /**
+     * The assignment of partitions that this command would compute, so that another thread can do that in advance; null
+     * if none is needed.
+     */
     @Nullable
     ClaimRequest claimRequest(
             ClusterCommand command, SortedMap<NodeId, MemberRecord> known, SortedMap<NodeId, Liveness> liveness) {

@@ -10,8 +10,9 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Decides whether this node's ring may be the cluster's current one ({@link
- * dev.gramme.model.ring.ClusterView#isCurrent}).
+ * Decides whether this node may trust its ring to be the cluster's current one. Until then it coordinates no
+ * <em>strict</em> requests, whose quorums count only a key's owners, because it might ask former owners. A member
+ * <em>confirms</em> the ring by sending gossip with the same hash of it.
  *
  * <p>A node that was down may have been removed by force, and others with it. They come back with the ring from before,
  * and can confirm it only to each other. So a majority of that ring's members, this node included, must have used the
@@ -53,8 +54,8 @@ final class RingConfirmation {
     }
 
     /**
-     * Whether a majority of the members in this node's site has confirmed the ring. If a whole site was removed by
-     * force, its members can still confirm each other, because they can't tell that from a cut link.
+     * Whether a majority of the members in this node's site (data centre) has confirmed the ring. If a whole site was
+     * removed by force, its members can still confirm each other, because they can't tell that from a cut link.
      */
     boolean isCurrentInSite(Topology topology, Collection<MemberRecord> records, Sites sites) {
         if (sites.areApart() && !siteHeard) {
@@ -64,7 +65,7 @@ final class RingConfirmation {
         return siteHeard && !isOutdated(topology, records);
     }
 
-    /** Whether another member reports a later settled ring than the one by which this node reads. */
+    /** Whether another member has completed the change to a later ring than the one by which this node reads. */
     private boolean isOutdated(Topology topology, Collection<MemberRecord> records) {
         return records.stream()
                 .anyMatch(record ->

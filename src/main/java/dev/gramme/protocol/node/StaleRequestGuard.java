@@ -17,10 +17,11 @@ import dev.gramme.protocol.core.MetricEvent;
  * return. A refusal is truthful: nothing was written.
  *
  * <p>The guard trusts no other node's clock. It does not notice a put that the network delayed as long, nor a suspended
- * machine, whose monotonic clock stands still. The time of day would tell, but a clock that is set right must not make
- * the node refuse puts.
+ * machine, whose monotonic clock stands still. The time of day would tell, but it also jumps when the clock is
+ * corrected, which must not make the node refuse puts.
  *
- * <p>Each data plane has its own guard, which takes any long gap between two of the plane's events for a pause.
+ * <p>Each data plane, the state machine for a share of this node's partitions, has its own guard. Even an idle plane
+ * gets a timer event (a tick) twice a second, so the guard takes any long gap between two events for a pause.
  */
 public final class StaleRequestGuard {
     /**
@@ -32,8 +33,10 @@ public final class StaleRequestGuard {
     static final long RECOVERY_NANOS = 500_000_000;
 
     /**
-     * After a pause of this length, a strong key may have forgotten a write that has waited. A busy node can need more
-     * than {@link #RECOVERY_NANOS} to accept and read its clients' connections, so it refuses such writes for longer.
+     * A strong key remembers its recent writes, so that it applies a retried one only once. After a pause of this
+     * length, a write that waited here may have been retried through another node and forgotten since. A busy node can
+     * need more than {@link #RECOVERY_NANOS} to accept and read its clients' connections, so it refuses such writes for
+     * longer.
      */
     private static final long LONG_PAUSE_NANOS = 10_000_000_000L;
 

@@ -22,13 +22,18 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the three tables of the control plane equal on all members: the ring, the bucket properties and the access
- * keys. {@link ControlMessageHandler} calls it for each message with gossip.
+ * Keeps three tables equal on all members: the ring with any pending changes, the properties of all buckets (the
+ * <em>catalogue</em>), and the clients' access keys. {@link ControlMessageHandler} calls it for each message with
+ * gossip.
  *
  * <p>A table spreads in two ways. A member that has changed one {@linkplain #push pushes} it to a few others. And all
  * gossip carries two digests, one of the ring and one of the buckets and keys together, so that a member that
  * {@linkplain #compare notices a difference} begins an exchange of {@link Message.Exchange}s. Of the bucket table, only
  * the differences are sent: see {@link dev.gramme.protocol.catalogue}.
+ *
+ * <p>Two special cases run through the class. An <em>older</em> member runs a version with an earlier format of the
+ * catalogue, and so another digest. And while an operator has this node <em>join</em> another cluster
+ * ({@link ClusterJoin}), it sends none of its own tables, because it is about to give them up.
  */
 final class TableExchange {
     /** A changed table goes to this many members at once. The others receive it from them, or notice by its digest. */
@@ -211,7 +216,7 @@ final class TableExchange {
         return ofBuckets == buckets.hash() || (hasOlderMembers() && ofBuckets == buckets.hashOfOlderMembers());
     }
 
-    /** A member has answered a ping. */
+    /** A member has answered a ping. If it has the same keys, that counts towards {@link KeyAgreement}'s majority. */
     void answered(NodeId from, long sequence, Gossip gossip) {
         if (noteSameKeys(from, gossip)) {
             keyAgreement.answered(from, sequence);
@@ -343,7 +348,10 @@ final class TableExchange {
                 sendsBuckets && !accessKeys.table().isOpen() ? accessKeys.table() : null);
     }
 
-    /** The lineage to send: 0 to nodes that are not known yet, and while this node is about to give up its ring. */
+    /**
+     * The lineage to send, a number by which members recognise the rings of their own cluster. It is 0 (unknown) to
+     * nodes that are not known yet, and while this node is about to give up its ring.
+     */
     private long lineageFor(@Nullable NodeId to) {
         boolean isKnown = to != null && swim.records().containsKey(to);
         return isKnown && !clusterJoin.isInProgress() ? ring.lineage() : 0;

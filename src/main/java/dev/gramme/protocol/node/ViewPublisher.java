@@ -17,8 +17,14 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells the rest of the node what the {@link ControlPlane} knows of the members: the view for the data planes, and the
- * peers for the transport. Each is published only when it has changed.
+ * Tells the rest of the node what the {@link ControlPlane} has learned from gossip. The <em>view</em> goes to the data
+ * planes, which route requests by it: the ring with any change in progress (the <em>topology</em>), which members are
+ * up, and which message formats they understand. The <em>peers</em> go to the transport: the addresses to stay
+ * connected to. Both are checked after each event, and published only when they have changed.
+ *
+ * <p>The view also says whether the ring is <em>current</em>, which means that a majority of the members has confirmed
+ * it since this node started and none reports a later one. It says the same for the members of this node's
+ * <em>site</em> (data centre) alone.
  */
 final class ViewPublisher {
     private final ControlSettings settings;

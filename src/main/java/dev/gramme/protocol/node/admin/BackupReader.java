@@ -40,11 +40,13 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Answers the {@link BackupRequest}s of a backup for the partitions of one data plane. The backup asks for one page at
- * a time, so that no request blocks the loop for long, and pages are throttled like other background work.
+ * Answers the {@link BackupRequest}s of a backup for the partitions of one data plane, a state machine that handles
+ * their events one at a time on its <em>loop</em>. The backup asks for one page at a time, so that no request blocks
+ * the loop for long, and pages are throttled like other background work.
  *
- * <p>The reader remembers nothing between pages. Each page shows the state of one moment, and a write made between two
- * pages may be on a later one or missing.
+ * <p>The reader remembers nothing between pages. A page has keys with their <em>states</em> (their versions), or with
+ * hashes of these; a backup can also ask for the Merkle tree and the hints. Each page shows one moment, and a write
+ * made between two pages may be on a later one or missing.
  *
  * <p>Every answer carries a <em>fence</em>, a number that tells which purges of tombstones precede the page. A restore
  * uses it to recognize values that may have been deleted and purged since.
@@ -176,6 +178,7 @@ public final class BackupReader {
         }
     }
 
+    /** For a consistent backup, strong keys get back the states that they had at the snapshot's instant, its cut. */
     private BackupReply states(BackupRequest asked, BackupPage read, long fence, EventContext context) {
         BackupPage page = asked.section() == BackupSection.SNAPSHOT ? snapshot.atCut(read) : read;
         return page == null
@@ -230,7 +233,7 @@ public final class BackupReader {
                 .with(isReady ? merkleTrees.root(partition) : null, leaves);
     }
 
-    /** Answers what an owner has read, unless the partition is incomplete. */
+    /** Answers what an owner has read, unless the partition is incomplete: this node may have lost some of it. */
     private BackupReply complete(int partition, BackupPage page, long fence, EventContext context) {
         // Checked after the page was read, so that every earlier loss is known.
         return incompletePartitions.isIncomplete(partition)

@@ -6,10 +6,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A backup asks a node for one page.
+ * A backup's request to one node for one page of a partition. A backup reads each partition page by page, in key order.
+ * An incremental one first compares the partition's Merkle tree with that of an earlier backup, and can then ask only
+ * for the keys under the leaves that differ.
  *
  * @param partition 0 to Q - 1
- * @param leaves of the partition's Merkle tree whose keys are wanted, in order; empty for all keys
+ * @param section what to read: the keys with their values or with hashes of them, the Merkle tree, or the hints
+ * @param leaves the ranges of Merkle leaves whose keys are wanted, in order; empty for all keys
  * @param after the last key of the page before; null for the first page
  */
 public record BackupRequest(

@@ -1,12 +1,18 @@
 package dev.gramme.protocol.node.admin;
 
-/** The parts of a partition that a backup can ask a node for. */
+/**
+ * The parts of a partition that a backup can ask a node for. A key's <em>state</em> is all that the node holds of it:
+ * its versions and their causal context.
+ */
 public enum BackupSection {
     /** The keys that the node holds as an owner, with their states. */
     STATES,
-    /** The same, but strong keys have the states that they had when the current snapshot was taken. */
+    /**
+     * The same, but strong keys have the states that they had at the instant that a consistent backup has chosen, so
+     * that the backup has all of a transaction or none of it.
+     */
     SNAPSHOT,
-    /** The same keys with digests of their states. */
+    /** The same keys with only a hash of each state, which is enough to compare two owners. */
     DIGESTS,
     /** The root of the Merkle tree over these keys. Owners with the same root hold the same. */
     ROOT,

@@ -17,9 +17,11 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
- * Checks whether a {@link StagedChange} is possible, given the ring and the state of the members. {@link ClusterAdmin}
- * asks when an operator stages the change, and {@link RingPlanner} again for each plan. The answer is an
- * <em>objection</em>: a text that says what is in the way and what to do, or an empty one if nothing is.
+ * Checks whether a {@link StagedChange}, such as a join or a leave that an operator requests for the next ring, is
+ * possible. It judges by the ring in use (the <em>settled</em> one), by which nodes are up, and by the {@code records}
+ * that the nodes gossip about themselves. {@link ClusterAdmin} asks when an operator stages the change, and
+ * {@link RingPlanner} again for each plan. The answer is an <em>objection</em>: a text that says what is in the way and
+ * what to do, or an empty one if nothing is.
  */
 final class ChangeValidator {
     private static final Pattern ZONE = Pattern.compile("[^\\p{Cntrl}\\s]{0,64}");

@@ -7,7 +7,11 @@ import dev.gramme.model.ring.Ring;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Finds the buckets whose R or W does not follow a change of N, because a client has set it to a number. */
+/**
+ * Checks a planned change of N against the buckets' quorums. A bucket's R and W normally adapt to N, but those that a
+ * client has <em>chosen</em>, by setting a number, stay as they are. A chosen quorum above the new N rules the change
+ * out. Any other gets a warning, because R + W may no longer exceed N.
+ */
 final class ChosenQuorums {
     private static final int MAX_NAMED = 10;
 

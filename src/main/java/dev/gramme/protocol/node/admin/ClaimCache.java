@@ -4,9 +4,10 @@ import dev.gramme.model.ring.Ring;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the answer to the last {@link ClaimRequest} that another thread has computed in advance. The claim, which
- * assigns owners to partitions, can take long enough for a blocked control loop to look like a failed node. On a miss
- * it is computed on the calling thread, with the same result.
+ * Holds one ring that was computed in advance. Assigning partitions to the members of a new ring, the <em>claim</em>,
+ * can take so long that the thread that also answers pings would make the node look failed. So another thread computes
+ * it before an operator's plan or commit is handled, and leaves the result here. On a miss it is computed on the
+ * calling thread, with the same result.
  */
 public final class ClaimCache {
     private @Nullable ClaimRequest request;

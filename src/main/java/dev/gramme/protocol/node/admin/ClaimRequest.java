@@ -6,9 +6,10 @@ import dev.gramme.model.ring.claim.Claim;
 import java.util.List;
 
 /**
- * Asks which ring follows {@code before} when its N and its members become these. The answer depends on the request
- * alone, so any thread may compute it. With thousands of partitions and a hundred members that takes longer than the
- * control loop may be silent.
+ * The input of a <em>claim</em>, the algorithm that assigns partitions to members: which ring follows {@code before}
+ * when its N and its members become these? The answer depends on the request alone, so any thread may compute it. That
+ * matters because with thousands of partitions and a hundred members, it would block the thread that answers pings for
+ * long enough to make the node look failed.
  *
  * @param members in order of id
  */

@@ -24,11 +24,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A ring is changed in three steps. The operator <em>stages</em> changes, such as a join or a leave, looks at the
  * <em>plan</em> that {@link RingPlanner} makes of them, and <em>commits</em> it. The commit becomes a {@link Proposal},
- * which {@code node.transition} carries out. It can be cancelled until a member has reached {@link Phase#LOCKED}.
+ * the next ring, which gossip spreads. In the <em>transition</em> that follows, all members copy the partitions that
+ * they gain, then reach {@link Phase#LOCKED}, and then switch to the new ring, which becomes the <em>settled</em> one.
+ * The change can be cancelled until a member is LOCKED.
  *
  * <p>A LOCKED member keeps its proposal, so that the change can complete. A lock is <em>assumed</em> if this node
  * adopted the proposal with an empty disk and may have been LOCKED before; it is <em>seen</em> if this node or a
- * required member is known to be LOCKED. A <em>withdrawal</em> is a proposal without a ring, which cancels a lower one.
+ * required member is known to be LOCKED. A <em>withdrawal</em> is a proposal without a ring, which cancels a lower one:
+ * of two proposals, the one with the higher number wins. The <em>required</em> members are those of either ring, except
+ * for the dead ones that an operator has <em>excluded</em>.
  */
 public final class ClusterAdmin {
     /** The share of a disk's free space that a plan may fill if no operator has reviewed it. Merges need the rest. */
@@ -115,7 +119,10 @@ public final class ClusterAdmin {
         return locked == null ? planner().plan(staged.wanted()) : planExclusions(locked);
     }
 
-    /** The claim that a plan or its commit needs; null if none. */
+    /**
+     * The assignment of partitions that a plan or its commit would compute, so that another thread can do that in
+     * advance; null if none is needed.
+     */
     public @Nullable ClaimRequest claimRequest(ClusterCommand command) {
         List<StagedChange> changes =
                 command instanceof ClusterCommand.Follow follow ? follow.changes() : staged.wanted();

@@ -7,17 +7,28 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command about the ring, from an operator, at any node. {@link dev.gramme.protocol.node.Effect.Administered}
- * answers.
+ * An operator's command about the ring, at any node. {@link dev.gramme.protocol.node.Effect.Administered} answers.
+ *
+ * <p>A ring is changed in three steps: the operator <em>stages</em> changes such as joins and leaves, reviews the
+ * <em>plan</em> that shows their effect, and <em>commits</em> it. That starts a <em>transition</em>, in which the
+ * members move the data and switch to the new ring.
  */
 public sealed interface ClusterCommand {
     /**
-     * This node is to join the cluster that it finds at these addresses (host:port of bridges). It must not hold any
-     * data.
+     * This node is to join the cluster that it finds at these addresses (host:port, where its members listen to other
+     * nodes). It must not hold any data.
      */
     record Join(List<String> seeds) implements ClusterCommand {}
 
-    /** Stage a change. It takes effect with the next commit. */
+    /**
+     * Stage a change. It takes effect with the next commit.
+     *
+     * @param node the node that joins, leaves or changes; {@link StagedChange#CLUSTER} for a change of N
+     * @param weight the node's new share of the partitions, relative to the others; only for WEIGHT
+     * @param successor the new node that takes over the partitions of the dead {@code node}; only for REPLACE
+     * @param zone the node's new failure domain; only for ZONE
+     * @param replicas the new N; only for REPLICAS
+     */
     record Stage(
             StagedChange.Kind kind,
             NodeId node,
@@ -38,7 +49,10 @@ public sealed interface ClusterCommand {
             return new Stage(StagedChange.Kind.REPLICAS, StagedChange.CLUSTER, 0, null, "", replicas);
         }
 
-        /** Returns this as a change of the ring with version {@code base}, yet without a number. */
+        /**
+         * Returns this as a change of the ring with version {@code base}, without the number that orders it among the
+         * staged changes.
+         */
         StagedChange on(long base) {
             return new StagedChange(
                     node,
@@ -63,7 +77,8 @@ public sealed interface ClusterCommand {
     record Commit(String plan) implements ClusterCommand {}
 
     /**
-     * Start exactly these changes, which the size of a StatefulSet implies, whatever is staged.
+     * Start exactly these changes, whatever is staged. A node sends this to itself when its Kubernetes StatefulSet was
+     * scaled, or its pods have moved to other zones.
      *
      * @param base the version of the ring for which they were decided
      * @param changes in order of node

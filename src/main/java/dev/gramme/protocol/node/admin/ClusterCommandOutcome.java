@@ -3,11 +3,12 @@ package dev.gramme.protocol.node.admin;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answer to a {@link ClusterCommand}.
+ * The answer to an operator's {@link ClusterCommand} about the ring, such as adding a node. Changes of access keys are
+ * answered with it too.
  *
  * @param refusal why the command was refused, and what to do; empty if the command was carried out
- * @param plan the answer to a {@link ClusterCommand.Plan}, or the plan that a {@link ClusterCommand.Commit} has
- *     started; otherwise null
+ * @param plan the next ring and what moving to it costs, if the command has asked for that plan or has started it;
+ *     otherwise null
  */
 public record ClusterCommandOutcome(
         String refusal, @Nullable RingPlan plan) {

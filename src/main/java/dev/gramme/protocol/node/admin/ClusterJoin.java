@@ -13,8 +13,13 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Carries out a {@link ClusterCommand.Join}: this node looks for a cluster at the given seeds. If it has a ring, it
- * gives that up only when a member of a cluster with a ring has answered. So a failed join changes nothing.
+ * Carries out an operator's {@link ClusterCommand.Join}, which tells a running, empty node to look for a cluster at the
+ * given <em>seeds</em>, the addresses of some members. {@link Discovery} contacts them, and this class waits for the
+ * result and answers the operator. It only finds the cluster: entering its ring is a later change that an operator
+ * commits.
+ *
+ * <p>The node may have a ring of its own, with itself as the only member. It gives that up only when a member of a
+ * cluster with a ring has answered, so a failed join changes nothing.
  */
 public final class ClusterJoin {
     private static final long TIMEOUT_NANOS = 5_000_000_000L;
@@ -44,6 +49,7 @@ public final class ClusterJoin {
         return isRunning;
     }
 
+    /** @param asked the number of the operator's request, which the answer repeats */
     public void begin(long asked, ClusterCommand.Join join, long storedBytes, Discovery discovery, Now now) {
         String objection = objection(join, storedBytes);
         if (!objection.isEmpty()) {

@@ -23,14 +23,17 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shows an operator what each node holds of a key. It asks the owners and the next members clockwise, which may keep
- * hints, and waits for their answers for a second, or for as long as these are arriving.
+ * Shows an operator what each node holds of a key. It asks the owners and the next members of the preference list,
+ * which may keep hints. Each has a second to answer, or longer while its answer is still arriving. Unlike a client's
+ * read, this needs no quorum and repairs nothing.
  */
 public final class ExplainOperation {
     /** Owners and possible fallbacks that are asked for one key. */
     static final int MAX_ASKED = 16;
 
+    /** While this many explanations are in progress, further ones ask no other node and report "no answer". */
     static final int MAX_IN_FLIGHT = 64;
+
     static final int TIMEOUT_MILLIS = 1_000;
 
     private static final String NO_ANSWER = "no answer";

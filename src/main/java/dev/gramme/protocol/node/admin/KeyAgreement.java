@@ -14,7 +14,8 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * Finds out whether a majority of the members has the same access keys as this node.
+ * Finds out whether a majority of the members has the same access keys as this node. Access keys are the clients'
+ * credentials. Any node may change them, and gossip spreads the changes, so a node may be behind.
  *
  * <p>A node checks this before each request that needs the permission {@code admin}, and before it acknowledges a
  * change of the keys. Two majorities have a member in common. So once the removal of a key is acknowledged, no node
@@ -44,7 +45,11 @@ public final class KeyAgreement {
      */
     private static final long ALONE_NANOS = 1_000_000_000L;
 
-    /** @param since the first wave of pings whose answers count */
+    /**
+     * One check that waits for its result.
+     *
+     * @param since the first wave of pings whose answers count
+     */
     private record Question(long request, boolean toAll, long since, long deadlineNanos) {}
 
     /**
@@ -84,6 +89,8 @@ public final class KeyAgreement {
 
     private long nextWaveNanos;
     private boolean mayLack;
+
+    /** Set by {@link #membersLost}: checks succeed without a majority. */
     private boolean areMembersLost;
 
     /** @param mayLack whether this node may have forgotten keys with its disk */

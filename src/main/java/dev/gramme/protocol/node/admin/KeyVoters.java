@@ -14,11 +14,14 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * The members that count towards a majority in {@link KeyAgreement}, for each ring in use. During a transition both
- * rings need a majority.
+ * The members that count when {@link KeyAgreement} checks that a majority has the same access keys (clients'
+ * credentials) as this node. While the ring changes, the old and the new ring each need a majority. Members that the
+ * change removes by force do not count.
  *
  * <p>Members with a version that knows no access keys do not count: nobody can remove a key there, and their clients
  * need none.
+ *
+ * @param rings the voters of each ring: none if there is no ring, otherwise one set, or two during a change of members
  */
 record KeyVoters(List<SortedSet<NodeId>> rings) {
     static KeyVoters of(Topology topology, Map<NodeId, MemberRecord> records) {
@@ -53,8 +56,9 @@ record KeyVoters(List<SortedSet<NodeId>> rings) {
     }
 
     /**
-     * Whether these members together know each change that a majority ever knew, without the help of {@code forgetful}.
-     * Any majority and half of the members have one in common, and it must be another one.
+     * Whether {@code forgetful}, which may have lost its disk, has learned every acknowledged change of the keys again
+     * by comparing them with {@code remembering}. That takes half of the voters, not counting itself: a majority has
+     * stored each change, and any majority has a member in common with any half.
      */
     boolean knowAll(NodeId forgetful, SortedSet<NodeId> remembering) {
         Predicate<NodeId> helps = id -> !id.equals(forgetful) && remembering.contains(id);

@@ -15,9 +15,10 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies staged changes to the members of the settled ring, and computes the next ring from the result, for {@link
- * RingPlanner}. Most changes need a new {@linkplain ClaimRequest claim}, which reassigns partitions. A replacement
- * alone does not, because the successor inherits the partitions of the old member.
+ * Applies the changes that an operator has requested (<em>staged</em>) to the members of the ring in use (the
+ * <em>settled</em> one), and computes the next ring from the result, for {@link RingPlanner}. Most changes need a new
+ * {@linkplain ClaimRequest claim}, which reassigns partitions. A replacement alone does not, because the successor
+ * inherits the old member's <em>places</em>, its positions in the partitions' lists of owners.
  */
 final class PlannedMembers {
     private final Ring settled;
@@ -37,11 +38,12 @@ final class PlannedMembers {
         return byId;
     }
 
-    /** Members that are permanently gone. */
+    /** The dead members that are removed by force or replaced. The ring change does not wait for them. */
     SortedSet<NodeId> excluded() {
         return excluded;
     }
 
+    /** @param records what each node has gossiped about itself, which gives a new member its zone and weight */
     void apply(StagedChange change, SortedMap<NodeId, MemberRecord> records) {
         NodeId node = change.node();
         NodeId successor = change.successor();

@@ -45,8 +45,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles {@link Event.Restore} for one data plane: stores a page of a backup's states, or, with {@link
- * RestoreOptions#isCheck}, reads their keys to verify an earlier restore.
+ * Handles {@link Event.Restore} for one data plane (the state machine for a share of this node's partitions): stores a
+ * page of a backup's <em>records</em>, each a key with its state (its versions), or, with
+ * {@link RestoreOptions#isCheck}, reads their keys to verify an earlier restore.
  *
  * <p>Most states are merged ({@link BackupRestore}), and are restored when they are durable at this node. A key of a
  * strong bucket goes to its proposer, like a client's write, and is restored when its owners have agreed. Only if all
@@ -176,8 +177,8 @@ public final class RestoreOperation {
     }
 
     /**
-     * Queues the records of those transactions whose outcome a client's retry may still ask for. Does nothing if a
-     * member is too old for transactions.
+     * Queues the hidden keys that hold the outcomes of transactions, if a client's retry may still ask for them. Does
+     * nothing if a member is too old for transactions.
      */
     private void storeTransactions(Page page, List<Message.KeyState> records, EventContext context) {
         if (context.cluster()
@@ -191,7 +192,10 @@ public final class RestoreOperation {
         }
     }
 
-    /** Whether the state is more than the ballots of requests that found no value. */
+    /**
+     * Whether a client has ever written the key. Consensus on a strong key stores its promises even if there is no
+     * value, under a placeholder version that is not worth restoring.
+     */
     private static boolean isWritten(Message.KeyState record) {
         return record.state().siblings().stream()
                 .anyMatch(version -> !version.dot().equals(Register.NEVER_WRITTEN));
@@ -257,6 +261,8 @@ public final class RestoreOperation {
                     new GetCommand(key, RequestOptions.DEFAULT),
                     context);
         } else {
+            // Terms.NONE makes this a write to a strong key without conditions. The proposer applies the action, which
+            // keeps the present version if that is later than the backup's.
             coordinator.put(
                     written -> ended.accept(outcomeOf(key, written)),
                     new PutCommand(key, CausalContext.EMPTY, 0, restore, RequestOptions.DEFAULT).withMode(Terms.NONE),

@@ -1,11 +1,14 @@
 package dev.gramme.protocol.node.admin;
 
 /**
- * Says how a node treats the states from a backup.
+ * Says how a node treats the keys that it is sent from a backup. It merges them with what it has, but refuses them if
+ * tombstones were purged since the backup, because deleted values could then return. To tell, each purge has a
+ * <em>fence</em>, a number that is higher than all before it.
  *
- * @param fence the states are no older than this ({@link dev.gramme.protocol.core.PurgeFences}); {@link
- *     dev.gramme.protocol.core.PurgeFences#HIGHEST} restores them even if they were deleted and purged since
- * @param isForeign whether the backup is known to be of another cluster
- * @param isCheck whether the states were restored before, and are only read back now
+ * @param fence the backup's fence, which says which purges precede it;
+ *     {@link dev.gramme.protocol.core.PurgeFences#HIGHEST} restores the keys even if they were deleted and purged since
+ * @param isForeign whether the backup is known to be of another cluster. Its version of a strong key then can't be a
+ *     write that this cluster's consensus has rejected, so the time alone decides which version stays
+ * @param isCheck whether the keys were restored before, and are only read back now to verify that
  */
 public record RestoreOptions(long fence, boolean isForeign, boolean isCheck) {}

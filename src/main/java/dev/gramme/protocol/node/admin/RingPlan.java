@@ -7,15 +7,16 @@ import java.util.List;
 import java.util.SortedSet;
 
 /**
- * The effect of the staged changes: shown to an operator before the commit.
+ * The effect of the <em>staged</em> changes, the joins, leaves and so on that operators have requested so far. An
+ * operator reviews this plan, and then commits it to start the move from the ring {@code before} to {@code after}.
  *
- * @param id identifies this plan: the settled ring, the changes, and the next ring
+ * @param id a hash of the two rings and the changes. A commit names it, and is refused if the plan has changed since
  * @param changes in order of node, joins included
- * @param excluded members that are permanently gone: see {@link dev.gramme.model.ring.Proposal}
- * @param shares of each member before or after, in order of id
- * @param moves places (partition and owner) that change hands
+ * @param excluded the dead members that are removed by force or replaced; the move does not wait for them
+ * @param shares the partitions of each member of either ring, in order of id
+ * @param moves the number of replicas of partitions that go to a new owner
  * @param leastMoves the fewest moves of any ring with these shares
- * @param bytesToMove the size of the states that move, about, by what the members hold now
+ * @param bytesToMove an estimate of the data that moves, from what the members hold now
  * @param warnings what the plan costs in safety, one line each, such as partitions with fewer than N owners or in fewer
  *     zones than possible
  */

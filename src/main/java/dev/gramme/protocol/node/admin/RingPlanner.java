@@ -17,10 +17,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a {@link RingPlan} of staged changes: the members afterwards, the next ring, and what it costs.
+ * Makes the {@link RingPlan} that an operator reviews before committing the <em>staged</em> changes, such as joins and
+ * leaves that were requested so far: the members afterwards, the next ring, and what it costs. It changes nothing.
  *
  * <p>A <em>claim</em> assigns the partitions to the members of the next ring. A <em>place</em> is one replica of one
- * partition.
+ * partition. The <em>settled</em> ring is the one in use, and a <em>transition</em> is the move to the next.
+ * <em>Excluded</em> members were declared permanently gone, so the transition does not wait for them. {@code records}
+ * holds what each node has gossiped about itself, and {@code hasSites} says whether zones are separate data centres.
  */
 final class RingPlanner {
     private final Ring settled;
@@ -210,7 +213,10 @@ final class RingPlanner {
         return places == 0 ? 0 : (double) bytes / places;
     }
 
-    /** Eight hexadecimal digits: enough against mistakes, and short enough to type. */
+    /**
+     * The plan's id, which a commit must name so that it starts only what was reviewed. Eight hexadecimal digits are
+     * enough against mistakes, and short enough to type.
+     */
     private String id(Ring after, List<StagedChange> changes, SortedSet<NodeId> excluded) {
         long hash = settled.hash();
         for (StagedChange change : changes) {

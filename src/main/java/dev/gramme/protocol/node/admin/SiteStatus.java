@@ -13,11 +13,11 @@ import java.util.TreeSet;
 /**
  * The status of one site (a zone that is a separate data centre) as this node sees it, for operators.
  *
- * @param members its members in either ring
+ * @param members its members, including those that are joining or leaving
  * @param up those of them that are up
  * @param owners the fewest owners that any partition has there
  * @param roundTripNanos the least time in which a member that is up answered its last probe; 0 if none did
- * @param hints the number of writes that this node keeps for its members
+ * @param hints the number of writes that its members have missed, and that this node keeps for them
  * @param lagNanos for how long this node has had hints for one of them without a break, since its start
  */
 public record SiteStatus(String zone, int members, int up, int owners, long roundTripNanos, long hints, long lagNanos) {

@@ -1,10 +1,11 @@
 package dev.gramme.protocol.node.background;
 
 /**
- * The rate of background work while there are clients. Like TCP's congestion window (RFC 5681), it doubles until
- * clients first notice the work, and is halved whenever they do. After that it grows by a share that rises for as long
- * as their latency stays as usual, so it approaches a real limit with care, and recovers from a hiccup within seconds.
- * Not thread-safe.
+ * The bytes per second that a node allows its background work, such as repair, while there are clients. The
+ * {@link BackgroundController} calls {@link #lower} when their requests are slow, and {@link #raise} when they are not
+ * and work is waiting. Like TCP's congestion window (RFC 5681), it doubles until clients first notice the work, and is
+ * halved whenever they do. After that it grows by a share that rises for as long as their latency stays as usual, so it
+ * approaches a real limit with care, and recovers from a hiccup within seconds. Not thread-safe.
  */
 final class AdaptiveRate {
     static final double MIN_BYTES_PER_SECOND = 512 << 10;
@@ -20,7 +21,11 @@ final class AdaptiveRate {
     private static final double CAUTIOUS_START_RAISE = 0.25;
 
     private double bytesPerSecond = MIN_BYTES_PER_SECOND;
+
+    /** The fraction by which the rate last grew: 0.01 is one percent, and 1 is a doubling. */
     private double raise = FIRST_RAISE;
+
+    /** Whether the rate is still in its phase of doubling, like TCP's slow start. */
     private boolean isStarting = true;
 
     double bytesPerSecond() {

@@ -3,10 +3,15 @@ package dev.gramme.protocol.node.background;
 import dev.gramme.protocol.core.BackgroundBudgets;
 
 /**
- * The controller of background work as the data planes see it. All planes of a node share one and report to it what
- * their clients see.
+ * Throttles background work, such as repair and backups, so that it does not slow clients down (Dynamo, section 6.5).
+ * All data planes of a node, the state machines that serve its partitions, share one instance. They report latencies
+ * with {@link #observe}, and ask the budgets from the inherited {@code of} before each piece of background work.
  */
 public interface BackgroundAdmission extends BackgroundBudgets {
-    /** @param value in the unit of {@code what} */
+    /**
+     * Reports one sample, such as the time that a client's read took.
+     *
+     * @param value nanoseconds, or a count for {@link LatencySignal#QUEUED_EVENTS}
+     */
     void observe(LatencySignal what, long value, long nowNanos);
 }

@@ -12,8 +12,9 @@ import java.util.Set;
 
 /**
  * Throttles a node's background work to what clients' latency allows: the admission controller of the Dynamo paper,
- * section 6.5. Each kind of work in each loop or thread has a {@link BackgroundBudget}. It asks the budget before each
- * <em>slice</em>, a small amount of work measured in bytes, and reports afterwards what it has used. Not thread-safe.
+ * section 6.5. Each kind of work, such as repair or backup, in each thread or <em>loop</em> (the event queue of some
+ * partitions) has a {@link BackgroundBudget}. It asks the budget before each <em>slice</em>, a small amount of work
+ * measured in bytes, and reports afterwards what it has used. Not thread-safe.
  *
  * <p><b>Rate.</b> Without clients the rate is the highest. Under load it follows their latency: four times a second the
  * {@link AdaptiveRate} falls if more than one answer in a hundred was slow, and otherwise rises while work is waiting.
@@ -57,7 +58,8 @@ public final class BackgroundController implements BackgroundAdmission {
     private static final long MAX_DEBT_NANOS = 2 * SECOND_NANOS;
 
     /**
-     * Work whose steps are larger than a slice. It delays other work by one slice only, and waits out the rest itself.
+     * Work whose steps are larger than a slice. It delays other work by one slice only, and waits out the rest, its
+     * <em>debt</em>, alone.
      */
     private static final Set<BackgroundWork> OF_FILES = EnumSet.of(BackgroundWork.CHECKPOINTS, BackgroundWork.SCRUB);
 

@@ -1,6 +1,9 @@
 package dev.gramme.protocol.node.background;
 
-/** Whether background work is throttled in favour of clients: the values of {@code --background-pace}. */
+/**
+ * Whether background work, such as repair, hinted handoff and backups, is throttled in favour of clients: the values of
+ * {@code --background-pace}.
+ */
 public enum BackgroundPace {
     /** As fast as possible without clients noticing. */
     ADAPTIVE,

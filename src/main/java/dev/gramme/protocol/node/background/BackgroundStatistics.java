@@ -4,11 +4,15 @@ import dev.gramme.protocol.core.BackgroundWork;
 import java.util.Map;
 
 /**
- * The decisions of the controller of background work since the start, with their reasons, for operators to see.
+ * Shows operators how a node has throttled its background work, such as repair and backups, since its start. The
+ * {@link BackgroundController} admits that work in small <em>slices</em>, at a rate that it lowers when clients'
+ * requests are slow and raises otherwise.
  *
  * @param bytesPerSecond the present rate
- * @param lowered windows that ended with a lower rate
- * @param raised windows that ended with a higher rate
+ * @param lowered how often the rate was lowered
+ * @param raised how often it was raised
+ * @param work what each kind of work has been granted
+ * @param foreground the measurements of what clients notice, such as the latency of reads
  */
 public record BackgroundStatistics(
         double bytesPerSecond,
@@ -20,7 +24,7 @@ public record BackgroundStatistics(
      * @param slices admitted slices
      * @param bytes their size
      * @param heldBack requests for a slice that were refused
-     * @param waiting users of the budget that were refused a moment ago and wait for their turn
+     * @param waiting loops or threads with this kind of work that were refused a moment ago and wait for their turn
      */
     public record Work(long slices, long bytes, long heldBack, int waiting) {
         public static final Work NONE = new Work(0, 0, 0, 0);
@@ -32,7 +36,7 @@ public record BackgroundStatistics(
     }
 
     /**
-     * A signal, in its own unit.
+     * One measurement, in its own unit: nanoseconds, or a number of events.
      *
      * @param quietP99 the 99th percentile without background work; 0 while it is not known
      * @param limit samples above this are slow

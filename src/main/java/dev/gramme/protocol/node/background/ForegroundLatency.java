@@ -14,12 +14,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures for the controller of background work what clients notice of one data plane: how long they wait for answers,
- * how long other nodes wait until a write that they coordinate is durable here, how late ticks come, and how many
- * events wait then.
+ * Measures the latency of one data plane, the state machine for a share of this node's partitions, so that background
+ * work can be throttled when it slows clients down. It sees each event before the plane does and the resulting effects
+ * afterwards, and times a request from its event to the effect that answers it.
  *
- * <p>Hints, repairs and requests for internal keys do not count, or they would throttle a node that has no clients.
- * Not thread-safe.
+ * <p>It reports how long clients wait for answers, how long other nodes wait until a write that they coordinate is
+ * durable here, how late the plane's timer events (ticks) come, and how many events are queued then.
+ *
+ * <p>Hints, repairs and requests for internal keys do not count, or they would throttle a node that has no clients. Not
+ * thread-safe.
  */
 public final class ForegroundLatency {
     /**

@@ -1,12 +1,19 @@
 package dev.gramme.protocol.node.background;
 
-/** A measurement of a node's loops for the controller of background work. */
+/**
+ * The measurements by which a node notices that background work, such as repair, slows its clients down. The
+ * {@link BackgroundController} lowers the rate of that work when too many samples are <em>slow</em>: above a limit of
+ * twice the usual 99th percentile, kept within the bounds given here.
+ *
+ * <p>Samples come from the <em>loops</em>, the queues that each handle the events of some partitions one at a time. A
+ * <em>tick</em> is a loop's timer event.
+ */
 public enum LatencySignal {
     /** Nanoseconds from the moment when a loop takes a client's read from its queue until it answers. */
     GETS(true, 10_000_000, 500_000_000, 25_000_000),
     /**
-     * Nanoseconds from the moment when a loop takes a client's write from its queue until it answers. Apart from reads,
-     * because writes wait for disks: what is usual for them would hide slow reads.
+     * Nanoseconds from the moment when a loop takes a client's write from its queue until it answers. Writes are
+     * measured separately because they wait for disks, so their usual latency would hide slow reads.
      */
     PUTS(true, 10_000_000, 500_000_000, 50_000_000),
     /**

@@ -1,8 +1,9 @@
 package dev.gramme.protocol.node.background;
 
 /**
- * Learns the 99th percentile of one signal while there is no background work, and counts the samples during background
- * work that are slow: above twice that percentile. Not thread-safe.
+ * Tells whether background work, such as repair, is slowing clients down, so that it can be throttled. For one
+ * <em>signal</em>, such as the latency of reads, it learns the 99th percentile while there is no background work, and
+ * counts the samples during background work that are slow: above twice that percentile. Not thread-safe.
  *
  * <p>The estimate rises by 5% with each sample above it, and falls by a 99th of that with each other one. So it settles
  * where one sample in a hundred is above it (stochastic approximation, Robbins and Monro 1951).
@@ -50,8 +51,8 @@ final class SlowSamples {
     }
 
     /**
-     * Whether more than one in a hundred samples was slow. With fewer than a hundred samples since the last answer, two
-     * slow ones are needed, because one says little.
+     * Whether more than one in a hundred samples was slow. At least two slow ones are needed, because one says little.
+     * The count starts again after a yes, or once it has a hundred samples.
      */
     boolean takeIsSlow() {
         boolean isSlow = slow > Math.max(1, samples / JUDGED_SAMPLES);

@@ -9,9 +9,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Measures for the {@link SizeFollower} how long the StatefulSet's size and the pods' zones have been unchanged, and
- * how long members have been absent. It compares these times with the {@link FollowTimings}, so that the rules need no
- * clock.
+ * The timers of a node that makes the ring follow the size (the number of pods) of its Kubernetes StatefulSet. The ring
+ * changes only once that size, or the pods' zones, have been the same for a while. A pod that has received SIGTERM (is
+ * <em>terminating</em>) waits for absent members before it stops, but not forever.
+ *
+ * <p>The {@link SizeFollower} reports what it sees, and {@link #elapsed} says which of the {@link FollowTimings} have
+ * passed, so that its rules need no clock.
  */
 final class FollowTimers {
     private final FollowTimings timings;
@@ -27,6 +30,7 @@ final class FollowTimers {
         this.timings = timings;
     }
 
+    /** @param moved the pods that announce another zone than the ring has for them, with that zone */
     void observed(PodObservation own, SortedMap<NodeId, String> moved, long nowNanos) {
         if (own.size().isKnown() && own.size().pods() != size) {
             size = own.size().pods();

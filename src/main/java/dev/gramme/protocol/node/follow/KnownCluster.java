@@ -10,8 +10,13 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The control plane's knowledge of the ring and the nodes, as an input of the {@link SizeFollower}.
+ * The ring and the nodes as gossip shows them to this node. From this, the {@link SizeFollower} decides which
+ * Kubernetes pods join or leave the ring, and when its own may stop. Gossip lags, so it also <em>polls</em> the other
+ * nodes, asking each directly for its present state.
  *
+ * @param topology the ring in use (the <em>settled</em> one; version 0 if there is none), and any change to it in
+ *     progress
+ * @param records what each node has published about itself
  * @param liveness of all known nodes, in the ring or not
  * @param hasSites whether zones are data centres
  */
@@ -38,7 +43,11 @@ public record KnownCluster(
         return record != null && record.wireFormat() < Formats.FOLLOWING;
     }
 
-    /** Whether a node serves and will go on, given its answer to a poll. */
+    /**
+     * Whether a node is up and has not decided to stop.
+     *
+     * @param answer its answer to the latest poll; null if there was none, which is excused only for an older version
+     */
     boolean isPresent(NodeId id, @Nullable PodStatus answer) {
         return isUp(id) && (answer == null ? isOlder(id) : answer.stage() != PodStatus.Stage.STOPPING);
     }

@@ -8,8 +8,11 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
- * The names of a StatefulSet's pods: gramme-0, gramme-1 and so on. A ring may have other members too, such as those of
- * another site.
+ * The names of a Kubernetes StatefulSet's pods, which are also their node ids: gramme-0, gramme-1 and so on. The number
+ * is the pod's <em>ordinal</em>. A set of <em>size</em> 3 wants the pods 0 to 2, and any higher one is
+ * <em>surplus</em>. With {@code --follow}, wanted pods join the ring and surplus pods leave it.
+ *
+ * <p>A ring may also have members that are not of this set, such as those of another data centre.
  *
  * @param name the name of the StatefulSet
  */

@@ -17,8 +17,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Decides which change makes the ring match the size of the StatefulSet: creating the first ring, or committing joins,
- * leaves and changes of zones. It is a pure function of a {@link Situation}.
+ * Decides which change makes the ring match the <em>size</em> of a Kubernetes StatefulSet, the number of pods that it
+ * asks for. With size 3, the pods with the ordinals 0 to 2 are <em>wanted</em> and must join, and any higher one is
+ * <em>surplus</em> and must leave. The rules also create the first ring, and update the zone (failure domain) of a pod
+ * that has moved.
+ *
+ * <p>This is a pure function of a {@link Situation}: the size, the ring, the members' gossiped records, and the
+ * <em>answers</em> that the other nodes have just given about their own state.
  *
  * <p>Every pod evaluates the rules, so that each can report what blocks a change. Only the member with the lowest
  * ordinal acts, so that pods do not commit rival changes.
@@ -51,7 +56,9 @@ final class ResizeRules {
         return situation.cluster().hasRing() ? change(situation) : create(situation);
     }
 
-    /** Kubernetes never restarts these members, so they need an operator. */
+    /**
+     * The surplus pods that are down but still in the ring. Kubernetes never restarts them, so they need an operator.
+     */
     static List<NodeId> stalledLeaves(Situation situation) {
         return situation.topology().requiredMembers().stream()
                 .filter(id -> situation.pods().isSurplus(id, situation.size()))
@@ -60,7 +67,8 @@ final class ResizeRules {
     }
 
     /**
-     * Needs an answer from every wanted pod, so that pod 0 does not create a second ring after it has lost its disk.
+     * Lets pod 0 create the first ring. That needs an answer from every wanted pod, so that pod 0 does not create a
+     * second ring after it has lost its disk.
      */
     private static RingStep create(Situation situation) {
         if (situation.doesAnyNodeKnowARing()) {
@@ -108,7 +116,8 @@ final class ResizeRules {
     }
 
     /**
-     * The changes that a stable size and stable zones imply, in order of node. A change in progress is completed first.
+     * The joins, leaves and changes of zones that are due, in order of node. A size or a zone counts only once it has
+     * been the same for a while. Empty while another ring change is in progress.
      */
     static List<StagedChange> dueChanges(Situation situation) {
         if (!situation.elapsed().isSizeStable() || situation.topology().target() != null) {
@@ -135,7 +144,8 @@ final class ResizeRules {
     }
 
     /**
-     * The pods that announce another zone than the ring has, with that zone. Only an operator moves one between sites.
+     * The pods that announce another zone than the ring has, with that zone. Empty if the zones are separate data
+     * centres (sites), because only an operator moves a node between those.
      */
     static SortedMap<NodeId, String> movedPods(PodSet pods, KnownCluster cluster) {
         SortedMap<NodeId, String> moved = new TreeMap<>();

@@ -4,7 +4,10 @@ import dev.gramme.model.ring.RingMember;
 import dev.gramme.protocol.node.admin.ClusterCommand;
 import java.util.List;
 
-/** A node's next step towards a ring that matches the size of its StatefulSet, as {@link ResizeRules} decides it. */
+/**
+ * A node's next step towards a ring that has exactly the pods that its Kubernetes StatefulSet asks for. With
+ * {@code --follow}, each node asks {@link ResizeRules} for this about once a second, so that scaling needs no operator.
+ */
 public sealed interface RingStep {
     RingStep NONE = new None();
 
@@ -17,6 +20,6 @@ public sealed interface RingStep {
     /** Create the first ring. */
     record Create(List<RingMember> members) implements RingStep {}
 
-    /** Carry out this command like an operator's. */
+    /** Start these joins, leaves and changes of zones, as if an operator had committed them. */
     record Commit(ClusterCommand.Follow command) implements RingStep {}
 }

@@ -8,11 +8,15 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 
 /**
- * The input of {@link ResizeRules} and {@link StopRules}, which the {@link SizeFollower} collects. The <em>size</em> is
- * the number of pods that the StatefulSet asks for.
+ * Everything that a node with {@code --follow} knows when it decides which pods join or leave the ring
+ * ({@link ResizeRules}), and whether it may stop after SIGTERM ({@link StopRules}). The <em>size</em> is the number of
+ * pods that its Kubernetes StatefulSet asks for. The {@link SizeFollower} collects this, and when a decision is due,
+ * first <em>polls</em> the other nodes for their present state.
  *
+ * @param own the latest facts about this node's own pod, including its latest attempt to read the size
  * @param size the last size that this node could read; {@link PodStatus#UNKNOWN_SIZE} if there was none
- * @param answers of the nodes that have answered the latest poll, this one included
+ * @param cluster the ring, and what gossip says about the nodes
+ * @param answers the states of the nodes that have answered the latest poll, this one included
  */
 record Situation(
         NodeId self,
@@ -24,7 +28,8 @@ record Situation(
     /**
      * Which of the {@link FollowTimings} have passed.
      *
-     * @param isOutOfPatience whether SIGTERM came too long ago to wait for a better size
+     * @param isSizeStable whether the size has been the same for long enough to act on it; likewise the pods' zones
+     * @param isOutOfPatience whether SIGTERM came too long ago to keep waiting for a size that is known and stable
      * @param longAbsent the members that have been absent for too long since SIGTERM to wait for them
      */
     record Elapsed(
@@ -38,7 +43,7 @@ record Situation(
         return cluster.topology();
     }
 
-    /** The smallest size that leaves the ring with N members. */
+    /** The smallest size that leaves the ring with N members, counting those that are no pods of this set. */
     int leastSize() {
         Ring ring = topology().latest();
         long ofOtherSets =

@@ -10,12 +10,17 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Makes the ring follow the size of a Kubernetes StatefulSet, and decides when a terminating pod may stop. See the
- * essay of this package.
+ * Makes the ring follow the size of a Kubernetes StatefulSet, the number of pods that it asks for: added pods join, and
+ * surplus pods leave. It also decides when a pod that has received SIGTERM (is <em>terminating</em>) may stop: a
+ * surplus one after it has handed off its data, any other when it is its turn to restart.
  *
  * <p>The control plane passes it a {@link PodObservation} every second. If there is no ring yet, a change is due or
- * this pod is terminating, it first polls the other nodes for their {@link PodStatus}. It then applies {@link
- * ResizeRules} and {@link StopRules} to the {@link Situation}, and reports a {@link FollowDecision}.
+ * this pod is terminating, it first polls the other nodes for their {@link PodStatus}. It then applies
+ * {@link ResizeRules} and {@link StopRules} to the {@link Situation}, and reports a {@link FollowDecision}.
+ *
+ * <p>A poll asks the nodes directly, because gossip is too slow to keep two owners of a partition from stopping at the
+ * same moment. Question and answer both carry the sender's <em>stage</em>: running, leaving the ring, waiting to
+ * restart, or stopping. Of two waiting pods, the one with the higher ordinal goes first.
  */
 public final class SizeFollower {
     /** After this time, a poll ends without the answers that are missing. */
@@ -45,7 +50,10 @@ public final class SizeFollower {
     private PodObservation own =
             new PodObservation(WantedSize.unreadable("the node is starting"), false, false, false, 0);
     private PodStatus.Stage stage = PodStatus.Stage.RUNNING;
+
+    /** The number of the current poll, which its answers repeat. */
     private long round;
+
     private long roundNanos;
 
     /** @param runId keeps answers to an earlier process from counting */
@@ -56,7 +64,10 @@ public final class SizeFollower {
         this.timers = new FollowTimers(timings);
     }
 
-    /** The answer of a node that follows nothing. It observes neither its disk nor its rebuild. */
+    /**
+     * The answer of a node without {@code --follow}. It does not observe itself, so it reports unlimited free space,
+     * and complete data if it has a ring.
+     */
     public static Message.PodPoll answerOfBystander(Message.PodPoll question, boolean hasRing) {
         return new Message.PodPoll(
                 question.round(),

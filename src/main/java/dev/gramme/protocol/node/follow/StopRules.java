@@ -9,12 +9,14 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Decides when a pod that has received SIGTERM may stop. Until then it serves its peers. It is a pure function of a
- * {@link Situation}.
+ * Decides when a Kubernetes pod that has received SIGTERM may stop. Until then it serves its peers. This is a pure
+ * function of a {@link Situation}: the <em>size</em> (the number of pods) that the StatefulSet asks for, the ring, and
+ * the <em>answers</em> that the other nodes have just given to a poll about their state.
  *
  * <p>A <em>surplus</em> pod, whose ordinal is not below the size of the StatefulSet, is never started again. It waits
  * until it has left the ring and handed off its data. Any other pod is only being restarted. It waits until the other
- * owners of its partitions are up, so that they restart one at a time. If the whole set is stopping, no pod waits.
+ * owners of its partitions are up, so that they restart one at a time, the highest ordinal first. If the whole set is
+ * stopping, no pod waits.
  */
 final class StopRules {
     private StopRules() {}
@@ -39,8 +41,8 @@ final class StopRules {
 
     /**
      * Whether the size is 0, or the StatefulSet seems to be uninstalled: this pod may no longer read it, and no pod
-     * answers that it is running. An uninstall deletes the Role too, so the pods may never be told that the set is
-     * gone.
+     * answers that it is running. An uninstall also deletes the Kubernetes Role that permits the read, so the pods may
+     * never be told that the set is gone.
      */
     private static boolean isWholeSetStopping(Situation situation) {
         boolean isAnyRunning = situation.answers().entrySet().stream()
@@ -72,7 +74,10 @@ final class StopRules {
         return "";
     }
 
-    /** A member with another ring or proposal may still need this node for a ring change. */
+    /**
+     * Whether the member has published the same ring, and the same change in progress, as this node. Otherwise it may
+     * still need this node to complete a change.
+     */
     private static boolean hasSameRing(NodeId member, Situation situation) {
         MemberRecord theirs = situation.cluster().records().get(member);
         MemberRecord own = Objects.requireNonNull(situation.cluster().records().get(situation.self()));
@@ -82,8 +87,9 @@ final class StopRules {
     }
 
     /**
-     * Whether this pod could be surplus after all: a permitted size would make it so, and the size is unknown, has just
-     * changed, or makes it surplus as another pod reads it. It must not take a missing or stale size for a restart.
+     * Whether this pod could be surplus although its last known size says otherwise. That size is in doubt if it can't
+     * be read now, has just changed, or if another pod reads one that makes this pod surplus. The doubt does not matter
+     * for a pod that even the smallest permitted set includes, such as pods 0 to 2 with N = 3.
      */
     private static boolean mayBeSurplus(Situation situation) {
         boolean isDoubtful = !situation.own().size().isKnown()

@@ -4,11 +4,12 @@ import dev.gramme.model.ring.Ring;
 import dev.gramme.protocol.message.PodStatus;
 
 /**
- * The result of one attempt to read how many pods the StatefulSet asks for.
+ * The result of one attempt to read how many pods the node's Kubernetes StatefulSet asks for. A node with
+ * {@code --follow} reads that number every second, and makes pods join or leave the ring to match it.
  *
  * @param pods 0 if the StatefulSet is gone; {@link PodStatus#UNKNOWN_SIZE} if the attempt failed
- * @param failure its cause and remedy; empty if there was none
- * @param isDenied whether the node lacked the permission
+ * @param failure why the attempt failed and what an operator can do; empty if it succeeded
+ * @param isDenied whether it failed for lack of permission, which is also how an uninstalled StatefulSet can look
  */
 public record WantedSize(int pods, String failure, boolean isDenied) {
     public static WantedSize of(int pods) {

@@ -12,7 +12,8 @@ import java.util.List;
 
 /**
  * Finds the keys that an event is going to read, as far as the event itself shows that, so that {@link ParkedEvents}
- * can load them first.
+ * can set the event aside while other threads load them from the disk. Events are handled one at a time, so one that
+ * waited for the disk would delay all others. A key that is missed here is still read, only with that delay.
  */
 final class EventKeys {
     private EventKeys() {}

@@ -18,11 +18,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings states from the disk into the cache of one loop. Everything that waits for the same key shares one read. If
- * the loop changes the key during the read, the result is discarded. Not thread-safe.
+ * Brings the stored versions (<em>states</em>) of keys from the disk into the cache of one <em>loop</em>, which handles
+ * the events of some partitions one at a time and so should not wait for the disk. Each read is handed to another
+ * thread as an {@link Effect.Read}, and its listeners are called back on the loop. Everything that waits for the same
+ * key shares one read. If the loop changes the key during the read, the result is discarded. Not thread-safe.
  */
 public final class KeyLoads {
-    /** A larger state is read in {@link ReadLane#LARGE}. */
+    /** A larger state is read by the threads of {@link ReadLane#LARGE}, so that it does not delay the small reads. */
     public static final int MAX_SMALL_BYTES = 128 << 10;
 
     interface Listener {
@@ -62,7 +64,9 @@ public final class KeyLoads {
         load.listeners.add(listener);
     }
 
-    /** Must be called for each log record, at the end of its event. */
+    /**
+     * Marks the reads in flight that a write makes stale. Must be called for each log record, at the end of its event.
+     */
     public void written(List<Mutation> record) {
         if (inFlight.isEmpty()) {
             return;

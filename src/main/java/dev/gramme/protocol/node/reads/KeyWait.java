@@ -11,9 +11,12 @@ import java.util.Iterator;
 import java.util.List;
 
 /**
- * The wait of one {@linkplain ParkedEvents parked event}. It loads the event's keys, a few at a time, and emits an
- * {@link Effect.Resume} when they are in memory. A wait can also {@linkplain #follow follow} earlier ones, which keeps
- * the requests for one key in order.
+ * Loads the keys of one <em>parked</em> event: a request or other work that {@link ParkedEvents} has set aside because
+ * its keys are only on the disk, so that other events can be handled meanwhile. It loads them into the cache a few at a
+ * time, on other threads, and then emits an {@link Effect.Resume}, which has the event handled.
+ *
+ * <p>A wait can also {@linkplain #follow follow} earlier ones, which keeps the requests for one key in order. It ends
+ * when its own loads and all those waits have ended.
  */
 final class KeyWait implements KeyLoads.Listener {
     private static final int MAX_LOADS_IN_FLIGHT = 16;
@@ -38,7 +41,7 @@ final class KeyWait implements KeyLoads.Listener {
         this.loads = loads;
     }
 
-    /** Must be called before {@link #proceed}. */
+    /** Keeps this wait from ending before {@code earlier}. Must be called before {@link #proceed}. */
     void follow(KeyWait earlier) {
         if (earlier.id != id && !earlier.hasEnded) {
             earlier.followers.add(this);

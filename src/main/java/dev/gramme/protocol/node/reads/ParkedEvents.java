@@ -21,11 +21,13 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds back the events whose keys are not in memory, while the loop handles others. Not thread-safe.
+ * Holds back (<em>parks</em>) the events whose keys are not in memory, while other threads read them. A <em>loop</em>
+ * handles the events of its partitions one at a time, so waiting for the disk would delay all other keys too. Not
+ * thread-safe.
  *
- * <p>A parked event has not begun. It is checked against the ring and the purge fences when it resumes, as if the
- * network had delayed it, so neither a ring change nor a purge waits for it. A client's request resumes only while its
- * client still waits, because the client may have written something newer afterwards.
+ * <p>A parked event has not begun. When it resumes, it is checked like an event that the network has delayed, so
+ * neither a ring change nor a purge of tombstones has to wait for it. A client's request resumes only while its client
+ * still waits, because the client may have written something newer afterwards.
  *
  * <p>{@link #admits} parks an event and starts a {@link KeyWait}. When its keys are loaded, the runtime delivers an
  * {@link Event.Resumed}, for which the plane calls {@link #unwrap} and then {@link #resume}. Requests for one key
@@ -38,7 +40,10 @@ public final class ParkedEvents {
     /** The size of the messages that all loops of a node park. Further ones make their loop wait for the disk. */
     static final int MAX_MESSAGE_BYTES = 16 << 20;
 
-    /** A request with a longer timeout waits no longer, or a strong key could forget an earlier attempt meanwhile. */
+    /**
+     * The longest wait, whatever the request's timeout. A strong key remembers its recent writes only for a while, so a
+     * retry that waited longer could be applied twice.
+     */
     static final int MAX_WAIT_MILLIS = RequestOptions.DEFAULT_TIMEOUT_MILLIS;
 
     private static final String TOO_MANY =

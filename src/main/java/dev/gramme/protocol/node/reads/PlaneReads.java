@@ -19,9 +19,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Implements the {@link DiskReads} port for a data plane: turns a component's read into an {@link Effect.Read}, which
- * runs on another thread, and calls the component back on the loop. If the topology changes or the partition's data is
- * lost during the read of a page, the result is discarded and the component starts over. Not thread-safe.
+ * Lets the components of a data plane read from the disk without blocking it. A data plane handles the events of some
+ * partitions one at a time, on its <em>loop</em>. This class turns a component's read into an {@link Effect.Read},
+ * which runs on another thread, and calls the component back in a later event. The <em>lane</em> selects the pool of
+ * threads. Not thread-safe.
+ *
+ * <p>{@link #load} brings single keys into the cache, {@link #readPage} scans a part of a partition, and
+ * {@link #runBulk} runs a step of copying a partition as a file. If the ring changes or the partition's data is lost
+ * during the read of a page, the result is discarded and the component starts over. A page is passed on as a supplier,
+ * which throws if the read has failed.
  */
 public final class PlaneReads implements DiskReads {
     /** While so many pages are in flight, the loop reads further ones itself, and its queue holds back new requests. */
@@ -30,7 +36,7 @@ public final class PlaneReads implements DiskReads {
     /**
      * These must stay the same while a page is read.
      *
-     * @param epoch changes with the topology
+     * @param epoch changes when a ring change sends requests to other owners
      * @param generation changes when the store drops or replaces the partition's data
      * @param loss changes when the partition loses data or becomes complete again
      */

@@ -14,8 +14,20 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Encodes a {@link PersistedTopology}. The first byte is the format. Formats 2 and 3 end with the lineage; 3 is that
- * of a node whose lock is assumed.
+ * Encodes the {@link PersistedTopology}, the ring and the progress of a ring change that a node stores for its next
+ * start. In order, the bytes are:
+ *
+ * <ol>
+ *   <li>the format, one byte;
+ *   <li>the ring, with the proposed next ring and the uncommitted changes;
+ *   <li>this node's phase in the change, and a bit set of the partitions that it has received;
+ *   <li>the other members' ids and addresses (<em>bridges</em>), in order of id;
+ *   <li>in formats 2 and 3, the <em>lineage</em>, a number that identifies the cluster.
+ * </ol>
+ *
+ * <p>Format 3 has the same fields as 2. It stands for the flag {@link PersistedTopology#isLockAssumed}: the node
+ * entered the change with an empty disk. The lowest format that can hold the content is written, so that older versions
+ * can read it where possible.
  */
 public final class PersistedTopologyCodec {
     static final int FORMAT = 3;

@@ -10,8 +10,10 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether this node adopts the settled ring that another member has sent. {@link
- * dev.gramme.protocol.node.RingAgreement} asks for each ring table that arrives, and carries out the {@link Verdict}.
+ * Decides whether this node adopts the ring that another member has sent. Members gossip a <em>ring table</em>: their
+ * <em>settled</em> ring, the last one that all members completed, and the <em>proposal</em> for the next one if a
+ * change (a <em>transition</em>) is in progress. {@link dev.gramme.protocol.node.RingAgreement} asks for each ring
+ * table that arrives, and carries out the {@link Verdict}.
  *
  * <p>Normally the ring with the higher version wins. This class recognises the exceptions:
  *

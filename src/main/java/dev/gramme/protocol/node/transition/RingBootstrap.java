@@ -19,8 +19,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>If the node was configured with a list of members, it uses the ring of that list, once a member has answered and
  * none knows a later ring. Otherwise it adopts the ring that a member sends. A node that is not in the adopted ring
- * then stages its own join, and again whenever a ring settles without it, until an operator cancels the join. A node
- * that has left does not ask to join again.
+ * then stages its own join, which is a request that an operator still has to commit. It does so again whenever another
+ * ring takes effect (<em>settles</em>) without it, until an operator cancels the join. A node that has left does not
+ * ask to join again.
+ *
+ * <p>A <em>transition</em> moves the members from the settled ring to a <em>proposal</em>, the next ring. In its last
+ * phases each member <em>locks</em> the proposal, promising to keep it, and then reads from the new owners (READY).
+ * {@code records} are what the nodes gossip about themselves, including their zone and their progress with the ring.
  */
 public final class RingBootstrap {
     private final NodeId self;

@@ -17,11 +17,15 @@ import java.util.TreeMap;
  * Functions for the gossip about the ring: the digest and the progress that a member publishes, and the checks that
  * another member's ring belongs to the same cluster. A <em>lineage</em> is the number that identifies a cluster by its
  * first ring ({@link Ring#lineageIfFirst}).
+ *
+ * <p>Members gossip a <em>table</em> with the <em>settled</em> ring, which is in use; the <em>proposal</em>, the next
+ * ring, while a change is in progress; and the <em>staged</em> changes, which operators have not committed yet. Ring
+ * version 0 means "no ring", and version 1 is a cluster's first.
  */
 public final class RingGossip {
     private RingGossip() {}
 
-    /** Equal for equal tables, on all nodes. */
+    /** The digest by which members notice that their tables differ. It must be the same on all nodes and versions. */
     public static long hash(RingSnapshot table) {
         Proposal proposal = table.proposal();
         long hash = table.settled().hash();

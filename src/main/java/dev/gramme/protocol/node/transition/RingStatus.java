@@ -10,10 +10,13 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of the ring, as this node knows it.
+ * The ring and any change to it, as this node knows them, for operators. Changes such as joins are first
+ * <em>staged</em>. Committing them starts a <em>transition</em>, in which the members move to the next ring phase by
+ * phase.
  *
- * @param topology the newest that this node knows. Requests use it when it is on the disk, a moment later
- * @param progress what each member has published, in order of id
+ * @param topology the ring in use and the next one, as this node last heard. Requests use it once it is on the disk, a
+ *     moment later
+ * @param progress how far each member says that it is in the transition, in order of id
  * @param waitingFor what the transition waits for and what can be done, one line each; empty if it needs no help
  * @param staged changes that are not committed, in order of node
  */

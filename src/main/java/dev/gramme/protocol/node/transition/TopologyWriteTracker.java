@@ -7,8 +7,14 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks which topology is on this node's disk. Asks for one write at a time, always of the newest state, and repeats a
- * failed write.
+ * Tracks which <em>topology</em> is on this node's disk: the ring, and the node's progress in changing it. Other
+ * members may hear only of what a crash can't undo, so the node gossips {@link #durable}, not its newest state.
+ *
+ * <p>This class does no I/O. {@link #nextWrite} hands out one write at a time, always of the newest state, and
+ * {@link #persisted} takes its result. A failed write is repeated after a second.
+ *
+ * <p>A write can also mark the node's data as <em>incomplete</em>, which means that it may lack writes and must be
+ * compared with the other owners. An <em>epoch</em>, the version number of a topology, says up to when.
  */
 public final class TopologyWriteTracker {
     static final int RETRY_MILLIS = 1_000;
@@ -54,7 +60,7 @@ public final class TopologyWriteTracker {
         return new Effect.PersistTopology(++sequence, newest, pendingIncompleteBefore);
     }
 
-    /** Before the next write, the disk must mark everything as incomplete that topologies before this epoch held. */
+    /** Has the next write first mark as incomplete all partitions that this node held before this epoch. */
     public void incompleteBefore(long epoch) {
         incompleteBefore = epoch;
     }

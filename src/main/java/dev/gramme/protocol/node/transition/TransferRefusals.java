@@ -9,7 +9,11 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** The members that can't send this node the partitions that it is to receive, with the reasons, for operators. */
+/**
+ * Explains to operators why a ring change is stuck. When the ring changes, this node copies each partition that it
+ * gains from a former owner. That source refuses if its data may include deleted values (OUTDATED), may be incomplete
+ * (LACKING), or can't be read. This class keeps the latest refusal for each partition until data arrives.
+ */
 public final class TransferRefusals {
     /** Partitions named in one line; the others are only counted. */
     private static final int MAX_NAMED = 8;

@@ -10,13 +10,18 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules of a ring transition, as decisions of one member: which step it may take next, and when it may leave its
- * proposal for a higher one. See the essay of this package for the phases, and for why members never read from two
- * rival proposals. That proof rests on three details:
+ * The rules by which a member moves from the ring in use (the <em>settled</em> one) to a <em>proposal</em>, the next
+ * ring, without a leader. Each member gossips its phase, and goes on only when all members that the proposal needs have
+ * reached the same one. It needs those of both rings, except for dead ones that it <em>excludes</em>. The phases are
+ * PREPARED (writes go to old and new owners), RECEIVED (the gained partitions are copied), LOCKED (the member keeps
+ * this proposal) and READY (reads use the new owners).
+ *
+ * <p>Two operators may commit <em>rival</em> proposals. The higher one wins if members may still leave the lower one
+ * ({@link #mayAbandon}). Members must never read from the new owners of both, which rests on three details:
  *
  * <ul>
- *   <li>Only a member that proposal P needs can show that P is lost. A member that P excludes, or that only
- *       the rival adds to the ring, never had a lock to give up.
+ *   <li>Only a member that proposal P needs can show, by switching to a rival, that P will never complete. A member
+ *       that P excludes, or that only the rival adds to the ring, never had a lock to give up.
  *   <li>A phase counts only under exactly the same {@link Proposal.Id}, exclusions included. So a member that completes
  *       a change without a dead member knows that the others do not wait for that member either.
  *   <li>A member that has seen all others LOCKED never leaves, whatever it receives.
@@ -45,9 +50,10 @@ public class TransitionRules {
     }
 
     /**
-     * The steps that this member has finished.
+     * The work that this member has finished.
      *
-     * @param caughtUp its data planes have answered all requests that they began under an older topology
+     * @param caughtUp it has answered all requests that it began before it last changed which owners it writes to or
+     *     reads from
      * @param receivedAll it has stored all partitions that it gains
      */
     record Work(boolean caughtUp, boolean receivedAll) {}
