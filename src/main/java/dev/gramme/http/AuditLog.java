@@ -105,7 +105,10 @@ public class AuditLog implements MeterBinder {
         }
     }
 
-    /** Writes a line about a change that this node has committed in an operator's place. */
+    /**
+     * Writes a line about a ring change that no request has caused. With {@code --follow}, nodes join and leave by
+     * themselves, to match the size of a Kubernetes StatefulSet or a number in a file.
+     */
     void logFollowed(@Observes FollowedChange change) {
         JsonObject detail =
                 new JsonObject().put("plan", change.plan()).put("changes", String.join(", ", change.changes()));

@@ -21,11 +21,14 @@ import jakarta.enterprise.event.ObservesAsync;
 import jakarta.inject.Singleton;
 
 /**
- * Makes HTTP/2 without TLS as dependable as HTTP/1.1. Vert.x accepts an upgrade before it has read the request's body,
- * whereupon clients stop sending it, and it keeps only one of several headers with the same name. A server may ignore
- * any upgrade (RFC 9110, section 7.8), so such requests are answered in HTTP/1.1.
+ * Works around two faults in Vert.x's upgrade from HTTP/1.1 to HTTP/2 without TLS ({@code Upgrade: h2c}). Vert.x
+ * accepts an upgrade before it has read the request's body, whereupon clients stop sending it, and it keeps only one of
+ * several headers with the same name. A server may ignore any upgrade (RFC 9110, section 7.8), so such requests are
+ * answered in HTTP/1.1.
  *
- * <p>Vert.x has no hook before the upgrade. Therefore this class adds its handlers to Netty's listening channels.
+ * <p>Vert.x has no hook before the upgrade. So this class installs a chain of Netty handlers: {@link NewConnections} on
+ * each listening channel gives each connection a {@link FirstBytes}, which waits for Vert.x's upgrade handler and puts
+ * a {@link FirstRequest} before it. That one removes the {@code Upgrade} header from a request that would suffer.
  */
 @Singleton
 public class CleartextUpgrades implements HttpServerOptionsCustomizer {

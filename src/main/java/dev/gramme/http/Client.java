@@ -17,14 +17,18 @@ import org.jspecify.annotations.Nullable;
  * An authenticated sender of requests: the holder of an access key, or of an identity provider's token. It knows the
  * sender's permissions and enforces its rate limits, which apply to each node separately. Thread-safe.
  *
+ * <p>Its permissions come from <i>grants</i>, one for each access key that applies to it. A grant allows some
+ * {@link Right}s, such as read or write, in some buckets, and may be limited to the keys with a prefix.
+ *
  * <p>The access filter attaches the client to the request, where resources find it with {@link #of}.
  * {@link RequestRunner} calls {@link #begin} and {@link #end} around each request. An open cluster, which has no access
  * keys, has no clients.
  */
 public final class Client {
     /**
-     * The most requests of one key that a node works on at the same time: three quarters of what one of its loops can
-     * hold ({@link dev.gramme.protocol.node.DataPlaneSettings#maxRequestsPerLoop}). So others always find room.
+     * The most requests of one client that a node works on at the same time. All of them may land in the same one of
+     * the node's request queues (loops), so this is three quarters of what one can hold
+     * ({@link dev.gramme.protocol.node.DataPlaneSettings#maxRequestsPerLoop}). So others always find room.
      */
     public static final int MAX_IN_FLIGHT = 3_072;
 
@@ -57,7 +61,7 @@ public final class Client {
         this.refusals = new RefusalBudget(nowNanos);
     }
 
-    /** @param grants of the access key; of several ones if a certificate has several names */
+    /** @param grants one for the client's access key, or several if the names in its certificate match several keys */
     public static Client ofKeys(List<Grant> grants, long nowNanos) {
         String name = grants.stream().map(Grant::name).distinct().collect(Collectors.joining(" and "));
         return new Client(name, "the key " + name, grants, nowNanos);
@@ -135,7 +139,10 @@ public final class Client {
                         .map(scope -> scope.split("[*/]", 2)[0]));
     }
 
-    /** Writes to the bucket that stores the background deletes need admin: one could start a delete of any bucket. */
+    /**
+     * Writes to the bucket in which the cluster keeps its bulk deletes in progress need admin, because a value written
+     * there could start the deletion of any bucket.
+     */
     private static Right needed(Right right, @Nullable String bucket) {
         return right == Right.WRITE && BackgroundDeletes.RECORDS.bucket().equals(bucket) ? Right.ADMIN : right;
     }

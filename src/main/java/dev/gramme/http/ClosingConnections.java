@@ -13,8 +13,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Adds {@code Connection: close} to all answers from SIGTERM on, so that clients move to other nodes.
  *
- * <p>Quarkus does that too, but too late: a node with {@code --follow} first waits until it is its turn to stop, and
- * may have left the ring by then.
+ * <p>Quarkus does that too, but too late: with {@code --follow}, nodes join and leave the ring by themselves to match a
+ * size such as that of a Kubernetes StatefulSet. Such a node first waits until it is its turn to stop, and may have
+ * left the ring by then.
  */
 @ApplicationScoped
 public class ClosingConnections {
@@ -24,7 +25,10 @@ public class ClosingConnections {
         router = started;
     }
 
-    /** Runs before the observer that waits. The route is added only now, so that it costs a running node nothing. */
+    /**
+     * Runs at SIGTERM, before the observer that waits for the node's turn. The route is added only now, so that it
+     * costs a running node nothing.
+     */
     void begin(@Observes @Priority(1) ShutdownDelayInitiatedEvent event) {
         Router known = router;
         if (known != null) {

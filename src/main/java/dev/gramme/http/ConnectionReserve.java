@@ -14,7 +14,8 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
 
 /**
  * Keeps some connections free for health probes and metrics. At its limit the server closes every new connection, and a
- * node whose liveness probe can't connect is restarted.
+ * node whose liveness probe can't connect is restarted. So clients get a lower limit, beyond which a new connection is
+ * answered with 503 and closed. Requests under {@code /q/}, where the probes and metrics are, do not count.
  */
 @ApplicationScoped
 public class ConnectionReserve {

@@ -6,7 +6,9 @@ import io.vertx.ext.web.RoutingContext;
 /**
  * The path below which a reverse proxy serves this node, such as {@code /store}. The proxy takes it off each request,
  * and names it in {@code X-Forwarded-Prefix}. If the operator has said that the proxy is trusted
- * ({@code quarkus.http.proxy}), Quarkus puts it before the request's URI again, but not before its path.
+ * ({@code quarkus.http.proxy}), Quarkus adds the prefix to {@code request.uri()} again, but not to
+ * {@code request.path()}. This class takes the difference between the two as the prefix, so it ignores the header of a
+ * proxy that is not trusted.
  */
 public final class ForwardedPrefix {
     private static final String HEADER = "X-Forwarded-Prefix";

@@ -11,9 +11,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives every write an idempotency key: the client's {@code Idempotency-Key}, or a new one of 12 random characters for
- * this process and a count. New keys are text, so that a client can send one back when the outcome of its write is
- * unknown.
+ * Gives every write an idempotency key, which is stored with the new version so that a retry is recognised and not
+ * applied twice.
+ *
+ * <p>It is the client's {@code Idempotency-Key} if there is one. Otherwise the node makes one, from 12 characters that
+ * are chosen at random when the process starts, and a counter. These keys are text, so that an answer can carry one
+ * when the outcome of a write is unknown, and the client can send it back.
  */
 @ApplicationScoped
 public class IdempotencyKeys {
@@ -41,8 +44,8 @@ public class IdempotencyKeys {
     }
 
     /**
-     * Derives the key's name for a {@code POST}. The same idempotency key gives the same name, so a retried request
-     * does not write a second key.
+     * Derives a name for what a request creates: the key of a value that is written by {@code POST}, or the id of a
+     * bulk delete. The same idempotency key gives the same name, so a retried request does not create a second one.
      */
     public static String nameFor(String bucket, Bytes idempotencyKey) {
         byte[] both = (bucket + '\0' + header(idempotencyKey)).getBytes(StandardCharsets.ISO_8859_1);

@@ -12,10 +12,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The bucket and the key of a request, read from the request line before any framework decodes or normalises the path.
  *
+ * <p>The path is {@code /v1/kv/BUCKET/KEY}, or {@code /v1/kv/BUCKET/KEY/SORT} for a record, which is a value stored
+ * under a key and a sort key. A key may hold any bytes, so a router that resolves {@code ..} or decodes {@code %2F}
+ * would change it.
+ *
  * @param uri the request target as the client sent it, also where the request was rerouted
- * @param area {@link #KV} or {@link #EXPLAIN}
+ * @param area the part of the path before the bucket: {@link #KV} or {@link #EXPLAIN}
  * @param name the key's bytes; null if the path ends with the bucket
- * @param sort the bytes of a second segment; null if there is none, and empty if the path ends with a slash
+ * @param sort the sort key's bytes; null if there is none, and empty if the path ends with a slash
  * @param normalised whether the path has nothing that a router would change, so that it reaches its resource as it is
  */
 public record KeyPath(
@@ -113,7 +117,7 @@ public record KeyPath(
     }
 
     /**
-     * Returns the first part of a path with two.
+     * Returns the key of a path that goes on after it, with a sort key or a final slash.
      *
      * @throws ProblemException if the bucket has no records
      */
@@ -125,7 +129,7 @@ public record KeyPath(
         return Objects.requireNonNull(name);
     }
 
-    /** @param what the request has, although the bucket has no records */
+    /** @param what begins the message, and says how the request refers to records */
     public static ProblemException noRecords(ProblemKind kind, String bucket, String what) {
         return kind.exception(
                 what + ", and the bucket " + bucket + " has no records",

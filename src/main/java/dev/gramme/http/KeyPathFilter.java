@@ -11,8 +11,9 @@ import org.jspecify.annotations.Nullable;
  * Reads the bucket and the key from the request line before any router normalises the path, and keeps them for the
  * resource.
  *
- * <p>Some keys would not survive normalisation. The filter reroutes their requests to the same resource with a
- * placeholder for the key. Resources always take the key from here and never from the path.
+ * <p>Some keys, such as {@code ..} or one with an encoded slash, would not survive normalisation. The filter reroutes
+ * their requests to the same resource with a placeholder for the key. Resources always take the key from here and never
+ * from the path.
  */
 @ApplicationScoped
 public class KeyPathFilter {

@@ -3,8 +3,12 @@ package dev.gramme.http;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One of the three budgets of {@link BodyMemory}. It keeps two sums: the bytes that requests in flight have reserved,
- * and the bytes of answers that their clients have not taken yet ({@link UnsentAnswer}). Thread-safe.
+ * A budget of heap memory for HTTP requests. {@link BodyMemory} has three: for writers, for readers, and for the
+ * readers of change streams. Each request has an account in a pool, its <i>share</i>, through which it reserves memory
+ * before it holds something large. Thread-safe.
+ *
+ * <p>The pool keeps two sums: the bytes that requests in flight have reserved, and the bytes of answers that their
+ * clients have not taken yet ({@link UnsentAnswer}).
  */
 final class MemoryPool {
     private final long maxBytes;
@@ -27,6 +31,11 @@ final class MemoryPool {
         return maxBytes / 4 * 3;
     }
 
+    /**
+     * Reserves the bytes, or returns false if there is no room.
+     *
+     * @param mayOverdraw whether the share may go beyond the limit, provided that no other share does
+     */
     synchronized boolean reserve(BodyMemory.Share share, long sizeBytes, boolean mayOverdraw) {
         if (isFlooded()) {
             return false;
@@ -41,7 +50,10 @@ final class MemoryPool {
         return true;
     }
 
-    /** Reserves without a check, for the one oversized request. */
+    /**
+     * Reserves without a check. Only the node's one <i>oversized</i> request does this, which needs more than
+     * {@link #maxShareBytes} and is never refused once it has been admitted.
+     */
     synchronized void force(long sizeBytes) {
         reservedBytes += sizeBytes;
     }
@@ -50,6 +62,7 @@ final class MemoryPool {
         reservedBytes -= sizeBytes;
     }
 
+    /** Lets another share exceed the limit, if this one did. */
     synchronized void ended(BodyMemory.Share share) {
         if (share.equals(overdrawn)) {
             overdrawn = null;
@@ -66,7 +79,7 @@ final class MemoryPool {
         return unsentBytes > maxBytes;
     }
 
-    /** Whether clients that have stopped reading must make room. */
+    /** Whether so many answers wait that the connections of clients that have stopped reading should be closed. */
     synchronized boolean isCrowded() {
         return unsentBytes > maxBytes / 2;
     }

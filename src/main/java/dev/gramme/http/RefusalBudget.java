@@ -12,6 +12,8 @@ final class RefusalBudget {
     static final int LINES_PER_DAY = 10_000;
 
     private final TokenBucket lines;
+
+    /** The refused requests that got no line since the last one that did. */
     private long leftOut;
 
     RefusalBudget(long nowNanos) {

@@ -115,7 +115,10 @@ public final class Reply {
         unsent = large;
     }
 
-    /** Makes the body a part of a longer one. {@code next} runs when the connection has taken it. */
+    /**
+     * Keeps the response open after this body, as for server-sent events. {@code next} runs when the connection has
+     * taken the body, and may add more with another reply's {@link #appendTo}.
+     */
     public Reply continuedBy(Runnable next) {
         continuation = next;
         return this;

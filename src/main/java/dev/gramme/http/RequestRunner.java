@@ -19,9 +19,10 @@ import org.jspecify.annotations.Nullable;
  * {@link #run}, which:
  *
  * <ul>
- *   <li>opens the request's share of the {@link BodyMemory}, and releases it in the end;
+ *   <li>opens the request's share of the {@link BodyMemory}, the account to which it charges large bodies and values,
+ *       and releases it in the end;
  *   <li>enforces the rate limits of the request's {@link Client};
- *   <li>turns every failure into a {@link Problem};
+ *   <li>turns every failure into an error answer ({@link Problem});
  *   <li>records the histogram {@code gramme.request} and the counter {@code gramme.request.endings};
  *   <li>traces the request, for the slow log and for OpenTelemetry.
  * </ul>

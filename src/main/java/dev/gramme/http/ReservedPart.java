@@ -4,11 +4,13 @@ import dev.gramme.model.request.Reservation;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Memory that a request reserves for one step, and can release before the request ends: see {@link Reservation#part}.
- * Parts nest, and each reservation is passed up to the request's {@link BodyMemory.Share}, which is also the lock of
- * all its parts.
+ * An account for the heap memory that one step of a request holds, such as one read of a batch. It can be released when
+ * the step ends, while the request goes on. Parts nest, and each amount is also charged to the parent, and in the end
+ * to the {@link BodyMemory.Share}, the account of the whole request, which refuses it if the node has no room. The
+ * share is also the lock of all its parts.
  *
- * <p>A part with a size limit serves as a window for reading ahead: it refuses more once it holds {@code fullBytes}.
+ * <p>A part with a size limit serves as a <i>window</i> for reading ahead: it refuses more once it holds
+ * {@code fullBytes}. {@code Long.MAX_VALUE} stands for no limit.
  */
 final class ReservedPart implements Reservation {
     /** G1 gives an array of this size whole regions of its own, so a value of 1 MiB takes two in a small heap. */

@@ -11,7 +11,11 @@ import java.util.Objects;
 
 /**
  * Creates, updates and deletes the definitions of DynamoDB tables, on which the nodes must agree
- * ({@link TableAgreement}). DynamoDB's API uses it, and so does the REST API when a backup restores a table.
+ * ({@link TableAgreement}). A table is a bucket with the definition among its properties, and a change is a
+ * compare-and-set of these properties. Each creation of a table name gets a new bucket, and the names of all of them
+ * have the same {@code prefix}. The bucket of a deleted table is <i>retired</i>.
+ *
+ * <p>DynamoDB's API uses this class, and so does the REST API when a backup restores a table.
  */
 public final class TableChanges {
     private TableChanges() {}
@@ -23,6 +27,7 @@ public final class TableChanges {
      */
     public static Uni<TableAgreement.Agreed> agree(
             Buckets buckets, AccessKeys keys, String prefix, TableAgreement.Change change) {
+        // Comparing the access keys with all members also exchanges the buckets' properties, and so spreads the change.
         return buckets.changeTable(prefix, change)
                 .map(TableChanges::agreed)
                 .call(() -> keys.compare(/* toAll= */ true));
@@ -40,6 +45,8 @@ public final class TableChanges {
                         "the table " + table.name() + " in the bucket " + bucket + " was deleted",
                         "Restore with --skip " + table.name() + ", or create the table and add --return-deleted.");
             }
+            // "present" is the bucket that has a table of this name now. The function returns the properties to store,
+            // or null to change nothing because the table has been restored already.
             if (present == null) {
                 return restored;
             }

@@ -31,7 +31,7 @@ public final class TokenBucket {
     }
 
     /**
-     * Takes tokens, also those of the future.
+     * Takes tokens, even if there are too few. The bucket then goes into debt, which delays later callers.
      *
      * @return how long it takes until the bucket has got them; 0 if it had them
      */

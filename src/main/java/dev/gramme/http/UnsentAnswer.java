@@ -16,6 +16,10 @@ import java.util.concurrent.atomic.AtomicInteger;
  * reading while memory is short, its connection is closed, so that it can't lock out other readers.
  *
  * <p>{@link RequestRunner} attaches one to each {@link Reply} above {@link BodyMemory#SMALL_BYTES}.
+ *
+ * <p>The memory is counted in two stages. Until the answer is handed to the connection, the request keeps what it has
+ * reserved (its share). From then on, the answer counts as unsent in the {@link MemoryPool}, the budget that it shares
+ * with similar requests.
  */
 final class UnsentAnswer {
     /** Each slice that the connection takes shows that the client still reads. */
@@ -33,14 +37,15 @@ final class UnsentAnswer {
     private final AtomicInteger stalledChecks = new AtomicInteger();
 
     /**
-     * Takes over the request's memory until the connection has copied the answer. The framework writes an answer in a
-     * later task, and the tasks before that must not encode further ones in the same memory.
+     * Takes over the request's memory until the connection has copied the answer. The framework writes the answer in a
+     * later task of the event loop. If the memory were released now, the tasks in between could reserve it again while
+     * the answer still occupies it.
      */
     UnsentAnswer(BodyMemory.Share request, RoutingContext http) {
         this.request = request;
         this.pool = request.poolOfAnswer();
         this.connection = (ConnectionBase) http.request().connection();
-        // The answer is never written if the client has left.
+        // If the client has left, send() is never called, so a timer releases the memory instead.
         this.abandonment =
                 connection.channel().eventLoop().schedule(request::release, CHECK_MILLIS, TimeUnit.MILLISECONDS);
         if (http.request().method() == HttpMethod.HEAD) {

@@ -44,7 +44,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link Routes} says which permission the path and the method need.
  *   <li>Unless the cluster is <i>open</i>, which means that it has no access keys, the request's secret, token or
  *       certificate identifies a {@link Client}, which must have that permission.
- *   <li>For an administrative change, a majority of the members must also confirm that this node's keys are current.
+ *   <li>For an administrative change, a majority of the members must also confirm that this node's access keys are
+ *       current. Each node has its own copy, which may have missed a revocation.
  * </ol>
  */
 @ApplicationScoped
@@ -125,6 +126,7 @@ public class AccessFilter {
     private void check(RoutingContext http, AccessKeyTable table) {
         // The bucket and key of a request under /v1/kv/ or /v1/explain/; null for other paths.
         KeyPath keyPath = KeyPathFilter.find(http);
+        // The fast path of an open cluster. Its other requests go on, so that administrative changes are logged.
         if ((keyPath != null && table.isOpen()) || isForDynamoDb(http)) {
             http.next();
             return;
@@ -204,7 +206,10 @@ public class AccessFilter {
         return known;
     }
 
-    /** Whether the request writes to the bucket that stores the background deletes, and so could start any delete. */
+    /**
+     * Whether the request writes to the bucket in which the cluster keeps its bulk deletes in progress. A value written
+     * there could start the deletion of any bucket, so it is checked like an administrative change.
+     */
     private static boolean isDeleteRecord(@Nullable Need need, @Nullable KeyPath keyPath) {
         return need == Need.WRITE
                 && keyPath != null

@@ -21,6 +21,11 @@ import org.jspecify.annotations.Nullable;
  * An index over one version of the access keys, in which {@link AccessFilter} finds the {@link Client} of a request: by
  * the hash of a secret, by the roles in a token, or by the names in a certificate. The filter builds a new one whenever
  * the keys change. Thread-safe.
+ *
+ * <p>An access key has a <i>grant</i>, which states its permissions and rate limits, and may have several secrets while
+ * it is being rotated. A sender with a secret gets that key's grant. A sender with an OpenID Connect token or a TLS
+ * certificate is a {@link Holder}, and gets the grants of all keys that match it. A {@code Client} also holds the state
+ * of the rate limits, so it is reused as long as its grants stay the same.
  */
 final class Clients {
     /** The access key {@code role.NAME} says what the role NAME allows. No other key applies to a role. */
@@ -74,7 +79,10 @@ final class Clients {
 
     private final AccessKeyTable table;
     private final Map<Bytes, Entry> bySecret = new HashMap<>();
+
+    /** By the id of the access key, which is the dot of the change that created it. */
     private final Map<Dot, Client> byKey = new HashMap<>();
+
     /** The access keys that may sign requests of DynamoDB's API, by name. */
     private final Map<String, AccessKey> signing = new HashMap<>();
 
@@ -120,7 +128,10 @@ final class Clients {
                 : null;
     }
 
-    /** Returns null if no valid key of this name can sign. */
+    /**
+     * Finds the client for an AWS signature, with the secrets that may have made it. These are separate from the key's
+     * ordinary secrets, and stored in plain text. Returns null if no valid key of this name can sign.
+     */
     AccessFilter.@Nullable Signer signer(String name, long wallMillis) {
         AccessKey key = signing.get(name);
         if (key == null || !key.isValid(wallMillis)) {

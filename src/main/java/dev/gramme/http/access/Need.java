@@ -3,9 +3,16 @@ package dev.gramme.http.access;
 import dev.gramme.model.access.Right;
 import org.jspecify.annotations.Nullable;
 
-/** The permission that a route requires. */
+/**
+ * The permission that an HTTP route requires of its client. {@link Routes} assigns one to each path and method, and
+ * {@link AccessFilter} enforces it.
+ *
+ * <p>An access key's permission may be limited to the keys with a prefix. For a request about many keys, such as a
+ * listing, the filter can't tell which ones are meant, so the {@code _SOME} values leave that part of the check to the
+ * resource.
+ */
 enum Need {
-    /** Not even a key. */
+    /** Public: the request needs no access key. */
     NOTHING(null),
     ANY_KEY(null),
     READ(Right.READ),

@@ -20,7 +20,12 @@ import org.jose4j.lang.JoseException;
 import org.jose4j.lang.UnresolvableKeyException;
 import org.jspecify.annotations.Nullable;
 
-/** Checks tokens by the keys that an identity provider has published. Caches valid ones. Thread-safe. */
+/**
+ * Verifies OpenID Connect access tokens (JWTs) with the public keys that their issuer has published, and extracts the
+ * subject and its roles, from which the client's permissions follow. An instance has one fixed set of keys:
+ * {@link IdentityProvider} fetches them, and makes a new instance when they change. Valid tokens are cached by their
+ * hash until they expire. Thread-safe.
+ */
 final class ProviderKeys {
     /** Beyond this, the cache is cleared. Checking a token again takes about 0.1 ms. */
     private static final int MAX_REMEMBERED = 10_000;

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 final class RefusalThrottle {
     private static final int ANSWERS_PER_SECOND = 1_000;
 
-    /** If the answer had to wait for longer, the connection is closed without one. */
+    /** If an answer would have to wait longer than this, the connection is closed without one. */
     static final long MAX_WAIT_MILLIS = 10_000;
 
     private final TokenBucket answers;
@@ -30,7 +30,7 @@ final class RefusalThrottle {
     void inTurn(RoutingContext http, Runnable answer) {
         long nowNanos = System.nanoTime();
         if (answers.waitNanos(nowNanos) > TimeUnit.MILLISECONDS.toNanos(MAX_WAIT_MILLIS)) {
-            // It takes no turn. Otherwise connections would still be closed long after a flood.
+            // This takes no token. Otherwise the backlog would keep growing, and outlast the flood.
             http.request().connection().close();
             return;
         }

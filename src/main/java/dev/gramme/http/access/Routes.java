@@ -17,7 +17,10 @@ public final class Routes {
     /** DynamoDB's API with the credentials of the REST API, because the console's user has no AWS secret. */
     public static final String TABLES_OF_CONSOLE = "/console/dynamodb";
 
-    /** The routes of one path. {@code GET} stands for {@code HEAD} too. */
+    /**
+     * A path pattern, with the permission that each of its methods needs. In the pattern, a name in braces matches any
+     * one segment, and {@code **} the rest of the path. {@code GET} stands for {@code HEAD} too.
+     */
     record Route(String path, Map<String, Need> needs) {
         private static final String BUCKET = "{bucket}";
 
@@ -57,7 +60,7 @@ public final class Routes {
 
     private static final String KEY = "/{key}";
     private static final String SORT = "/{sort}";
-    /** Segments: version, area and bucket. */
+    /** The segments of a path before the key, such as {@code v1}, {@code kv} and the bucket. */
     private static final int KEPT_BEFORE_KEY = 3;
 
     private static final List<String> METHODS = List.of("GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS");
@@ -125,7 +128,7 @@ public final class Routes {
         // Each operation checks the permissions for its table.
         declare(TABLES_OF_CONSOLE, Map.of("POST", Need.ANY_KEY));
 
-        // The console's files. Its requests need a key.
+        // The console's static files are public. The API requests that it makes need an access key as usual.
         for (String path : List.of("/console", "/console/**", "/_static/lit-html/**", "/webjars/uplot/**")) {
             declare(path, Map.of("GET", Need.NOTHING));
         }
@@ -151,8 +154,8 @@ public final class Routes {
     }
 
     /**
-     * Returns a path without the name of a key. Of a path that leads nowhere it keeps the first segment alone, because
-     * somebody may have mistyped the path of a key.
+     * Returns a path for the audit log, which must not show the keys of values. Of an unknown path it keeps only the
+     * first segment, because somebody may have mistyped the path of a key.
      */
     public String withoutKey(String path) {
         Route route = of(path);

@@ -63,7 +63,8 @@ class BatchOperations implements Operations {
      * One item of a batch.
      *
      * @param bytes the size of the item that it writes; 0 for a read
-     * @param record takes the result into the answer, and says whether there was room for it
+     * @param task reads or writes the item
+     * @param record enters the task's result in the answer, and returns whether there was room for it
      * @param postpone puts the item among the unprocessed ones
      */
     private record Part<T>(int bytes, Uni<T> task, Predicate<T> record, Runnable postpone) {
@@ -133,7 +134,8 @@ class BatchOperations implements Operations {
         }
 
         /**
-         * Runs at least one part, and up to {@link #atOnce} while their items together fit the size limit of one item.
+         * Runs the next parts concurrently: at least one, and at most {@link #atOnce}. To bound memory, the items that
+         * they write may together be no larger than the largest single item.
          */
         private Uni<List<Runnable>> round() {
             List<Uni<Runnable>> round = new ArrayList<>();

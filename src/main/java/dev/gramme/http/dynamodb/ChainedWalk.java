@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Queue;
 import java.util.stream.Stream;
 
-/** Concatenates several walks. A PartiQL SELECT may name several partition keys, and each gets its own walk. */
+/**
+ * Concatenates several walks, the asynchronous iterators from which a page of DynamoDB items is filled. A PartiQL
+ * SELECT may name several partition keys, and each gets its own walk.
+ */
 final class ChainedWalk implements Walk {
     private final Queue<Walk> left;
 

@@ -25,10 +25,10 @@ import java.util.stream.Stream;
 /**
  * Reads items in the order of a secondary index, for an eventually consistent Query or Scan.
  *
- * <p>An index holds no copies of the items, only <i>entries</i>: hidden records that point to them. So the walk
- * alternates between listing some entries and reading their items. Indexes are updated asynchronously, and an item that
- * no longer matches its entry is skipped. In the other direction, {@link RecentEntries} supplies entries that may not
- * have arrived yet.
+ * <p>A {@link Page} calls {@link #next} until it is full. An index holds no copies of the items, only <i>entries</i>:
+ * hidden records that point to them. So the walk alternates between listing some entries and reading their items.
+ * Indexes are updated asynchronously, and an item that no longer matches its entry is skipped. An entry may also be
+ * missing still, so those of the items that this node has just written are merged in from {@link RecentEntries}.
  */
 final class IndexWalk implements Walk {
     private static final int READS_AT_ONCE = 16;
@@ -37,6 +37,8 @@ final class IndexWalk implements Walk {
     private final StoredTable stored;
     private final TableIndex index;
     private final Condition asked;
+
+    /** Allows few reads at a time at first, and more if the items turn out to be small. */
     private final ReadWindow window = new ReadWindow();
 
     /** The entries that were listed but whose items are still to be read, in the order of the listing. */
@@ -44,7 +46,10 @@ final class IndexWalk implements Walk {
 
     private ListPosition position;
 
-    /** @param asked is checked on each item again, because values such as the texts 1 and 1.0 share an entry's key */
+    /**
+     * @param asked the query's key condition. It is checked on each item again, because the index stores some different
+     *     values under the same key, such as the strings "1" and "1.0"
+     */
     IndexWalk(ItemStore items, StoredTable stored, TableIndex index, ListPosition from, Condition asked) {
         this.asked = asked;
         this.items = items;
@@ -64,6 +69,8 @@ final class IndexWalk implements Walk {
         if (unread.isEmpty()) {
             return list(wanted, memory).replaceWith(Stream::<Item>empty);
         }
+        // Only the first read must succeed. The others are in advance: they share a limited amount of memory, and are
+        // repeated in a later step if it runs out.
         Reservation ahead = memory.part(ReadWindow.MAX_BYTES);
         List<Uni<Optional<Bytes>>> reads = new ArrayList<>();
         for (Key entry : unread.stream()
@@ -99,6 +106,7 @@ final class IndexWalk implements Walk {
             position = listing.position();
             listing.entries()
                     .forEach(entry -> unread.add(Key.of(from.range().bucket(), entry.name(), stored.partitions())));
+            // Adds the recent entries that lie in the stretch of the index that this listing has just covered.
             recent.stream()
                     .filter(entry -> from.isYetToList(partitionOf(entry), entry.fullName())
                             && !position.isYetToList(partitionOf(entry), entry.fullName()))

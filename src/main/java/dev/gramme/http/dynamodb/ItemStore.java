@@ -34,9 +34,13 @@ import java.util.stream.Stream;
  * Reads, lists and writes the items of tables through the node's coordinator, for all operations of DynamoDB's API
  * except transactions.
  *
- * <p>A table is either strong, or <i>always writable</i>, in which case its items are documents that merge. A read of
- * an always-writable table that need not be consistent falls back to any node that answers. A write may take several
- * gets and puts: {@link ItemCall} decides them, and this class executes each {@link ItemStep}.
+ * <p>A table is either strong, or <i>always writable</i>, in which case its items are documents that merge. If a read
+ * of an always-writable table need not be consistent, it asks a majority first, and settles for any one node if that
+ * fails.
+ *
+ * <p>A write may take several gets and puts, for example a read to test its condition and then a put. {@link ItemCall}
+ * decides them without doing I/O: each {@link ItemStep} is a get, a put or the result, and this class executes it and
+ * asks for the next. Values that are read are charged to the request's {@link Reservation}, its account of heap memory.
  */
 @Singleton
 class ItemStore {
@@ -86,6 +90,7 @@ class ItemStore {
         return ItemRouting.consistent(stored.table(), ring.view());
     }
 
+    /** In a cluster that spans data centres, replaces the default quorum by a majority of this data centre's owners. */
     private RequestOptions inSite(RequestOptions options) {
         return ItemRouting.inSite(options, ring.view());
     }
@@ -115,7 +120,7 @@ class ItemStore {
                     }
                 })
                 .invoke(result -> {
-                    // Twice, because the attributes are copied into the whole answer.
+                    // Twice the size, because the attributes are copied once more when the answer is encoded.
                     long bytes = isCounted.get() ? 0 : 2L * result.attributes().size();
                     if (bytes > UNCOUNTED_BYTES && !memory.takeItem(bytes)) {
                         throw new Refusal(
@@ -126,7 +131,8 @@ class ItemStore {
         if (call.mayRead(stored.table(), write.item())) {
             return done;
         }
-        // The consumed capacity is that of the request alone.
+        // The real result, its consumed capacity and the reason for a refusal would all reveal something about the
+        // stored item. So this client gets a result that is computed from its request alone.
         return done.replaceWith(ItemResult.ofRequest(write))
                 .onFailure(failure -> failure instanceof RefusedChangeException
                         || (failure instanceof Refusal refusal && refusal.kind() == Refusal.Kind.VALIDATION))

@@ -16,6 +16,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Translates the key condition of a Query into the range of stored keys to list: either records in the table's bucket,
  * or entries in the hidden bucket of an index.
+ *
+ * <p>An item is stored under its partition key, as a <i>record</i> whose sort key is the item's, in an encoding that
+ * sorts bytewise. An index <i>entry</i> is a record too. Its key is the index's partition key, and its sort key begins
+ * with the index's sort key and goes on with the key of the item. A condition computes its bounds from a
+ * {@link KeyCondition.Order}, which says for each of the two layouts where a value's bytes begin and end.
  */
 final class KeyRanges {
     /** The sort keys of a table's items. */
@@ -36,7 +41,9 @@ final class KeyRanges {
         }
     };
 
-    /** The sort keys of an index's entries, which go on behind the value. */
+    /**
+     * The sort keys of an index's entries. The value is only their beginning, so it stands for all with that prefix.
+     */
     private static final KeyCondition.Order OF_ENTRIES = new KeyCondition.Order() {
         @Override
         public Bytes first(Value.Scalar value) {
@@ -70,7 +77,9 @@ final class KeyRanges {
         Bytes from = condition.from(OF_ENTRIES);
         Bytes to = condition.to(OF_ENTRIES);
         if (index.key().ranges().size() > 1) {
-            // The attributes stand one after the other, and together they are one field of the entry.
+            // This index has a sort key of several attributes. A query fixes the first ones by equality and may bound
+            // the next, so the bounds are prefixed with the fixed values. An entry stores all the attributes as one
+            // field, which is escaped once more by joined().
             Bytes fixed = condition.fixed().stream().map(OF_ENTRIES::first).reduce(Bytes.EMPTY, KeyRanges::concat);
             Bytes end = to == null ? fixed.afterPrefix() : concat(fixed, to);
             from = fixed.isEmpty() && from.isEmpty()

@@ -21,8 +21,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the answer to one Query or Scan: takes items from a {@link Walk}, applies the filter and the projection, and
- * counts the consumed capacity.
+ * Builds the answer to one Query or Scan: takes items from a {@link Walk}, an asynchronous iterator that yields a batch
+ * of them at each step, applies the filter and the projection, and counts the consumed capacity.
  *
  * <p>As in DynamoDB, a page ends at the client's limit or at 1 MiB, both counted before the filter. It ends earlier if
  * the filter is very costly, or if memory runs out. The client continues from the LastEvaluatedKey.
@@ -33,7 +33,10 @@ final class Page {
 
     private static final int MAX_BYTES = 1 << 20;
 
-    /** See {@link Condition#work}. */
+    /**
+     * Bounds the CPU time that the filter takes for one page. For each item, an operand costs one unit, and so do 16
+     * bytes of a literal ({@link Condition#work}).
+     */
     private static final long MAX_WORK = 4 << 20;
 
     private final Call call;
@@ -109,6 +112,8 @@ final class Page {
         if (index != null && !index.contains(item)) {
             return;
         }
+        // An item has three forms here: as the index projects it (inIndex), as the filter sees it (known), and as the
+        // client gets it (shown).
         Item inIndex = index == null ? item : index.project(item);
         // A local index fetches other attributes from the table. A global one has only its own.
         Item known = index != null && index.isGlobal() ? inIndex : item;
@@ -117,7 +122,8 @@ final class Page {
         boolean isWanted = filter == null || filter.holdsFor(known);
         if (isWanted && !asked.onlyCounts()) {
             Item shown = projection != null ? projection.of(known) : asked.wantsAllAttributes() ? known : inIndex;
-            // A page needs one item to say where the next one begins.
+            // Without memory for the first item the request fails, because a page needs one item to say where the next
+            // page begins. For a later item, the page just ends.
             JsonNode json = scanned == 0 ? call.shown(shown) : call.shownIfRoom(shown);
             if (json == null) {
                 isOutOfMemory = true;

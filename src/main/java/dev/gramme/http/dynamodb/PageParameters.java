@@ -21,11 +21,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parameters of Query and Scan.
+ * The parsed parameters of DynamoDB's Query and Scan. {@link #of} checks their form, and {@link #indexIn} checks them
+ * against the table. Filters and projections may come as expressions, or as the older parameters that DynamoDB had
+ * before those, such as QueryFilter.
  *
  * @param indexName empty for the table itself
- * @param keyTests of a query, by their attributes; empty for a scan
- * @param select empty if it is not given
+ * @param keyTests the comparisons of a query's key condition, by attribute name; empty for a scan
+ * @param select the parameter Select, such as COUNT; empty if it is not given
+ * @param start the ExclusiveStartKey, after which the page begins; null for the first page
  */
 record PageParameters(
         String indexName,
@@ -52,7 +55,8 @@ record PageParameters(
         String olderFilter = isQuery ? "QueryFilter" : "ScanFilter";
         List<String> older =
                 new ArrayList<>(List.of(LegacyParameters.ATTRIBUTES, olderFilter, LegacyParameters.JOINED_BY));
-        // KeyConditions goes together with all other expressions.
+        // Older parameters may not be mixed with expressions. KeyConditions is the exception: it conflicts only with
+        // KeyConditionExpression.
         if (isQuery && input.has(Expressions.KEY_CONDITION)) {
             older.add(LegacyParameters.KEY_CONDITIONS);
         }

@@ -10,9 +10,10 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Remembers the index entries of the items that this node has written in the last two seconds. {@link IndexWalk} merges
- * them with those in the index, which is updated asynchronously. So a program that talks to one node finds its own
- * writes at once, as it does with DynamoDB emulators. Thread-safe.
+ * Remembers the index entries of the items that this node has written in the last two seconds. An entry is the hidden
+ * key by which a secondary index points to an item. {@link IndexWalk} merges them with those in the index, which is
+ * updated asynchronously. So a program that talks to one node finds its own writes at once, as it does with DynamoDB
+ * emulators. Thread-safe.
  */
 final class RecentEntries {
     private static final int MAX_ENTRIES = 4_096;
@@ -29,7 +30,11 @@ final class RecentEntries {
         forgetOld();
     }
 
-    /** @param partitions Q */
+    /**
+     * Returns the remembered entries within a range of an index.
+     *
+     * @param partitions the number of partitions of the ring
+     */
     synchronized List<Key> in(KeyRange range, int partitions) {
         forgetOld();
         return byName.tailSet(Key.of(range.bucket(), range.from(), partitions)).stream()

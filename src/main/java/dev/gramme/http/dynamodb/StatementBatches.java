@@ -80,7 +80,11 @@ class StatementBatches implements Operations {
                 .map(StatementBatches::answer);
     }
 
-    /** @param written gets the key of a write */
+    /**
+     * Validates a statement now, and returns the work that carries it out once it is subscribed to.
+     *
+     * @param written collects the keys that the batch writes, so that duplicates can be refused
+     */
     private Uni<ObjectNode> prepare(Call call, StatementParameters asked, Capacity.Wanted wanted, List<Key> written) {
         StoredTable stored = tables.require(call, asked.tableName());
         if (asked.isRead()) {
@@ -93,7 +97,12 @@ class StatementBatches implements Operations {
                 response.has("Attributes") ? response.set("Item", response.remove("Attributes")) : response);
     }
 
-    /** @param isCertain false if an earlier attempt may have carried out a write that is throttled now */
+    /**
+     * Returns the error entry for one statement, or throws if the refusal must fail the whole batch.
+     *
+     * @param isCertain whether a throttled statement is known to have had no effect. That is not so for a write in a
+     *     retried call, which an earlier attempt may have carried out
+     */
     private static ObjectNode error(Refusal refusal, boolean isCertain) {
         boolean isOfStatement = switch (refusal.kind()) {
             case VALIDATION, NOT_FOUND, CONDITION_FAILED, DUPLICATE_ITEM -> true;

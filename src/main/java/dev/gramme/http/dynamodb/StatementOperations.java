@@ -81,6 +81,8 @@ class StatementOperations implements Operations {
         TableIndex index = asked.indexIn(stored.table());
         asked.paths().forEach(path -> path.checkAgainst(stored.table()));
         SelectPlan plan = SelectPlan.of(select, index == null ? stored.table().key() : index.key());
+        // The plan has one query for each partition key that the WHERE clause names, or none if the table must be
+        // scanned. "left" holds the queries that earlier pages have not finished.
         List<KeyCondition> left = plan.from(asked.start());
         if (left.size() > 1) {
             call.countOperations(left.size());
@@ -104,7 +106,10 @@ class StatementOperations implements Operations {
                 + Base64.getEncoder().encodeToString(StoredItems.bytes(lastKey).array());
     }
 
-    /** A token is a hash of the statement and its parameters, followed by the last key. So any node can continue. */
+    /**
+     * Returns the first part of a NextToken, with which a client asks for the next page: a hash of the statement and
+     * its parameters. The rest of the token is the last key that was read, so any node can continue.
+     */
     private static String tokenPrefix(Input input) {
         JsonNode request = JsonNodeFactory.instance
                 .arrayNode()

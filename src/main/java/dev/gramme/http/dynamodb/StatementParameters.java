@@ -87,6 +87,7 @@ record StatementParameters(Statement statement, boolean isConsistent, boolean sh
         return parameters(table.key(), wanted);
     }
 
+    /** Returns a write, or the condition check of an EXISTS, as a part of a transaction. */
     TransactOperations.Part asPart(StoredTable stored) {
         WriteParameters asked = parameters(stored.table().key(), Capacity.Wanted.NONE);
         if (!asked.returnValues().equals("NONE")) {
@@ -129,7 +130,10 @@ record StatementParameters(Statement statement, boolean isConsistent, boolean sh
                 wanted);
     }
 
-    /** The failed condition of an INSERT has an error of its own. */
+    /**
+     * Translates a refusal to PartiQL's wording. An INSERT runs as a put on condition that the item is missing, and if
+     * that fails, the client expects a duplicate-item error.
+     */
     Refusal worded(Refusal refusal) {
         return statement instanceof Statement.Insert && refusal.kind() == Refusal.Kind.CONDITION_FAILED
                 ? new Refusal(Refusal.Kind.DUPLICATE_ITEM, "Duplicate primary key exists in table", refusal.item())

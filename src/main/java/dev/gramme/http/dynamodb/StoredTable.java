@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A table's definition together with the bucket that stores its items, as {@link Tables} finds it. It maps items to
- * their keys in the store, and to their index entries.
+ * their keys in the store, and to their index entries. An entry is a key in an index's hidden bucket, made of the
+ * indexed attributes and the item's key.
  *
  * @param partitions Q, the number of partitions of the ring
  */
@@ -61,6 +62,8 @@ record StoredTable(Table table, BucketProperties bucket, int partitions) {
 
     /** Returns the entries that an item has in these indexes of the bucket. */
     Set<Key> entriesOf(Item item, List<Index> indexes) {
+        // Entries are computed from a stored version, so the item is wrapped in one. Its dot and time are dummies,
+        // because only the entries' keys are used.
         Version version = new Version(
                 new Dot(1, 1),
                 1,

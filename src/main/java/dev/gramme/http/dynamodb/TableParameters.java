@@ -31,7 +31,7 @@ final class TableParameters {
     private static final long MAX_UNITS = 1_000_000_000_000L;
     private static final Pattern TAG = Pattern.compile("[\\p{L}\\p{M}\\p{N}\\p{Z}\\s+\\-=._:/@]*");
 
-    /** Parameters for what Gramme does not have, with its name. */
+    /** The parameters of features that Gramme lacks, each with the feature's name for the error message. */
     private static final Map<String, String> MISSING = new TreeMap<>(Map.of(
             "ReplicaUpdates", "global tables",
             "GlobalTableWitnessUpdates", "global tables",
@@ -123,7 +123,9 @@ final class TableParameters {
         }
     }
 
-    /** Takes over the settings that only say something about the table, and deletion protection. */
+    /**
+     * Copies deletion protection, and the settings that are stored and shown but have no effect, such as TableClass.
+     */
     static void copySettings(Input given, ObjectNode description) {
         copyUnits(given, description);
         DeclaredFeatures.copyEncryption(given, description);

@@ -10,6 +10,9 @@ import java.util.stream.IntStream;
 /**
  * A current or ended change stream of a table, as {@link StreamOperations} offers it to clients.
  *
+ * <p>A change stream is the log of a bucket's writes, divided by key into a fixed number of shards. It ends when it is
+ * disabled or its table is deleted, and stays readable for a while.
+ *
  * @param table its definition; for an ended stream, as it was at the end
  */
 record TableStream(String bucket, Table table, ChangeStream stream, boolean hasEnded) {
@@ -21,7 +24,10 @@ record TableStream(String bucket, Table table, ChangeStream stream, boolean hasE
         return new Shard(bucket, stream.id(), number);
     }
 
-    /** Amazon's Kinesis adapter reads the time from an id. */
+    /**
+     * Returns the shards' ids in AWS's format. Each contains the time at which the stream began, because Amazon's
+     * Kinesis adapter parses a time from it.
+     */
     List<String> shardIds() {
         return IntStream.range(0, stream.shards())
                 .mapToObj(number -> String.format(Locale.ROOT, "shardId-%020d-%08x", stream.beganMillis(), number))

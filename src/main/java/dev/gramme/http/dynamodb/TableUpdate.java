@@ -18,6 +18,10 @@ import java.util.stream.Stream;
 /**
  * One UpdateTable request. The constructor parses it and checks all that does not depend on the table. {@link #applyTo}
  * then edits a copy of the table's definition, when {@link Tables#update} asks for it.
+ *
+ * <p>A definition is JSON. Its member {@code Table}, the <i>description</i>, is what DescribeTable shows. {@link Input}
+ * collects violated constraints instead of throwing, and {@code check()} reports them all at once, as AWS does.
+ * Capacity units are validated and stored, but limit nothing.
  */
 final class TableUpdate {
     private static final String MODE = "BillingMode";

@@ -9,7 +9,11 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** Reads items straight from the table's bucket, with one page of a listing for each step. */
+/**
+ * The iterator over the items of a Query or Scan that reads straight from the table's bucket, without an index. Each
+ * call of {@link #next} lists one page of keys with their values, reserves memory to decode them, and moves
+ * {@link #position} behind them.
+ */
 final class TableWalk implements Walk {
     private final ItemStore items;
     private final StoredTable stored;

@@ -41,6 +41,9 @@ import org.jspecify.annotations.Nullable;
  * another node.
  *
  * <p>Creating, updating and deleting a table needs the nodes' agreement, through {@link TableChanges}.
+ *
+ * <p>Access keys and bucket properties are exchanged together. So {@code keys.compare}, which synchronises this node
+ * with a majority or with all members, serves here both to confirm an access key and to spread or fetch tables.
  */
 @Singleton
 class Tables {

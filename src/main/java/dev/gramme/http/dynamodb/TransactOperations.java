@@ -45,9 +45,12 @@ import java.util.stream.Stream;
  * DynamoDB's TransactWriteItems and TransactGetItems, on which PartiQL's ExecuteTransaction builds too. A request
  * becomes one {@link Transaction}, the same that the REST API runs, so all its tables must be strong.
  *
- * <p>The ClientRequestToken, or else the call's idempotency key, names a writing transaction. A retry therefore finds
- * the earlier outcome, and a digest of the request reveals a token that is reused with other parameters. If the
- * transaction is refused, the client gets a cancellation reason for each part.
+ * <p>This class only translates. The coordinator locks the items, checks their conditions, commits all writes or none,
+ * and remembers the outcome under the transaction's name.
+ *
+ * <p>The name of a writing transaction comes from the ClientRequestToken, or else from the call's idempotency key. A
+ * retry therefore finds the earlier outcome, and a digest of the request reveals a token that is reused with other
+ * parameters. If the transaction is refused, the client gets a cancellation reason for each part.
  */
 @Singleton
 class TransactOperations implements Operations {
@@ -63,6 +66,10 @@ class TransactOperations implements Operations {
      */
     record Part(StoredTable stored, WriteParameters asked, boolean isCheck, UnaryOperator<Refusal> wording) {}
 
+    /**
+     * A part that is ready to run. Its {@code call} supplies the command for the coordinator, and interprets that
+     * command's outcome.
+     */
     private record Write(StoredTable stored, ItemCall call, boolean isCheck) {}
 
     private final Tables tables;
@@ -165,7 +172,10 @@ class TransactOperations implements Operations {
         });
     }
 
-    /** Cancels the transaction with the first part that does not fit its table. */
+    /**
+     * Runs the check {@code fits} on each part. If it throws, the transaction is cancelled with that part as the
+     * reason.
+     */
     private static <T> void cancelUnless(List<T> parts, Consumer<T> fits) {
         for (int i = 0; i < parts.size(); i++) {
             try {
@@ -194,7 +204,7 @@ class TransactOperations implements Operations {
         if (isCheck || kind.equals("Update")) {
             input.get(isCheck ? Expressions.CONDITION : Expressions.UPDATE).required();
         }
-        // A check is a delete whose result is thrown away.
+        // A check is parsed and run as a conditional delete that is never stored, so only its condition counts.
         Call alone = alone(call, (isCheck ? "Delete" : kind) + "Item", input);
         String tableName = alone.tableName();
         WriteParameters asked = WriteParameters.of(alone);
@@ -312,7 +322,8 @@ class TransactOperations implements Operations {
             Call call, List<ItemRead> reads, Transaction.Decided decided, Capacity.Wanted wanted) {
         ObjectNode answer = Replies.object();
         Map<String, Capacity> capacities = new LinkedHashMap<>();
-        // Reads are operations like writes, so each has the outcome Written, which carries the value.
+        // A transaction has one type of command for all its operations, so even a read is a PutCommand. Its outcome is
+        // Written, which carries the value that was found.
         List<Bytes> found = decided.outcomes().stream()
                 .map(each -> Objects.requireNonNull(((PutOutcome.Written) each).asRead())
                         .latestValue())

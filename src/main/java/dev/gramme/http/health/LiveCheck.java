@@ -6,7 +6,10 @@ import org.eclipse.microprofile.health.HealthCheck;
 import org.eclipse.microprofile.health.HealthCheckResponse;
 import org.eclipse.microprofile.health.Liveness;
 
-/** Passes while no serial loop is stuck. */
+/**
+ * The liveness probe, {@code /q/health/live}. A node does its work on a few <i>loops</i>, queues that each handle their
+ * events one at a time. The check fails if one of them is stuck, so that the orchestrator restarts the node.
+ */
 @Liveness
 @Singleton
 public final class LiveCheck implements HealthCheck {

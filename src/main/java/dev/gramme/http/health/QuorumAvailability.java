@@ -8,13 +8,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Counts the partitions for which a view offers enough nodes, and lists the members that are not healthy.
+ * Counts the partitions for which this node, by its view of the ring and of who is up, can't reach a quorum, and lists
+ * the members that are not healthy. The health checks decide by it. A fallback is a node that stands in for an
+ * unreachable owner of a partition.
  *
- * @param partitions Q
+ * @param partitions the number of all partitions
  * @param unreadable partitions with fewer than R nodes to read from, fallbacks included
  * @param unwritable partitions with fewer than W nodes to write to, fallbacks included
  * @param belowN partitions with an owner that is not live
- * @param suspects members of the settled or the next ring that are suspected, in order of id
+ * @param suspects members, present or joining, that have missed a ping but are not considered down yet, in order of id
  * @param down members that are down, in order of id
  * @param readOnly members that are up but whose disk takes no writes, in order of id
  */

@@ -21,13 +21,20 @@ import org.eclipse.microprofile.health.HealthCheckResponseBuilder;
 import org.eclipse.microprofile.health.Readiness;
 
 /**
- * Passes while this node takes requests: it is in the ring, {@linkplain RebuildStatus has its data}, was not told to
- * stop, and no loop is stuck.
+ * The readiness probe, {@code /q/health/ready}, by which a load balancer or orchestrator decides whether this node gets
+ * requests. It passes while the node is in the ring, has rebuilt any data that it lacked at its start
+ * ({@link RebuildStatus}), was not told to stop, and none of its event queues (loops) is stuck.
  *
- * <p>A node that has just started first waits until it can reach a sloppy quorum of the default R and W for every
- * partition, and until a new cluster serves strict requests and strong buckets, for 30 seconds at most. A node that has
- * restarted also waits for its hints. After that the others no longer matter. Their death must not take the nodes that
- * still serve out of the load balancer.
+ * <p>After its start, a node also waits for the following, but for 30 seconds at most:
+ *
+ * <ul>
+ *   <li>It can reach a sloppy quorum of the default R and W for every partition.
+ *   <li>A majority has confirmed its ring, which requests with a strict quorum (of owners only) need.
+ *   <li>In a new cluster, the other members have finished starting. After a restart, they have delivered their hints.
+ * </ul>
+ *
+ * <p>From then on the other nodes no longer matter. Their death must not take the nodes that still serve out of the
+ * load balancer.
  */
 @Readiness
 @ApplicationScoped
@@ -37,7 +44,7 @@ public class ReadyCheck implements HealthCheck {
 
     /** Hints that have not become fewer for this long are for another node, or can't be delivered. */
     static final long STALLED_HINTS_NANOS = TimeUnit.SECONDS.toNanos(1);
-    /** Hints yield to clients, so after a long outage they can take longer than a restart should. */
+    /** Handoff gives way to clients' requests, so after a long outage it can take longer than a restart should. */
     static final long MAX_WAIT_FOR_HINTS_NANOS = TimeUnit.SECONDS.toNanos(15);
 
     private final LocalNode node;
@@ -51,7 +58,7 @@ public class ReadyCheck implements HealthCheck {
 
     /** The fewest hints that the other members have reported together. */
     private long fewestHints = Long.MAX_VALUE;
-    /** The uptime of that report. */
+    /** This node's uptime when {@link #fewestHints} was reported. */
     private long fewestHintsNanos;
 
     public ReadyCheck(LocalNode node, RingAdmin ring, AntiEntropy antiEntropy, ClusterLoad load) {

@@ -8,7 +8,9 @@ import org.eclipse.microprofile.health.HealthCheckResponse;
 import org.eclipse.microprofile.health.Startup;
 
 /**
- * Passes when the node has replayed its log, runs its loops, and knows the ring of its cluster.
+ * The startup probe, {@code /q/health/started}. It passes when the node has recovered, which means that it has replayed
+ * its commit log and is processing events, and when it knows the ring of its cluster. Ring version 0 stands for no
+ * ring.
  *
  * <p>The node need not be a member yet. An operator decides whether it joins, and the orchestrator must not restart it
  * while it waits for that.

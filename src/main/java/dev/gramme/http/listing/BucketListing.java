@@ -20,7 +20,7 @@ import java.util.TreeMap;
  */
 public final class BucketListing {
     private static final int MAX_BUCKETS = 1_000;
-    /** Few, because clients' requests wait behind these on their loops. */
+    /** Few, because a partition handles one request at a time, so clients' reads and writes wait behind these. */
     private static final int MAX_PARTITIONS_AT_ONCE = 4;
 
     private final RequestCoordinator coordinator;
@@ -29,12 +29,13 @@ public final class BucketListing {
     private boolean isCut;
 
     /**
-     * @param partitions Q
+     * @param partitions the number of partitions of the ring
      * @param withProperties buckets that are listed even while they are empty
-     * @param after a bucket's name, or empty
+     * @param after the last bucket of the previous page; empty for the first page
      */
     public BucketListing(RequestCoordinator coordinator, int partitions, Set<String> withProperties, String after) {
         this.coordinator = coordinator;
+        // The first page begins after the hidden buckets, which hold the store's own data and sort first.
         for (int partition = 0; partition < partitions; partition++) {
             toAsk.add(new ListCommand.Buckets(
                     partition, after.isEmpty() ? Entries.AFTER_HIDDEN : after, RequestOptions.DEFAULT));
@@ -78,6 +79,7 @@ public final class BucketListing {
                 List<BucketSize> buckets = found.page().buckets();
                 // Buckets with 0 keys are listed too: the count is an estimate, whose sample may hold only tombstones.
                 buckets.forEach(this::add);
+                // Asks the partition again if it has more buckets, unless those would lie beyond a page that is full.
                 boolean isMoreWanted = !found.page().complete()
                         && (!isCut || buckets.getLast().bucket().compareTo(sizes.lastKey()) < 0);
                 if (isMoreWanted) {

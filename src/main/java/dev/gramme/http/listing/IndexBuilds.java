@@ -19,9 +19,10 @@ import java.util.concurrent.ConcurrentHashMap;
 /**
  * Finds out whether a new secondary index is complete, so that queries can be refused until then.
  *
- * <p>An index is built partition by partition, and each finished partition stores a mark ({@link PassMarks}). This
- * class reads the marks that it has not seen yet. Once it has found all, it records in the bucket's properties that the
- * index is built.
+ * <p>An index is built partition by partition, by a scan of the existing values that is called a <i>pass</i>. When it
+ * has finished, the partition writes a <i>mark</i>, a hidden key that any node can read ({@link PassMarks}). This class
+ * reads the marks that it has not seen yet. Once it has found all, it records in the bucket's properties that the index
+ * is built.
  */
 @ApplicationScoped
 public class IndexBuilds {
@@ -31,7 +32,7 @@ public class IndexBuilds {
     private final Buckets buckets;
     private final PassMarks marks;
 
-    /** By the bucket of an index that is not built, the partitions that are known to be done. */
+    /** The partitions that are known to be done, for each unfinished index by the name of its hidden bucket. */
     private final Map<String, Set<Integer>> passed = new ConcurrentHashMap<>();
 
     public IndexBuilds(RequestCoordinator coordinator, Buckets buckets) {
@@ -40,7 +41,7 @@ public class IndexBuilds {
         this.marks = new PassMarks(buckets.partitions());
     }
 
-    /** Returns how many partitions have their entries: all of them if the index is built. */
+    /** Returns in how many partitions the index is complete: all of them if the index is built. */
     public Uni<Integer> partitionsDone(String bucket, Index index) {
         int partitions = buckets.partitions();
         if (index.isBuilt()) {

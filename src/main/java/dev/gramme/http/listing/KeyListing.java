@@ -14,7 +14,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Collects one page of a listing of keys or records, from a {@link ListPosition} on. An instance serves one call of
+ * Collects one page of a listing of a bucket's keys, or of one key's records (its values with sort keys). The
+ * {@link ListPosition} says what to list, and at which partition and key to begin. An instance serves one call of
  * {@link #read}.
  *
  * <p>Keys are spread by their hash, so a listing goes through the partitions one after the other, and is sorted only

@@ -17,7 +17,14 @@ import java.util.zip.CRC32C;
 /**
  * How far a listing has got, and what it lists. Links contain it as a cursor, so that any node can continue it.
  *
+ * <p>Keys are spread by their hash, so a listing goes through the ring's partitions one after the other, and through
+ * each in the order of its keys. If the bucket has <i>records</i>, values named by a key and a sort key, it lists those
+ * too. A cursor is this position in Base64: a format number, the fields, and a checksum that also covers the bucket's
+ * name.
+ *
  * @param range the keys to list
+ * @param limit the most keys in one page
+ * @param values whether the pages include the values
  * @param partition the partition to continue with
  * @param end the partition before which the listing ends
  * @param next the part of {@code range} to continue with, in {@code partition}
@@ -27,7 +34,7 @@ public record ListPosition(
     /** The most keys in one page. */
     public static final int MAX_LIMIT = 1_000;
 
-    /** Another encoding gets another number. */
+    /** The first byte of a cursor: this for a range of plain keys, and the next for a range with records. */
     private static final int FORMAT = 1;
 
     private static final int FORMAT_OF_RECORDS = 2;
@@ -93,7 +100,7 @@ public record ListPosition(
         if (!range.hasRecords()) {
             out.u8(FORMAT).bytes(range.prefix()).bytes(range.from().key());
         } else {
-            // The records of one key lie in one partition, so what is left of them is all that counts.
+            // The records of one key lie in one partition, so the cursor needs only the rest of their range.
             ListCodec.writeRange(out.u8(FORMAT_OF_RECORDS), range.isOfOneKey() ? next : range);
         }
         out.count(limit).flag(values);

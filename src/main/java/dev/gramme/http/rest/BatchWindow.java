@@ -15,9 +15,11 @@ import java.util.function.Supplier;
 /**
  * Bounds the memory for the stored values that the operations of one batch read at the same time. Thread-safe.
  *
- * <p>The size of a value is unknown until it is read. So each get or put first runs within a <i>window</i>, a
- * reservation of a few MiB that all of them share. One that finds the window full is repeated outside it, two at a
- * time. If the node has no memory for that either, later gets fail without being tried.
+ * <p>The size of a value is unknown until it is read. So each command runs with a {@link Reservation}, an account to
+ * which the value is charged, and ends with {@code NO_MEMORY} if that refuses it. A command first runs within a
+ * <i>window</i>, a reservation of a few MiB; the gets share one, and the puts another. A command that finds its window
+ * full is repeated outside it, charged to the whole request, and only two do so at a time. If the node has no memory
+ * for that either, later gets fail without being tried.
  *
  * <p>A value counts here only until its outcome is handed over. The batch reserves separately what it keeps.
  */
@@ -43,7 +45,11 @@ final class BatchWindow {
         return isExhausted ? Uni.createFrom().item(GetOutcome.NO_MEMORY) : run(get, ofReads, GetOutcome.NO_MEMORY);
     }
 
-    /** The write of a document carries the state that was read, so it keeps that read's place in the window. */
+    /**
+     * Runs a put. Most carry little, and run within the writes' window. The change of a document, however, may carry
+     * the large state that its read found. That state is charged to the reads' window, as it was during the read. If
+     * that is full, it is charged to the whole request, and the put goes first in the queue, to free it soon.
+     */
     Uni<PutOutcome> put(PutCommand command, Function<Reservation, Uni<PutOutcome>> put) {
         long carriedBytes = CommandCodec.stateBytes(command);
         if (carriedBytes <= UNCOUNTED_BYTES) {

@@ -42,7 +42,10 @@ public final class JsonBody {
         throw invalid("the body is not a JSON object");
     }
 
-    /** A prefix or a name would otherwise be stored with a question mark, and so mean something else. */
+    /**
+     * Refuses strings with half of a surrogate pair. UTF-8 encoding would turn that into a question mark, so a name or
+     * prefix would be stored as a different one.
+     */
     private static void checkUnicode(JsonNode json) {
         if (json.isTextual() && LoneSurrogates.occurIn(json.textValue())) {
             throw invalid("a string in the body has a lone surrogate, which is not valid Unicode");
@@ -53,7 +56,7 @@ public final class JsonBody {
     /**
      * Says where the parser has stopped, if it knows.
      *
-     * @param isLine whether it was given a single line, whose number the message has already
+     * @param isLine whether the parser read just one line of the body. The caller then names the line itself
      */
     public static String place(Exception failure, boolean isLine) {
         JsonLocation place = failure instanceof JsonProcessingException json ? json.getLocation() : null;

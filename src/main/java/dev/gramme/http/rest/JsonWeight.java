@@ -6,7 +6,10 @@ import dev.gramme.model.version.Version;
 import dev.gramme.protocol.codec.StateCodec;
 import java.util.List;
 
-/** Estimates the memory that values take while they become JSON, so that it can be reserved first. */
+/**
+ * Estimates the memory, in bytes, that stored values take while an answer encodes them as JSON. A request reserves that
+ * amount first, so that many large answers at once can't exhaust the heap.
+ */
 public final class JsonWeight {
     /** A control character takes six bytes. */
     private static final int MAX_ESCAPED_BYTES = 6;
@@ -29,7 +32,10 @@ public final class JsonWeight {
         return bytes;
     }
 
-    /** Each is shown in Base64 and as text, and both exist as a string and as JSON. */
+    /**
+     * An answer shows each sibling's value twice, in Base64 and as text, and each form exists first as a string and
+     * then as JSON. Four times the size plus the escaped text is a rough sum of these copies.
+     */
     public static long ofSiblings(List<Version> siblings) {
         long bytes = 0;
         for (Version sibling : siblings) {
@@ -39,6 +45,7 @@ public final class JsonWeight {
         return bytes;
     }
 
+    /** Estimates one key of a listing: its name, and its siblings if the listing shows values. */
     public static long of(ListOutcome.Entry entry) {
         GetOutcome.Read read = entry.value();
         long nameBytes = escapedBytes(entry.name().key().array())

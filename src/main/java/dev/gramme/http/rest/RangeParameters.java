@@ -90,7 +90,10 @@ public final class RangeParameters {
         return URLEncoder.encode(new String(bytes.array(), StandardCharsets.ISO_8859_1), StandardCharsets.ISO_8859_1);
     }
 
-    /** The records of a key that {@code from}, {@code to} and {@code prefix} all allow. */
+    /**
+     * Returns the range of a key's records whose sort keys lie between {@code from} and {@code to}, and begin with
+     * {@code prefix}.
+     */
     public KeyRange records(String bucket, Bytes key, boolean backwards) {
         Bytes from = bytes("from");
         Bytes to = bytes("to");

@@ -12,11 +12,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The query parameters of a read: those of all requests for a key, and how to answer siblings.
+ * The query parameters of a read: the options of all requests for a key, such as {@code r} and {@code timeout}, and
+ * those that say how to answer if the key has several siblings.
  *
  * @param resolve null if the bucket decides
  * @param tombstones whether the answer shows tombstones among the siblings
- * @param conflicts whether the answer shows the values of a document that later ones hide
+ * @param conflicts whether the answer shows, for a merged document, the concurrent values of its fields that lost
  */
 public record ReadParameters(
         RequestOptions options, @Nullable Resolve resolve, boolean tombstones, boolean conflicts) {
@@ -42,6 +43,7 @@ public record ReadParameters(
         }
     }
 
+    /** The parameters that only reads have. */
     private static final Set<String> READ_ONLY = Set.of("resolve", "tombstones", "conflicts");
 
     /** @throws ProblemException as {@link RequestOptionsParser#parse} */

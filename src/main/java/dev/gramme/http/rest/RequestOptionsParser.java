@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
  * Parses the query parameters of every request for a key: {@code r}, {@code w}, {@code timeout} in milliseconds, and
  * {@code quorum}. {@link ReadParameters} adds those of reads.
  *
+ * <p>A quorum is {@code sloppy} as in the Dynamo paper, {@code strict} if only the key's owners count, or {@code local}
+ * for a majority of the owners in this node's data centre. An R or W of 0 in the result means the default.
+ *
  * <p>An unknown parameter is an error. If it were ignored, a mistyped {@code w} would silently make a write less
  * durable than the client wanted.
  */
@@ -75,7 +78,8 @@ public final class RequestOptionsParser {
             throw ProblemKind.BAD_PARAMETER.exception(
                     "quorum=local waits for a majority of this site's owners, so leave r and w out");
         }
-        // A strong bucket has its own quorum, and its requests may go to members that know no local one.
+        // A strong bucket always needs a majority of all owners, so "local" means nothing there. It is replaced because
+        // the request may go to a node of an older version, which does not know it.
         return quorum == Quorum.LOCAL && bucket.policy() == ConflictPolicy.STRONG ? Quorum.STRICT : quorum;
     }
 

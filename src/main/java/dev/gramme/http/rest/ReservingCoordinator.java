@@ -17,7 +17,9 @@ import java.util.function.Function;
 
 /**
  * Wraps the node's coordinator for one HTTP request, and attaches that request's memory reservation to each get and
- * put. The code that issues them then needs to know nothing about memory limits.
+ * put. A reservation is the request's account of heap memory: a value's size is charged to it when the value is read,
+ * and the read fails if there is no room. The code that issues the commands then needs to know nothing about memory
+ * limits.
  */
 public final class ReservingCoordinator implements RequestCoordinator {
     private final RequestCoordinator coordinator;
@@ -33,7 +35,7 @@ public final class ReservingCoordinator implements RequestCoordinator {
         this.puts = puts;
     }
 
-    /** The values count until the request ends. */
+    /** For a request about one key. The values that it reads stay charged until it ends. */
     public static RequestCoordinator ofOneKey(RequestCoordinator coordinator, Reservation memory) {
         return new ReservingCoordinator(
                 coordinator,
@@ -41,6 +43,7 @@ public final class ReservingCoordinator implements RequestCoordinator {
                 command -> coordinator.put(command.within(memory.part())));
     }
 
+    /** For a batch. A value is charged only while its get or put runs, and {@link BatchWindow} limits their sum. */
     public static RequestCoordinator ofBatch(RequestCoordinator coordinator, Reservation memory) {
         BatchWindow window = new BatchWindow(memory);
         return new ReservingCoordinator(

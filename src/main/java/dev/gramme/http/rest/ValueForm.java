@@ -15,7 +15,10 @@ public enum ValueForm {
     /** Each value is a list of siblings, in Base64 and as text. */
     SIBLINGS,
 
-    /** A single JSON value is a part of the answer's JSON. Other values are shown as without this form. */
+    /**
+     * A value that is valid JSON is embedded in the answer as JSON. A key with several siblings, or with any other
+     * value, is shown as for {@link #SIBLINGS}.
+     */
     JSON;
 
     /** The parsers of clients limit the depth too, and one value must not make a whole answer unreadable. */

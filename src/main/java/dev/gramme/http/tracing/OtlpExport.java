@@ -25,8 +25,11 @@ import java.util.Map;
 import org.eclipse.microprofile.config.Config;
 
 /**
- * Sets up Quarkus's exporter for OTLP over HTTP. Quarkus's own setup also offers gRPC, and for that registers all of
- * protobuf for reflection in a native image. It would also fall back to a collector on this machine.
+ * Sends the traces of requests to an OpenTelemetry collector, by OTLP over HTTP, if the operator has configured an
+ * endpoint. Without one, the exporter discards them.
+ *
+ * <p>This replaces Quarkus's own setup of the exporter. That one also offers gRPC, and for it registers all of protobuf
+ * for reflection in a native image. It would also fall back to a collector on this machine.
  */
 @Singleton
 final class OtlpExport {

@@ -21,7 +21,11 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Turns a request that has ended into a span, with a child for each wait. Spans name no key and hold no value. */
+/**
+ * Reports a request that has ended to OpenTelemetry. While it runs, a request only notes in its {@link RequestTrace}
+ * what it waits for, such as replicas. This class turns that into one span for the request, with a child span for each
+ * wait. Spans name no key and hold no value.
+ */
 @Singleton
 public final class RequestSpans {
     private static final class Headers implements TextMapGetter<HttpServerRequest> {

@@ -11,7 +11,11 @@ import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
 import java.util.Optional;
 
-/** Removes the hooks that Quarkus installs with OpenTelemetry. They cost each request time even if tracing is off. */
+/**
+ * Removes the hooks that Quarkus installs with OpenTelemetry: Vert.x's own metrics and tracing, and the sampler that
+ * links metrics to traces. They cost each request time even if tracing is off, and Gramme does not need them, because
+ * {@link RequestSpans} creates the spans after a request has ended.
+ */
 @Singleton
 @Unremovable
 final class UnusedInstrumentation implements VertxOptionsCustomizer {
@@ -20,7 +24,7 @@ final class UnusedInstrumentation implements VertxOptionsCustomizer {
         options.setMetricsOptions(new MetricsOptions()).setTracingOptions(null);
     }
 
-    /** Each counter would look for a current span, and there never is one. */
+    /** Replaces the sampler with none. It would look for a current span at each count, and there never is one. */
     @Produces
     @Alternative
     @Priority(1)

@@ -26,9 +26,11 @@ import org.jspecify.annotations.Nullable;
  * One request of DynamoDB's API, as the endpoint hands it to an operation. Besides the parameters, it offers the
  * permission checks for its sender and the reservation of memory for its answer.
  *
- * @param client null if the cluster asks for no keys
+ * @param operation its name, such as PutItem
+ * @param input its parameters
+ * @param client the authenticated sender; null if the cluster has no access keys
  * @param authentication finds the client again, by the access keys that the node knows now
- * @param region that the client has signed for
+ * @param region the AWS region in the request's signature, which only appears in ARNs
  * @param idempotencyKey the same in all attempts of an SDK's call, and in no other request
  * @param attempt the number of this attempt at an SDK's call, from 1; 0 if the SDK does not tell
  */
@@ -72,7 +74,10 @@ public record Call(
         return attempt != 1;
     }
 
-    /** Returns the idempotency key in the form of a random UUID. */
+    /**
+     * Returns an id that all attempts of this call share: a hash of the idempotency key, formatted like a random
+     * (version 4) UUID.
+     */
     public String id() {
         return new StringBuilder(UUID.nameUUIDFromBytes(idempotencyKey.array()).toString())
                 .replace(14, 15, "4")
@@ -83,6 +88,8 @@ public record Call(
     public String tableName() {
         Input.Member given = input.get("TableName").required();
         String name = nameIn(given.text());
+        // An ARN is valid if it has matched. For a plain name, these calls note the violation that AWS would report,
+        // which for an empty name depends on the operation.
         if (given.isGiven() && name.equals(given.text())) {
             if (name.isEmpty() && !operation.endsWith("Table")) {
                 given.length(1, 1);
@@ -131,7 +138,9 @@ public record Call(
     }
 
     /**
-     * Returns the name for permission checks. A table named like another table's bucket must not get its permissions.
+     * Returns the name under which a table's permissions are checked, normally its own. The check takes the name of a
+     * table's bucket to mean that table. So a table whose own name looks like such a bucket would get the other table's
+     * permissions, and is checked by the prefix of its own buckets instead.
      */
     private static String forAccess(String table) {
         return TableBuckets.tableOf(table, Stream::empty).equals(table) ? table : TableBuckets.prefix(table);
@@ -149,7 +158,7 @@ public record Call(
     /** Returns an item for the answer; null if the memory has no room for it. */
     public @Nullable JsonNode shownIfRoom(Item item) {
         Bytes json = WireItems.bytes(item);
-        // Twice, because it is copied into the whole answer.
+        // Twice the size, because the JSON is copied once more when the answer is encoded.
         return memoryForReads().takeItem(2L * json.size()) ? StoredItems.raw(json) : null;
     }
 

@@ -54,7 +54,7 @@ public final class Capacity {
         }
     }
 
-    /** A repeated transaction costs a read of each item. */
+    /** Charges a consistent read of a written item, which is what the retry of a committed transaction costs. */
     public void readInsteadOf(ItemResult write) {
         read(
                 null,
@@ -64,6 +64,7 @@ public final class Capacity {
                 true);
     }
 
+    /** Charges a write. Its {@code units} are those of the table, followed by those of each index. */
     public void wrote(ItemResult write) {
         List<Integer> units = write.units();
         ofTable += units.isEmpty() ? 0 : units.getFirst();
@@ -87,9 +88,10 @@ public final class Capacity {
     }
 
     /**
-     * A transaction counts twice in the table, and once in its indexes.
+     * Adds the capacity of a transaction to its answer. As at AWS, the table's units count twice, and those of its
+     * indexes once.
      *
-     * @param kind the member that repeats the total
+     * @param kind ReadCapacityUnits or WriteCapacityUnits: the JSON member that repeats the total
      */
     public void addToList(ObjectNode answer, String kind) {
         if (isWanted()) {

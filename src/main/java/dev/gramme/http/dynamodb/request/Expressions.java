@@ -43,8 +43,8 @@ public final class Expressions {
     private long bytes;
 
     /**
-     * @param older the older parameters of the operation
-     * @param newer its expressions
+     * @param older the names of the operation's legacy parameters, such as Expected
+     * @param newer the names of its expression parameters, such as ConditionExpression
      */
     public Expressions(Input input, List<String> older, List<String> newer) {
         this.input = input;
@@ -119,7 +119,7 @@ public final class Expressions {
                 : LegacyParameters.condition(input, older);
     }
 
-    /** Returns the tests by their attributes. */
+    /** Returns the comparisons of a query's key condition, by attribute name. */
     public Map<String, Condition.Test> keyCondition() {
         return input.has(KEY_CONDITION)
                 ? KeyCondition.tests(placeholders.condition(

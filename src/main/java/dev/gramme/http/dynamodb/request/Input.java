@@ -22,11 +22,14 @@ import java.util.stream.IntStream;
 public final class Input {
     private static final int MAX_VIOLATIONS = 100;
 
-    /** Of a key in a path. The paths of all members within its value repeat it. */
+    /** Map keys are cut to this length in a {@link #path}, because the path of every member below them repeats them. */
     private static final int MAX_KEY_CHARACTERS = 320;
 
     private final JsonNode json;
+
+    /** Where this object is in the request, as error messages name it, such as {@code keySchema.1.member.}. */
     private final String path;
+
     private final List<String> violations;
     private final boolean isTerse;
 
@@ -44,7 +47,10 @@ public final class Input {
         this.isTerse = isTerse;
     }
 
-    /** Returns this object with AWS's other wording of violations: no value, and names as the request has them. */
+    /**
+     * Returns a view of this object whose violations have the shorter wording that AWS uses for some parameters. It
+     * omits the value, and does not lower the first letter of a name.
+     */
     public Input terse() {
         return new Input(json, path, violations, true);
     }
@@ -99,7 +105,10 @@ public final class Input {
             return this;
         }
 
-        /** As AWS prints its Java objects. Only two lists of objects have constraints: key schemas and batches. */
+        /**
+         * Formats a value for an error message, imitating the {@code toString} of AWS's Java objects. Nested objects
+         * occur in only two constrained lists: key schemas, and the write requests of a batch.
+         */
         private String shown(JsonNode part) {
             if (part.isValueNode()) {
                 return part.asText();
@@ -123,7 +132,7 @@ public final class Input {
             return isGiven() ? this : violates("Member must not be null");
         }
 
-        /** Of a text, a list or a map. */
+        /** Notes a violation if the length of a text, a list or a map is out of range. */
         public Member length(int least, int most) {
             int length = value.isTextual() ? value.textValue().length() : value.size();
             if (!value.isTextual() && !value.isContainerNode()) {
@@ -134,7 +143,7 @@ public final class Input {
                     : length > most ? violates("Member must have length less than or equal to " + most) : this;
         }
 
-        /** Of a table or an index. */
+        /** Notes a violation unless this is a valid name for a table or an index. */
         public Member name() {
             if (isGiven() && !text().isEmpty() && !NAME.matcher(text()).matches()) {
                 violates("Member must satisfy regular expression pattern: " + NAME);
@@ -174,7 +183,7 @@ public final class Input {
             return number;
         }
 
-        /** A missing one has no members. */
+        /** Returns this member as an object, which is empty if the member is missing. */
         public Input object() {
             return new Input(value, at + '.', violations, isTerse);
         }

@@ -25,7 +25,7 @@ public final class Replies {
     private static final Logger LOG = Logger.getLogger(Replies.class);
     private static final String TYPE = "application/x-amz-json-1.0";
 
-    /** Some messages quote the request. */
+    /** Error messages are cut at this length, because some quote the request. */
     private static final int MAX_MESSAGE_CHARACTERS = 1 << 16;
 
     private Replies() {}
@@ -63,6 +63,11 @@ public final class Replies {
         return reply(kind.status, ending, StoredItems.bytes(error).array());
     }
 
+    /**
+     * Adds the refusal's text to {@code json}, and the stored item if the refusal has one.
+     *
+     * @param message the name of the member for the text
+     */
     public static ObjectNode describe(Refusal refusal, String message, ObjectNode json) {
         json.put(message, cut(String.valueOf(refusal.getMessage()), MAX_MESSAGE_CHARACTERS));
         Item item = refusal.item();
@@ -105,6 +110,7 @@ public final class Replies {
         };
     }
 
+    /** An always-writable table stores its items as merging JSON documents, which have tighter limits than DynamoDB. */
     private static Refusal beyondDocuments(String detail) {
         return Refusal.invalid(
                 "An item of an always-writable table has up to 4,096 values and 1 MiB of JSON, a path has up to 1,000"

@@ -24,9 +24,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The {@code Authorization} of a request that is signed with AWS's Signature Version 4.
  *
+ * <p>The client computes an HMAC over the request's method, path, chosen headers and body, with a key that is derived
+ * from its secret and the scope. {@link #verify} repeats that computation.
+ *
  * @param keyName the access key id
  * @param scope the date, the region, the service and {@code aws4_request}, with slashes between them
  * @param headers the names of the signed headers, with semicolons between them
+ * @param hex the signature itself, in hexadecimal digits
  */
 public record Signature(String keyName, String scope, String headers, String hex) {
     private static final String ALGORITHM = "AWS4-HMAC-SHA256";
@@ -94,8 +98,9 @@ public record Signature(String keyName, String scope, String headers, String hex
     }
 
     /**
-     * Returns the paths that the client may have signed. A proxy names the prefix that it has taken off. It need
-     * not be trusted, because a wrong one only fails the signature.
+     * Returns the paths that the client may have signed. A reverse proxy may have removed a prefix from the path, which
+     * it then names in {@code X-Forwarded-Prefix}. That header need not be trusted, because a wrong prefix only fails
+     * the signature.
      */
     private static List<String> pathsOf(HttpServerRequest request) {
         String prefix = request.getHeader("X-Forwarded-Prefix");
@@ -134,6 +139,7 @@ public record Signature(String keyName, String scope, String headers, String hex
                 "The request signature we calculated does not match the signature you provided. Check your AWS Secret Access Key and signing method. Consult the service documentation for details.");
     }
 
+    /** Returns the lines of AWS's canonical request that follow the path: query, signed headers and the body's hash. */
     private String canonicalBehindPath(HttpServerRequest request, Bytes body) {
         StringBuilder lines = new StringBuilder("\n")
                 .append(Objects.requireNonNullElse(request.query(), ""))

@@ -20,7 +20,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param item the new item of a put; otherwise the key
  * @param update null for a put or a delete
+ * @param returnValues the parameter ReturnValues, such as ALL_OLD; empty if it is not given
  * @param showsOnFailure whether the error for a failed condition includes the stored item
+ * @param wantsMetrics whether the client asks for ItemCollectionMetrics
  */
 public record WriteParameters(
         Item item,
@@ -72,7 +74,11 @@ public record WriteParameters(
                 .equals("ALL_OLD");
     }
 
-    /** The part of {@link #checkAgainst} that refuses a whole transaction instead of cancelling it. */
+    /**
+     * Refuses empty strings and binaries in the keys of the table and its indexes. {@link #checkAgainst} does that too,
+     * but a transaction calls this first: AWS reports an empty key as an invalid request, and the other faults as the
+     * cancellation reason of one part.
+     */
     public void checkNoKeyIsEmpty(Table table) {
         table.key().checkValues(onlyEmpty(item));
         table.checkIndexKeys(onlyEmpty(update == null ? item : update.literals()), update != null);
@@ -111,7 +117,10 @@ public record WriteParameters(
         }
     }
 
-    /** Whether the client needs the read permission too. */
+    /**
+     * Whether the answer reveals something about the stored item, so that the client needs the read permission too. All
+     * ReturnValues but NONE contain an underscore.
+     */
     public boolean tellsWhatIsStored() {
         return condition != null || returnValues.contains("_");
     }

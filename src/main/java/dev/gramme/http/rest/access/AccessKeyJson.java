@@ -15,7 +15,11 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Translates access keys to and from the records that stand for their JSON. */
+/**
+ * Translates access keys, the credentials of clients, to and from the Java records that stand for their JSON. A key's
+ * {@link Grant} is what the operator has asked for: its name, permissions, buckets, expiry ({@code ends}) and rate
+ * limits. Of its secrets, only the expiry is shown.
+ */
 final class AccessKeyJson {
     private static final long DEFAULT_KEEP_SECONDS = 86_400;
 
@@ -67,7 +71,7 @@ final class AccessKeyJson {
                 wanted.dynamodb());
     }
 
-    /** How long the former secrets of a key stay valid. */
+    /** Returns how long the former secrets of a key stay valid after a rotation has added a new one. */
     static long keepSeconds(AccessKeyRequest.Rotate wanted) {
         long seconds = wanted.keepSeconds() == null ? DEFAULT_KEEP_SECONDS : wanted.keepSeconds();
         if (seconds < 0 || seconds > Long.MAX_VALUE / 1_000) {

@@ -34,7 +34,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Shows and changes the access keys. An answer contains a secret only once, when the secret was made. */
+/**
+ * Lists, adds, removes and rotates access keys, the credentials of clients. The node generates their secrets, and shows
+ * each only in the answer to the request that made it.
+ *
+ * <p>A key has up to two kinds of secret. The ordinary one is sent with REST requests, and only its hash is stored; a
+ * key for a TLS certificate has none. The other, {@code forSigning}, is the AWS secret with which SDKs sign requests of
+ * DynamoDB's API. It is always generated, but kept and shown only if the key is for that API.
+ *
+ * <p>A change takes effect at this node first. The node then compares its keys with all members, which passes the
+ * change on, and the answer names those that did not confirm it.
+ */
 @Path(AccessKeyResource.PATH)
 @Produces(MediaType.WILDCARD)
 public class AccessKeyResource {

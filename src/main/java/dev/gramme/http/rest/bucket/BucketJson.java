@@ -105,7 +105,8 @@ public final class BucketJson {
         }
         int r = quorum("r", all);
         int w = quorum("w", all);
-        // In a strong bucket only older members use R and W, for listings, whose quorums must overlap with all writes.
+        // A strong bucket ignores R and W, except that nodes of older versions use them for listings. Both are set to a
+        // majority, so that those listings see every write.
         int majority = Ring.majorityOf(buckets.replicas());
         return current.toBuilder()
                 .policy(policy)
@@ -218,7 +219,8 @@ public final class BucketJson {
     Bucket show(BucketProperties properties, List<String> droppedIndexes) {
         ClusterView view = buckets.view();
         List<String> chosen = chosenQuorums(properties);
-        // A client may send the answer back to an older member, which refuses fields that it does not know.
+        // The field chosenQuorums is shown only if all members know it. A client may send the answer back to an older
+        // member, which refuses unknown fields.
         boolean isShown = !chosen.isEmpty()
                 && view.nodesNotUnderstanding(Formats.DEFAULT_QUORUMS).isEmpty();
         return show(properties, view.ring(), isShown ? chosen : null, droppedIndexes);

@@ -37,6 +37,10 @@ import java.util.Set;
 /**
  * Lists the buckets, and reads and sets the properties of each. Buckets are not created: a bucket without properties of
  * its own has the defaults.
+ *
+ * <p>A PUT names only the properties to change. Most changes are stored at this node and then spread to the others.
+ * Making a bucket strong or beginning a change stream needs all members at once ({@link StrongBuckets}), and the bucket
+ * that stores a DynamoDB table has rules of its own ({@link #setOfTable}).
  */
 @Path("/v1/buckets")
 @Produces(MediaType.WILDCARD)
@@ -96,7 +100,8 @@ public class BucketResource {
     }
 
     private Uni<BucketProperties> set(BucketProperties current, ObjectNode change) {
-        // N can't be set here, so a body that has it is probably an earlier answer that the client sends back.
+        // N can't be set here, so a body that has it is probably an earlier answer that the client sends back. Its R
+        // and W should then not be pinned if they merely show the defaults.
         if (change.has("n")) {
             bucketJson.dropRepeatedDefaults(current, change);
         }

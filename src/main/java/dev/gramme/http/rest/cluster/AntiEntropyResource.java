@@ -29,7 +29,13 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Shows this node's repairs and what the scrub of its disk found, and starts both on demand. */
+/**
+ * Shows and starts the two background checks of this node's data.
+ *
+ * <p>A <i>repair</i> is the Dynamo paper's anti-entropy. It consists of <i>exchanges</i>, in each of which this node
+ * and one other owner compare their Merkle trees of a partition and fix the differences. Its report also covers the
+ * purges that remove old tombstones. A <i>scrub</i> reads everything on this node's disk to find corruption.
+ */
 @Path("/v1/cluster")
 @Produces(MediaType.WILDCARD)
 public class AntiEntropyResource {

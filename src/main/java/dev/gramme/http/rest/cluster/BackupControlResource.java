@@ -21,9 +21,17 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * The two requests of {@code gramme backup} that change a node's state: one carries out a step of the snapshot that
- * keeps transactions whole in a backup ({@link SnapshotStep}), and the other reports a completed backup. The data
- * itself is read through {@link BackupResource}.
+ * The two requests of {@code gramme backup} that change a node's state. The data itself is read through
+ * {@link BackupResource}.
+ *
+ * <ul>
+ *   <li>{@code snapshots/ID?step=STEP} carries out one step of a snapshot. A backup reads partitions at different
+ *       times, and could catch half of a transaction. So it briefly holds new transactions back and fixes a moment,
+ *       after which the nodes save the state of a strong key before they change it. The command drives these steps in
+ *       the order of {@link SnapshotStep}. An answer names the {@code obstacle} if the step has not succeeded.
+ *   <li>{@code reports?overdueAfter=SECONDS} records that a backup has completed, and when the next one counts as
+ *       overdue.
+ * </ul>
  */
 @Path("/v1/backups")
 @Produces(MediaType.WILDCARD)

@@ -34,9 +34,13 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses and answers the requests for backup pages, for {@link BackupResource}. A page is a piece of one section of a
- * partition ({@link BackupSection}), such as its states or the leaves of its Merkle tree. One request may ask for
- * several pages, to save round trips.
+ * Parses and answers the requests for backup pages, for {@link BackupResource}. A request names a partition, and the
+ * {@code part} of it to read ({@link BackupSection}): by default the <i>states</i>, which are the keys with all their
+ * stored versions, or for example the leaves of its Merkle tree, or the hints for it. {@code leaves} limits a page to
+ * the keys under some leaves, so that an incremental backup reads only what has changed, and {@code after} continues
+ * behind the previous page.
+ *
+ * <p>One request may ask for several pages, to save round trips.
  */
 final class BackupPages {
     /** The most pages that one request may ask for. */
@@ -47,7 +51,7 @@ final class BackupPages {
     private static final long ENOUGH_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final int MAX_PARTITION_DIGITS = 6;
 
-    /** Pages that are read at the same time. Each may end with a state of the largest size. */
+    /** The most pages that are read at the same time. This bounds memory, because each may hold a very large value. */
     private static final int AT_ONCE = 8;
 
     private final ConcurrencyLimit concurrency = new ConcurrencyLimit(AT_ONCE);
@@ -70,7 +74,10 @@ final class BackupPages {
         return new BackupRequest(partition(partition), part(part), leaves(leaves), after(after));
     }
 
-    /** Parses a request that comes with others, such as {@code 3/leaves} or {@code 3/states/17-20/AWIBaw}. */
+    /**
+     * Parses one of several pages in a request. Its form is {@code PARTITION/PART/LEAVES/AFTER} with optional later
+     * fields, such as {@code 3/leaves} or {@code 3/states/17-20/AWIBaw}.
+     */
     private BackupRequest parse(String page) {
         String[] fields = page.split("/", -1);
         if (fields.length > 4) {

@@ -36,8 +36,12 @@ import org.jspecify.annotations.Nullable;
  * Serves this node's data to {@code gramme backup}: first an overview of the ring and the buckets, and then each
  * partition page by page ({@link BackupPages}).
  *
- * <p>Pages carry <i>fences</i>, the numbers that order the tombstone purges of a partition. By them,
- * {@link RestoreResource} can tell later whether a page may hold values whose tombstones have been purged since.
+ * <p>The cluster eventually purges tombstones, and restoring a page from before a purge could bring deleted values
+ * back. So each purge of a partition has a rising number, its <i>fence</i>, and each page says in its headers which
+ * fences applied when it was read. {@link RestoreResource} compares them later.
+ *
+ * <p>With {@code ?roots=true}, the overview includes the root of each partition's Merkle tree, by which a backup
+ * recognises partitions that are unchanged, or the same on several owners.
  */
 @Path("/v1/backup")
 @Produces(MediaType.WILDCARD)
@@ -45,15 +49,21 @@ public class BackupResource {
     /** The value of {@code after} that asks for the next page. The last page has no such header. */
     static final String NEXT = "Gramme-Next";
 
-    // The names of the next three headers are released and older than the glossary's words.
+    // The next three headers have older names for fences, which stay for compatibility.
 
-    /** The page's fence: nothing on the page is older. {@code gramme restore} sends it back with the page. */
+    /**
+     * The page's fence: its content is no older than the purge with this number. {@code gramme restore} sends it back
+     * with the page.
+     */
     static final String FENCE = "Gramme-Stamp";
 
-    /** The node's purged fence for the partition. */
+    /** The fence of the last purge that this node has carried out in the partition. */
     static final String PURGED_FENCE = "Gramme-Epoch";
 
-    /** The fence of a backup that all members contribute to now; 0 if there is none. See {@link BackupReply}. */
+    /**
+     * A fence derived from the current time, which a backup may use only if all members have contributed to it; 0 if
+     * there is none, as during a ring change. See {@link BackupReply}.
+     */
     static final String CLUSTER_FENCE = "Gramme-Dated";
 
     /** The root of the Merkle tree over what the node holds of the partition, in hexadecimal digits. */
@@ -61,7 +71,7 @@ public class BackupResource {
 
     static final String OCTETS = "application/octet-stream";
     private static final List<String> PARAMETERS = List.of("part", "leaves", "after");
-    /** As many trees as the storage keeps. */
+    /** As many Merkle trees as the storage caches. */
     private static final int MOST_ROOTS = 512;
     /** The most roots that are read at the same time, so that clients' requests need not wait for all of them. */
     private static final int ROOTS_AT_ONCE = 4;
@@ -91,7 +101,7 @@ public class BackupResource {
                     .filter(partition -> settled.owns(node.id(), partition))
                     .boxed()
                     .toList();
-            // A node with more partitions would build each tree again, and forget those that exchanges need.
+            // A node with more partitions would have to rebuild each tree, and evict those that anti-entropy needs.
             boolean addsRoots =
                     "true".equals(http.queryParams().get("roots")) && !owned.isEmpty() && owned.size() <= MOST_ROOTS;
             return addsRoots
@@ -124,6 +134,7 @@ public class BackupResource {
     }
 
     private BackupOverview overview(Ring settled, List<Integer> owned, @Nullable List<PartitionRoot> roots) {
+        // The flags tell gramme backup which features this version has.
         return new BackupOverview(
                 node.clusterName(),
                 node.id().name(),

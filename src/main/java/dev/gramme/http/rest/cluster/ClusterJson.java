@@ -25,6 +25,10 @@ import java.util.concurrent.TimeUnit;
 /**
  * Builds the JSON of the cluster's status and members. An instance takes this node's view of the cluster when it is
  * created, and serves one request.
+ *
+ * <p>The <i>settled</i> ring is the one in force. While a change of the ring is in progress there is also a
+ * <i>target</i> ring, and members copy the partitions that they gain in it; the status shows their progress. Changes
+ * that an operator has requested but not committed are <i>staged</i>. A <i>site</i> is a data centre.
  */
 final class ClusterJson {
     private static final int MIN_PARTITIONS_FOR_ESTIMATE = 8;
@@ -115,6 +119,12 @@ final class ClusterJson {
         return new RingChange(members, RingJson.name(id), target == null ? null : RingJson.head(target));
     }
 
+    /**
+     * Shows how many of the partitions that a member gains it has received, and estimates the bytes in total and the
+     * seconds left. A member whose report is not about this change yet counts as not having begun.
+     *
+     * @param perPartition the estimated bytes of one partition
+     */
     private static RingChange.Progress progress(
             MemberState member, TransitionProgress progress, Proposal.Id change, long perPartition) {
         boolean takesPart = change.equals(progress.proposal());

@@ -23,7 +23,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 
-/** Shows the cluster as this node sees it: members, status, ring, plan and load. */
+/**
+ * Shows the cluster as this node sees it: its members, its status, the ring with the owners of each partition, the
+ * plan, and the load. The <i>plan</i> is a preview of the ring after the changes that an operator has staged but not
+ * yet committed. {@link RingChangeResource} has the requests that change something.
+ */
 @Path("/v1/cluster")
 @Produces(MediaType.WILDCARD)
 public class ClusterResource {
@@ -77,7 +81,7 @@ public class ClusterResource {
                                 outcome, "owners=true".equals(http.request().query()))));
     }
 
-    /** Shows what all nodes have to do now. */
+    /** Asks every member for its load: request latencies, hints, pending repairs and disk space. */
     @GET
     @Path("load")
     public Uni<Reply> load(@Context RoutingContext http) {

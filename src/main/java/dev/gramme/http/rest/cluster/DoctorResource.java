@@ -35,12 +35,17 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Serves {@code gramme doctor}. It gathers {@link Evidence} from all members, and lets each {@link Rule} look for
- * problems in it. The support bundle adds each node's settings, metrics and log, for a bug report.
+ * Serves {@code gramme doctor}, which diagnoses the cluster. It gathers {@link Evidence}, the status of the cluster and
+ * the reports of all members, and lets each {@link Rule} look for problems in it. The support bundle adds each node's
+ * settings, metrics and log, for a bug report.
  */
 @Path("/v1/cluster/doctor")
 @Produces(MediaType.WILDCARD)
 public class DoctorResource {
+    /**
+     * The members' reports of their load, and how long it took to get them. Each report has a reading of its member's
+     * clock, taken at some moment within that time.
+     */
     private record TimedLoads(NodeLoads loads, long millis) {}
 
     private final LocalNode node;
@@ -96,6 +101,7 @@ public class DoctorResource {
         });
     }
 
+    /** @param withKeys whether to name the hot and large keys, which only administrators may see */
     private Uni<Evidence> gather(boolean withKeys) {
         long beganNanos = System.nanoTime();
         Uni<TimedLoads> loads = load.ask()

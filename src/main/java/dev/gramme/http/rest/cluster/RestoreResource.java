@@ -39,20 +39,25 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 
 /**
- * Takes the pages of a backup from {@code gramme restore}, one for each request. If any record on a page is invalid,
- * none is restored.
+ * Takes the pages of a backup from {@code gramme restore}, one for each request. A page holds some keys of one
+ * partition, each with its stored versions; the page calls these its {@code records}. If any of them is invalid, none
+ * is restored.
  *
- * <p>Each page comes with its fence (see {@link BackupResource}). A page that is older than a tombstone purge is
- * refused, because it could bring deleted values back.
+ * <p>The cluster eventually purges tombstones. A page from before a purge could bring deleted values back, because
+ * nothing is left to override them. So each page comes with its <i>fence</i>, a number that places it among the purges
+ * of its partition, and a page that is older than a purge is refused.
+ *
+ * <p>The query parameters are {@code stamp} for the fence, {@code foreign} if the backup is known to be of another
+ * cluster, and {@code check} to only read back a page that was restored before.
  */
 @Path(RestoreResource.PATH)
 @Produces(MediaType.WILDCARD)
 public class RestoreResource {
     public static final String PATH = "/v1/restore";
 
-    /** The largest page: as much as a backup reads at once, plus one state of the largest size that nodes copy. */
+    /** The largest page: as much as a backup reads at once, plus one key of the largest size that nodes replicate. */
     static final int MAX_PAGE_BYTES = 16 << 20;
-    /** With N = 1, values may be larger. Then this is for the rest of a page. */
+    /** A single node may allow larger values. A page may then hold one such value and this much more. */
     private static final int REST_BYTES = 4 << 20;
     /** The memory of a decoded record, without its key and values. */
     private static final long RECORD_BYTES = 500;
@@ -141,7 +146,8 @@ public class RestoreResource {
         int number = 0;
         for (Message.KeyState each : page.records()) {
             number++;
-            // The node decides which hidden keys it restores.
+            // Hidden buckets hold the store's own data, such as indexes. The rules for clients' keys do not apply to
+            // them, and the node decides which of their keys it restores.
             if (!Entries.isHidden(each.key().bucket())) {
                 check(each.key(), "record " + number + " of " + page.records().size() + ": ");
             }
@@ -186,6 +192,10 @@ public class RestoreResource {
                         outcome.kept().stream().map(RestoreResource::json).toList()));
     }
 
+    /**
+     * A restore merges and does not overwrite. This describes a key that shows something other than the backup's value
+     * afterwards, such as a newer write or a delete.
+     */
     private static KeptKey json(KeptValue kept) {
         Key key = kept.key();
         return new KeptKey(

@@ -35,7 +35,15 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Changes the ring. Changes are staged one by one, shown as one plan, and committed or cancelled together. */
+/**
+ * The requests by which an operator changes the ring: its members, their weights and zones, or N.
+ *
+ * <p>A change takes two steps. A request such as {@code leave} only <i>stages</i> its change, and answers with the
+ * <i>plan</i>, a preview of the ring after all staged changes. {@code commit} then names that plan and starts moving
+ * data, while {@code cancel} drops the staged changes, and withdraws a committed one if that is still possible. A
+ * member's weight sets its share of the partitions, and its zone is a failure domain, such as a rack, over which
+ * replicas are spread.
+ */
 @Path("/v1/cluster")
 @Produces(MediaType.WILDCARD)
 public class RingChangeResource {
@@ -58,6 +66,7 @@ public class RingChangeResource {
         this.limits = limits;
     }
 
+    /** Sent to a new node, which then contacts the cluster at the addresses in {@code seeds} and asks to join. */
     @POST
     @Path("join")
     public Uni<Reply> join(@Context RoutingContext http) {
@@ -248,7 +257,10 @@ public class RingChangeResource {
         }
     }
 
-    /** The addresses of other nodes' bridges, {@code host:port}. */
+    /**
+     * Validates the addresses, as {@code host:port}, of other nodes' bridges: the ports on which nodes talk to each
+     * other.
+     */
     private static List<String> seeds(@Nullable List<String> seeds) {
         if (seeds == null || seeds.isEmpty() || seeds.size() > MAX_SEEDS) {
             throw JsonBody.invalid("seeds must be a list of 1 to " + MAX_SEEDS

@@ -7,7 +7,15 @@ import dev.gramme.protocol.node.admin.ClusterSnapshot;
 import dev.gramme.protocol.node.admin.ClusterSnapshot.MemberState;
 import java.util.SortedMap;
 
-/** Describes a node's part in its cluster in one sentence, for operators. */
+/**
+ * Describes a node's part in its cluster in one sentence, for operators. Above all, it tells them when a node that has
+ * left can be stopped.
+ *
+ * <p>The first cases compare the ring in force ({@code settled}) with the one after the change in progress, if any
+ * ({@code latest}). A node in neither may be waiting for an operator to commit its join. Otherwise it must keep running
+ * while it holds anything that others need or that it has yet to delete: hints, events for a change stream, or
+ * partitions.
+ */
 final class StatusSentence {
     private StatusSentence() {}
 

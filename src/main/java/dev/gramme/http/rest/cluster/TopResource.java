@@ -14,7 +14,12 @@ import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.MediaType;
 
-/** Shows the hottest and largest keys, the busiest buckets and the slow requests of the whole cluster. */
+/**
+ * Shows the hottest and largest keys, the busiest buckets and the slow requests of the whole cluster.
+ *
+ * <p>This is the data of {@code gramme top}. The names of keys may be personal data, so only administrators see them.
+ * The client is null in a cluster without access keys, where everybody does.
+ */
 @Path("/v1/cluster/top")
 @Produces(MediaType.WILDCARD)
 public class TopResource {

@@ -29,6 +29,7 @@ final class BatchAnswer {
             "idempotency-key", "idempotencyKey",
             "retry-after", "retryAfter");
 
+    /** The status of an answer that lists several siblings. */
     private static final int SIBLINGS = 300;
 
     private BatchAnswer() {}
@@ -38,7 +39,8 @@ final class BatchAnswer {
         if (reply.status() != SIBLINGS) {
             return Chunks.of(of(key, reply, asJson).toBuffer().getBytes());
         }
-        // The body is an object with the name, the context and the siblings. It is too large to be parsed again.
+        // The body is already a JSON object, with the key, the context and the siblings. It may be large, so it is
+        // spliced in as text: a comma replaces the closing brace of the head, and the body's opening brace is skipped.
         JsonObject head = head(reply);
         head.remove("context");
         byte[] fields = head.toBuffer().getBytes();
@@ -53,7 +55,7 @@ final class BatchAnswer {
                 : 0;
     }
 
-    /** @param asJson whether a value has the form {@link ValueForm#JSON} */
+    /** @param asJson whether a JSON value is embedded as JSON ({@code values=json}) and not as a string */
     static JsonObject of(Key key, Reply reply, boolean asJson) {
         KeyName name = SiblingsBody.named(key);
         JsonObject json = of(reply, asJson).put("bucket", name.bucket());
@@ -71,6 +73,7 @@ final class BatchAnswer {
         return of(reply, false);
     }
 
+    /** Returns the fields that come from the reply's status and headers. */
     private static JsonObject head(Reply reply) {
         JsonObject json = new JsonObject().put("status", reply.status());
         JsonObject metadata = new JsonObject();

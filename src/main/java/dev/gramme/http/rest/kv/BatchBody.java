@@ -21,11 +21,12 @@ import org.jspecify.annotations.Nullable;
  * The parsed body of a batch or a transaction: a JSON array of operations, or one operation on each line. The answers
  * are sent in the same form.
  *
- * @param operations the field {@code json} of each is kept as compact text, because a tree could be 30 times as large
+ * @param operations one JSON object each. An operation's field {@code json}, the value to write, is kept as compact
+ *     text, because a parsed tree could be 30 times as large
  * @param isLines whether each operation had a line
  */
 record BatchBody(List<JsonObject> operations, boolean isLines) {
-    /** Windows begins UTF-8 with a mark. The parser skips it. */
+    /** Some Windows programs begin UTF-8 text with a byte order mark. The parser skips it. */
     private static final int BYTE_ORDER_MARK_BYTES = 3;
 
     /** The fields of all operations together, with those of their metadata. */
@@ -35,7 +36,7 @@ record BatchBody(List<JsonObject> operations, boolean isLines) {
     private static final int FIELD_BYTES = 150;
 
     /**
-     * @param memory is told of all further bytes that the operations need; it may throw
+     * @param memory is called with each amount of heap memory that parsing needs, and throws if there is no room
      * @throws ProblemException if any of it is not JSON: then nothing is carried out
      */
     static BatchBody parse(Bytes body, LongConsumer memory) {
@@ -48,7 +49,7 @@ record BatchBody(List<JsonObject> operations, boolean isLines) {
             throw invalid("the body has no operations");
         }
         boolean isLines = json[start] != '[';
-        // The texts of the fields, and the bytes of the values.
+        // Twice the body: once for the fields as strings, and once for the values as bytes.
         memory.accept(2L * json.length);
         Reader reader = new Reader(memory);
         if (isLines) {

@@ -24,9 +24,12 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One operation of a batch. Its fields mean the same as the headers of a request of its own, so both are carried out by
- * the same code.
+ * One operation of {@code POST /v1/batch}, parsed from JSON such as
+ * {@code {"op":"put","bucket":"b","key":"k","text":"v","ttl":60}}. Most fields stand for the headers of a single
+ * request, here {@code ttl} for {@code Gramme-Ttl}. Parsing turns them back into headers, so that the same code carries
+ * out both.
  *
+ * @param request the operation as if it were an HTTP request of its own, without the body
  * @param value of a put, or the change of a patch; empty for other operations
  */
 record BatchOperation(Kind kind, KvRequest request, Bytes value) {
@@ -73,7 +76,7 @@ record BatchOperation(Kind kind, KvRequest request, Bytes value) {
                 case "op", "bucket", "key", "keyBase64", "sort", "sortBase64", "expires", "resolve" ->
                     text(name, content);
                 case "metadata" -> metadata(content, headers);
-                // The first line of an export has this for gramme import.
+                // Ignored, so that the output of gramme export, whose first line has this field, is a valid batch.
                 case "bucketProperties" -> {}
                 case "text", "json", "base64" -> {
                     if (value != null) {
@@ -118,13 +121,16 @@ record BatchOperation(Kind kind, KvRequest request, Bytes value) {
         return value;
     }
 
-    /** Whether the answer tells something about the present value. */
+    /**
+     * Whether the operation has {@code ifMatch} or {@code ifNoneMatch}, so that its answer reveals something about the
+     * stored value.
+     */
     boolean isConditional() {
         return request.headers().contains(HttpHeaders.IF_MATCH)
                 || request.headers().contains(HttpHeaders.IF_NONE_MATCH);
     }
 
-    /** Names the write, unless the client has done so. */
+    /** Gives the operation an idempotency key, unless it has its own. */
     void setIdempotencyKey(String key) {
         if (!request.headers().contains(IdempotencyKeys.HEADER)) {
             request.headers().set(IdempotencyKeys.HEADER, key);
@@ -143,7 +149,9 @@ record BatchOperation(Kind kind, KvRequest request, Bytes value) {
                         : "op must be get, put, patch or delete, not '" + op + "'");
     }
 
-    /** The query of the batch, and how to answer siblings. */
+    /**
+     * Returns the batch's query string, plus the operation's {@code resolve}, which says how a get answers siblings.
+     */
     private static @Nullable String query(JsonObject json, Kind kind, @Nullable String ofBatch) {
         String resolve = json.getString("resolve");
         if (resolve == null) {
@@ -190,7 +198,7 @@ record BatchOperation(Kind kind, KvRequest request, Bytes value) {
         return sort == null ? new Key(bucket, name) : Key.of(bucket, new FullName(name, sort), buckets.partitions());
     }
 
-    /** Returns a part of the name, which is given as text or in Base64; null if it is not. */
+    /** Returns the key or the sort key, which may be given as text or in Base64; null if it is missing. */
     private static @Nullable Bytes part(JsonObject json, String field, String what, int maxBytes) {
         String text = json.getString(field);
         String base64 = json.getString(field + "Base64");
@@ -254,7 +262,7 @@ record BatchOperation(Kind kind, KvRequest request, Bytes value) {
         headers.set(name, headerText(field, content instanceof Number number ? number.toString() : content));
     }
 
-    /** A text that HTTP can carry in a header, because the next reader gets it in one. */
+    /** Returns the field's text if an HTTP header can carry it. A later GET returns metadata and types in headers. */
     private static String headerText(String field, @Nullable Object content) {
         String text = text(field, content);
         for (int i = 0; i < text.length(); i++) {

@@ -21,10 +21,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The operations of a batch after validation, in the groups in which {@link BatchRun} executes them.
+ * The operations of one {@code POST /v1/batch} after validation, in the groups in which {@link BatchRun} executes them.
  *
  * <p>An operation that is invalid, or for which the client lacks a permission, gets its error here and does not affect
  * the others. The remaining operations are collected by key, in the order of the request.
+ *
+ * <p>A key may have <i>records</i>, further values that are named by a sort key. Each record has its own {@link Key}
+ * and its own list of steps. But the records that a batch writes under one key form one group, so that replicas store
+ * them together.
  */
 final class BatchPlan {
     /** The limit for the values of one key's records, which travel between nodes in one message. */
@@ -85,7 +89,8 @@ final class BatchPlan {
         Key key = operation.request().key();
         boolean isGet = operation.kind() == BatchOperation.Kind.GET;
         if (!isGet && key.bucket().equals(BackgroundDeletes.RECORDS.bucket())) {
-            // For such a write, AccessFilter first lets a majority confirm the access key. A batch skips that step.
+            // This bucket holds the bulk deletes in progress, so a write to it could delete any bucket. For a single
+            // request, a majority of the members first confirms the access key, and a batch has no such step.
             throw ProblemKind.RIGHT_MISSING.exception("records of background deletes can't be written in a batch");
         }
         client.require(isGet ? Right.READ : Right.WRITE, key.bucket(), key.name());
@@ -126,8 +131,7 @@ final class BatchPlan {
     }
 
     /**
-     * Returns one group for each key. The exception is records, which are the entries with sort keys under one key:
-     * those that the batch writes share a group, so that they are stored together.
+     * Returns one group for each key, and one for all written records of a key.
      *
      * @throws ProblemException if the records of one key are too large to be stored together
      */

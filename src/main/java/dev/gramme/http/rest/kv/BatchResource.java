@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * {@code POST /v1/batch}: many gets, puts, patches and deletes in one request. Each operation gets its own answer, as
  * if it had come alone. A batch is neither atomic nor isolated, except that each owner stores the writes to the records
- * of one key together.
+ * of one key (its values with sort keys) together.
  *
  * <p>This class only reads the request. {@link BatchBody} parses it, {@link BatchPlan} validates and groups the
  * operations, and {@link BatchRun} executes them.
@@ -90,7 +90,7 @@ public class BatchResource {
     private BatchRun prepare(Bytes json, Query query, @Nullable String idempotencyKey, RoutingContext http) {
         BatchBody body = BatchBody.parse(json, BodyMemory.of(http)::require);
         if (idempotencyKey != null) {
-            // Refuses the whole batch if the longest of the derived keys would be too long.
+            // Each operation gets the idempotency key "KEY/POSITION". This throws if the longest would be too long.
             idempotencyKeys.of(
                     idempotencyKey + '/' + Math.max(0, body.operations().size() - 1));
         }

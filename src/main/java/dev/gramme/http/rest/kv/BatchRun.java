@@ -28,17 +28,21 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes the operations of one {@link BatchPlan}, with the same {@link KvReads} and {@link KvWrites} that serve
- * single requests, and collects their answers.
+ * Executes the validated operations of one {@code POST /v1/batch} ({@link BatchPlan}), with the same {@link KvReads}
+ * and {@link KvWrites} that serve single requests, and collects their answers.
  *
- * <p>Operations on one key run in the order of the request. Different keys run concurrently, up to a limit. All answers
- * stay in memory until the last one is ready, so once they are too large, the remaining gets fail and the client can
- * ask for them again.
+ * <p>Operations on one key run in the order of the request. Different keys run concurrently, up to a limit. The plan
+ * divides them into <i>groups</i> that start together: one key, or all written records (values with sort keys) under
+ * one key, each of which counts as a key here.
+ *
+ * <p>All answers stay in memory until the last one is ready, so once they are too large, the remaining gets fail and
+ * the client can ask for them again. They also fail if {@link BodyMemory}, the node's limit for all requests, has no
+ * room.
  */
 final class BatchRun {
     /**
-     * The most keys of one batch that have operations in flight. With several batches at busy nodes, more would queue
-     * for longer than a put waits for a replica, and each such put costs a hint.
+     * The most keys of one batch that have operations in flight. With more, puts could queue at a busy replica for so
+     * long that their coordinator gives up on it and has to store a hint.
      */
     static final int AT_ONCE = 128;
 
@@ -123,7 +127,10 @@ final class BatchRun {
         return plan.body().answer(Arrays.asList(answers));
     }
 
-    /** With gets, only so many that their values would fit into one answer even if all had the largest size. */
+    /**
+     * Returns how many keys may be in flight. In a batch with gets, only so many that their values would fit into one
+     * answer even if all had the largest size.
+     */
     private int maxKeysInFlight() {
         if (!plan.hasGets()) {
             return AT_ONCE;

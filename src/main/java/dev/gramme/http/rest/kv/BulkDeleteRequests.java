@@ -39,13 +39,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Handles the requests that begin, show and cancel a background delete: the removal of a whole bucket, of all keys with
- * a prefix, or of a range of records, which the cluster carries out after it has answered 202.
+ * a prefix, or of a range of one key's records (its values with sort keys), which the cluster carries out after it has
+ * answered 202.
  *
  * <p>{@link KvResource} and {@link BulkDeleteResource} have the routes, and both call this class.
  */
 @Singleton
 public final class BulkDeleteRequests {
-    /** A link adds the bucket and the id. */
+    /** The status of a delete is at this path, followed by {@code BUCKET/ID}. */
     static final String PATH = "/v1/deletes/";
 
     private static final String HOW = "DELETE /v1/kv/BUCKET?prefix=TEXT deletes the keys that begin with TEXT, and"
@@ -108,7 +109,7 @@ public final class BulkDeleteRequests {
         return deletes.find(id).map(answer -> reply(http, answer, bucket, 200, null));
     }
 
-    /** Finds those that the client may read. */
+    /** Lists the bucket's background deletes, as far as the client may read their keys. */
     Uni<Reply> findAll(RoutingContext http, String bucket) {
         Client client = Client.of(http);
         return deletes.findAll(bucket).map(answer -> {
@@ -180,6 +181,7 @@ public final class BulkDeleteRequests {
         byte[] prefix = range.prefix().array();
         String text = KeyName.textOf(prefix);
         String base64 = text == null ? Base64.getEncoder().encodeToString(prefix) : null;
+        // A range of keys has a prefix and no end. A range of records has an end, and its "prefix" is their key.
         FullName to = range.to();
         Bytes from = range.from().sort();
         boolean isOfKeys = to == null;

@@ -14,7 +14,11 @@ import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.MediaType;
 
-/** Shows and cancels background deletes. The route that begins one belongs to {@link KvResource}. */
+/**
+ * Shows and cancels background deletes, under {@code /v1/deletes/BUCKET}. A background delete removes many keys, such
+ * as all with a prefix, and goes on after its request was answered. The route that begins one belongs to
+ * {@link KvResource}, and {@link BulkDeleteRequests} does the work for both.
+ */
 @Path(BulkDeleteRequests.PATH + "{bucket}")
 @Produces(MediaType.WILDCARD)
 public class BulkDeleteResource {

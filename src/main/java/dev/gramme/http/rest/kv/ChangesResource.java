@@ -44,11 +44,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * {@code GET /v1/changes/BUCKET}: reads one shard of a bucket's change stream from a position on.
+ * {@code GET /v1/changes/BUCKET}: reads one shard of a bucket's change stream from a position on. A stream is divided
+ * by key into <i>shards</i>, each an ordered log of events, and a <i>position</i> is an offset in one shard.
  *
  * <p>By default, the request is a long poll that returns one page of events and the next position. With {@code Accept:
  * text/event-stream}, the response stays open and carries server-sent events, whose ids are positions. The node
  * remembers nothing about a reader between requests, so a client can resume at any node.
+ *
+ * <p>Events can be large, so a request reserves memory for them in {@link BodyMemory}, the node's limit for all
+ * requests. If there is no room, it tries again for a while before it fails with 503.
  */
 @Path("/v1/changes/{bucket}")
 @Produces(MediaType.WILDCARD)
@@ -210,7 +214,8 @@ public class ChangesResource {
          */
         Uni<Reply> answer(
                 Position from, int waitMillis, int patienceMillis, Function<ChangesOutcome.Found, Reply> encoding) {
-            // Only one request at a time may exceed a memory budget. This one must not keep that right while it waits.
+            // One request at a time is allowed to exceed a memory budget. If an earlier read of this event stream took
+            // that exemption, it is given up here, so that others can have it during the wait.
             BodyMemory.Share share = BodyMemory.of(http).forStream();
             share.yieldExemptions();
             long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(patienceMillis);

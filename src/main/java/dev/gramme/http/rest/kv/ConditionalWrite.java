@@ -18,11 +18,14 @@ import io.smallrye.mutiny.Uni;
 import java.util.function.Function;
 
 /**
- * One write that depends on what the key holds: it has {@link Conditions}, or it replaces what a read finds. The node
- * reads the key, checks the conditions, and then writes.
+ * One write that depends on what the key holds: it has {@code If-Match} or {@code If-None-Match}, or it replaces
+ * whatever is stored, like a delete without a context. The node reads the key, checks the conditions, and then writes.
  *
  * <p>This is best effort, because other clients can write between the read and the write. In a strong bucket, the
  * owners check the conditions atomically instead ({@link #putIfHolds}).
+ *
+ * <p>A client that lost the answer may repeat its write, with the same idempotency key. The conditions would then fail
+ * because of the first attempt, so a write that the read already shows is answered as a success instead.
  */
 final class ConditionalWrite {
     private final RequestCoordinator coordinator;
@@ -87,6 +90,8 @@ final class ConditionalWrite {
                     .toException();
         }
         RetriedWrite retried = RetriedWrite.find(command, read.versions());
+        // The first attempt may have reached fewer than W nodes. This "renewal" changes no expiry and makes no version:
+        // it only stores what was read at W nodes.
         if (retried != null) {
             int w = buckets.properties(command.key().bucket())
                     .writeQuorum(buckets.view().topology().latest());
@@ -110,9 +115,12 @@ final class ConditionalWrite {
     }
 
     /**
-     * Adds everything that was read to the command's context. This includes expired values: they do not count for
-     * conditions, but the write replaces them. Without an ETag in {@code If-Match}, only the client's context says
-     * which values it has seen, if it sent one.
+     * Sets the command's context, which decides the versions that the write replaces. Normally the context of the read
+     * is added to the client's. That includes expired values: they do not count for conditions, but the write replaces
+     * them.
+     *
+     * <p>If the client has sent a context, and {@code If-Match} is absent or {@code *}, its context is used alone.
+     * Nothing then shows that the client has seen the other versions, so they must survive.
      */
     private PutCommand withSeen(PutCommand command, VersionSet versions) {
         boolean isContextExact = conditions.namesNoValue() && !command.seen().isEmpty();

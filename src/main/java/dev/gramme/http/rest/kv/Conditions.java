@@ -34,13 +34,18 @@ record Conditions(@Nullable EntityTagList match, @Nullable EntityTagList noneMat
         return match == null && noneMatch == null;
     }
 
-    /** Returns the conditions for a strong bucket, whose owners check them. */
+    /**
+     * Returns the conditions in the form that travels with a write to a strong bucket, where the key's owners check
+     * them atomically with the write.
+     *
+     * @param isShown whether the write's outcome is to include the new value
+     */
     Terms asTerms(boolean isShown) {
         return new Terms(
                 isShown, match == null ? null : match.asTags(false), noneMatch == null ? null : noneMatch.asTags(true));
     }
 
-    /** Whether {@code If-Match} names no value, and so does not say which ones the client has seen. */
+    /** Whether {@code If-Match} is absent or has {@code *}. It then does not say which versions the client has seen. */
     boolean namesNoValue() {
         return match == null || match.names(List.of(), false);
     }
@@ -48,7 +53,8 @@ record Conditions(@Nullable EntityTagList match, @Nullable EntityTagList noneMat
     /**
      * Checks the conditions of a write.
      *
-     * @param named the versions that {@linkplain EntityTag#named name} what a client would see; none if it is nothing
+     * @param named the versions from which the key's ETag is computed ({@link EntityTag#named}); empty if the key has
+     *     no value
      * @throws ProblemException (412) if a condition does not hold
      */
     void check(List<Version> named) {
@@ -63,7 +69,8 @@ record Conditions(@Nullable EntityTagList match, @Nullable EntityTagList noneMat
     /**
      * Checks {@code If-Match}.
      *
-     * @param tags the key's ETags in every form; none if it has no value
+     * @param tags the key's ETags, one for each format in which a read can answer (JSON, multipart and so on); none if
+     *     it has no value
      * @throws ProblemException (412) if the condition does not hold
      */
     void checkMatch(List<String> tags) {

@@ -117,8 +117,8 @@ final class ContentHeaders {
     }
 
     /**
-     * The seconds for which a request renews a value. A renewal can't remove the expiry: for that the client must write
-     * the value again.
+     * Returns the new time to live for a renewal, a PATCH without a body that extends a value's expiry. A renewal can't
+     * remove the expiry: for that the client must write the value again.
      *
      * @param bucketTtl the bucket's time to live in seconds; 0 if its values never expire
      */

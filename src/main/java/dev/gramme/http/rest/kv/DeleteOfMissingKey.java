@@ -18,11 +18,12 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
- * Deletes a key without a context after a read that found nothing.
+ * Completes a delete that came without a context. Such a delete first reads the key and removes what it finds; this
+ * class handles the case that the read found nothing.
  *
- * <p>Fallbacks may have answered that read, and a network partition may hide a value on the key's owners. So this class
- * asks R owners themselves. If they have no value either, the node writes a tombstone all the same. It remembers two
- * things about the delete:
+ * <p>That read had a sloppy quorum, so fallbacks (stand-ins for unreachable owners) may have answered it while the
+ * key's owners do have a value. This class therefore reads again from R owners, and deletes what they have. If they
+ * have no value either, the node writes a tombstone all the same, because it records two things about the delete:
  *
  * <ul>
  *   <li>Its idempotency key. A client that repeats the delete would otherwise remove what was written in between.
@@ -53,12 +54,13 @@ final class DeleteOfMissingKey {
             BiFunction<PutCommand, GetOutcome.Read, Uni<Reply>> found,
             Function<PutCommand, Uni<Reply>> write) {
         RequestOptions options = command.options();
+        // With a strict quorum only owners count, so the first read has asked them already.
         if (options.strict()) {
             return write.apply(command);
         }
         // Silent owners may use up the time of this read. The write after it needs some too.
         int readMillis = Math.max(1, options.timeoutMillis() / 2);
-        // The default of strict reads is a majority, for which a sloppy delete should not wait.
+        // R is set explicitly: a strict read would otherwise wait for a majority, which the client did not ask for.
         int r = options.r() > 0
                 ? options.r()
                 : buckets.properties(command.key().bucket())
@@ -66,7 +68,8 @@ final class DeleteOfMissingKey {
         RequestOptions strict =
                 RequestOptions.STRICT.withR(r).withW(options.w()).withTimeoutMillis(readMillis);
         long beganNanos = coordinator.nanoTime();
-        // A node that starts while its site is cut off serves local requests, but no strict ones.
+        // If the strict read fails in a cluster with several data centres, a majority of the owners in this one will
+        // do. A node that starts while its data centre is cut off can serve only such local reads.
         Uni<GetOutcome> owners = coordinator
                 .get(new GetCommand(command.key(), strict))
                 .chain(outcome -> outcome instanceof GetOutcome.Failed && buckets.spanSites() && options.r() == 0

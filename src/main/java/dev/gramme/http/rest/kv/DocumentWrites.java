@@ -36,11 +36,13 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Changes documents in buckets that merge them, and in strong ones. The JSON of a request becomes a {@link Change}
- * here, and no other node parses it again.
+ * Carries out writes to parts of JSON documents, above all {@code PATCH}. That is possible in buckets that merge
+ * documents as CRDTs, and in strong ones. The JSON of a request becomes a {@link Change}, a list of operations such as
+ * set or increment, and no other node parses it again.
  *
- * <p>A change that removes or replaces something needs a read first: it concerns what the read finds. Increments and
- * added elements cost no more than a put, and so do all changes in a strong bucket.
+ * <p>In a merging bucket, a change that removes or replaces something needs a read first, because it removes only what
+ * that read has seen, and concurrent writes survive. Increments and added elements need none. In a strong bucket, no
+ * change does: the owners apply it to the current value.
  */
 @Singleton
 public final class DocumentWrites {
@@ -69,7 +71,7 @@ public final class DocumentWrites {
         this.idempotencyKeys = idempotencyKeys;
     }
 
-    /** The same writes through another coordinator. */
+    /** Returns a copy that sends its commands to {@code other}, a wrapper that counts memory or gathers puts. */
     DocumentWrites through(RequestCoordinator other) {
         return new DocumentWrites(other, buckets, contexts, limits, idempotencyKeys);
     }
@@ -184,6 +186,7 @@ public final class DocumentWrites {
         });
     }
 
+    /** Returns the parser for the request's content type: Gramme's own operations, or a JSON merge patch. */
     static Function<Bytes, Change> reading(MultiMap headers) {
         String type = ContentHeaders.type(headers);
         return switch (type.split(";", 2)[0].strip().toLowerCase(Locale.ROOT)) {
@@ -222,8 +225,8 @@ public final class DocumentWrites {
                 return Uni.createFrom().item(done);
             }
             RequestOptions asked = command.options();
-            // R + acks > N, so that at least one replica that is read has the change. With several sites, those that
-            // have acknowledged first are in this site, which is why the read is local below.
+            // R + acks > N, so that at least one replica that is read has the change. With several data centres
+            // (sites), the replicas that acknowledged first are in this one, so the read below asks only those here.
             int r = Math.max(asked.r(), Math.max(1, buckets.view().ring().ownersPerPartition() + 1 - written.acks()));
             RequestOptions options = RequestOptions.DEFAULT
                     .withQuorum(asked.strict() ? Quorum.STRICT : Quorum.SLOPPY)

@@ -13,11 +13,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes ETags. The ETag of a single version is its dot, and the ETag of several siblings is a hash of their dots.
- * Dots name versions uniquely, so the values need no hashing.
+ * Computes ETags. The ETag of a single version is its dot, and the ETag of several siblings is a hash of their dots. A
+ * dot is the unique id of one write, made of the writing replica's actor id and a counter, so the values need no
+ * hashing.
  *
- * <p>An answer with siblings comes in several forms, and each form has its own ETag (RFC 9110, section 8.8.3.3). A
- * condition on a write is about the key and not about a form, so it holds if any of the ETags matches.
+ * <p>An answer with siblings comes in several forms (JSON, multipart, or only the latest value), and each form has its
+ * own ETag (RFC 9110, section 8.8.3.3). A condition on a write is about the key and not about a form, so it holds if
+ * any of the ETags matches.
  */
 final class EntityTag {
     /** The form of an answer with siblings. */
@@ -25,7 +27,7 @@ final class EntityTag {
         JSON(""),
         MULTIPART("-m"),
         LATEST("-l"),
-        /** A document with the values that later ones hide. */
+        /** A merged document, together with the concurrent values of its fields that lost ({@code conflicts=true}). */
         CONFLICTS("-c");
 
         private final String suffix;
@@ -52,8 +54,11 @@ final class EntityTag {
     }
 
     /**
-     * Returns the versions whose dots name what a reader sees. A document is merged from all siblings, and a tombstone
-     * among them removes parts of it. So may the expiry of one of them, which is therefore named twice.
+     * Returns the versions from which the ETag of a read is computed. Normally these are the live values.
+     *
+     * <p>A document is merged from all stored siblings, so all of them count, even a tombstone, which removes parts of
+     * it. The expiry of a sibling can change the document too, without any write. An expired sibling is therefore
+     * listed twice, which changes the hash.
      */
     static List<Version> named(GetOutcome.Read read, ConflictPolicy policy) {
         List<Version> values = read.visible().values();
@@ -67,7 +72,7 @@ final class EntityTag {
                 .toList();
     }
 
-    /** @param form of a single version, only {@link Form#CONFLICTS} makes a difference */
+    /** @param form for a single version, all forms but {@link Form#CONFLICTS} have the same ETag */
     static String of(List<Version> siblings, Form form) {
         if (siblings.size() == 1) {
             String tag = of(siblings.get(0).dot());

@@ -34,7 +34,10 @@ record EntityTagList(String text) {
         return members(weakly).stream().anyMatch(member -> member.equals("*") || tags.contains(member));
     }
 
-    /** Returns the list as the condition of a strong bucket, whose ETags are dots. */
+    /**
+     * Returns the list as the condition of a write to a strong bucket. There, an ETag encodes the dot (unique id) of
+     * the write that made the value. Other ETags can match nothing, and are dropped.
+     */
     Terms.Tags asTags(boolean weakly) {
         List<String> members = members(weakly);
         return new Terms.Tags(

@@ -27,11 +27,15 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Explains a key: its place on the ring, and what each replica holds of it, without the values. */
+/**
+ * A debugging aid that shows where a key lives and what each replica holds of it: its token (position on the hash ring)
+ * and partition, each replica's siblings and causal context, and the result of merging them. Values are left out.
+ * Versions are identified by their dots, the unique ids of writes.
+ */
 @Path("/v1/explain/{bucket}/{key}")
 @Produces(MediaType.WILDCARD)
 public class ExplainResource {
-    /** Each holds the key's state once for every replica. */
+    /** The most requests that run at a time. Each holds the key's values in memory once for every replica. */
     private static final int AT_ONCE = 4;
 
     private final ConcurrencyLimit concurrency = new ConcurrencyLimit(AT_ONCE);
@@ -94,6 +98,7 @@ public class ExplainResource {
             context.put(
                     Long.toHexString(state.context().actor(i)), state.context().counter(i));
         }
+        // A key in a strong bucket may be locked by a transaction.
         KeyLock lock = Register.of(state).lock();
         return new Explanation.Holding(
                 context,

@@ -21,28 +21,32 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Makes the writes of a batch to the records of one key travel together. {@link BatchRun} gives it to these operations
- * in place of the node's coordinator.
+ * Collects the puts of one REST batch to several records of the same key, so that each replica receives and stores them
+ * together. A record is a value under a key and a sort key, and all records of a key have the same replicas.
+ * {@link BatchRun} gives these operations an instance of this class in place of the node's coordinator.
  *
  * <p>It holds each put back until every record has either reached a put or finished, and then sends all of them in one
  * call. So a put that needs a read first, for a condition, is still stored with the others. All other requests pass
  * straight through.
  */
 final class GatheredPuts implements RequestCoordinator {
-    /** A batch has reserved more than this for each of its operations. */
+    /** A put that carries at most this much needs no reservation: the batch has reserved more for each operation. */
     private static final int UNCOUNTED_BYTES = 1 << 10;
 
     private record Held(PutCommand command, UniEmitter<? super PutOutcome> answer) {}
 
     private final RequestCoordinator coordinator;
+
+    /** The memory for stored states that waiting puts hold: the change of a document carries what its read found. */
     private final Reservation carriedStates;
+
     private List<Held> held = new ArrayList<>();
     /** The records that have not called {@link #recordDone} yet. Once each has a put in {@link #held}, all are sent. */
     private int unfinished;
 
     /**
      * @param records each has one operation in flight at a time, and calls {@link #recordDone} after its last
-     * @param memory is charged for the documents that the puts have read, and carry along
+     * @param memory the request's account of heap memory
      */
     GatheredPuts(RequestCoordinator coordinator, int records, Reservation memory) {
         this.carriedStates = memory.part(2 * BundleSizes.MAX_BYTES);
@@ -65,7 +69,7 @@ final class GatheredPuts implements RequestCoordinator {
     }
 
     private Uni<PutOutcome> gather(PutCommand command) {
-        // One node must coordinate all of them, whichever their contexts prefer.
+        // A put's context may name a preferred coordinator. That is dropped, because one node must coordinate all.
         PutCommand anywhere = command.withOptions(command.options().withoutPreferred());
         return Uni.createFrom().emitter(answer -> send(hold(new Held(anywhere, answer))));
     }

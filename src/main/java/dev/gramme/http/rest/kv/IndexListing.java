@@ -29,9 +29,14 @@ import org.jspecify.annotations.Nullable;
  * Collects one page of the values that a query of a secondary index finds. An instance serves one call of
  * {@link #read}.
  *
- * <p>An index consists of <i>entries</i>, hidden records that point to values. The listing alternates between listing
- * entries, as its {@link IndexCursor} directs, and reading their values where that is needed. Indexes are updated
- * asynchronously, so a value that was read and no longer matches its entry is left out.
+ * <p>The index is queried by the value of a JSON field. It consists of <i>entries</i>, hidden records that point to
+ * values. The listing alternates between listing entries, as its {@link IndexCursor} directs, and reading their values
+ * where that is needed. Indexes are updated asynchronously, so a value that was read and no longer matches its entry is
+ * left out.
+ *
+ * <p>A page ends at the client's limit, at 1 MiB of values, or when half of the timeout is over. It is <i>cut</i>
+ * earlier if there is no room for a value. The client gets a <i>position</i>, which says where in the index its next
+ * page begins.
  */
 final class IndexListing {
     private static final int READS_AT_ONCE = 16;
@@ -44,7 +49,10 @@ final class IndexListing {
     private final int partitions;
     private final IndexParameters asked;
     private final IndexQuery query;
+
+    /** Allows few reads at a time at first, and more if the values turn out to be small. */
     private final ReadWindow window = new ReadWindow();
+
     private final long beganNanos = System.nanoTime();
     private final List<ListOutcome.Entry> found = new ArrayList<>();
     /** The names in {@link #found}, kept only for an index over an array. */
@@ -73,7 +81,10 @@ final class IndexListing {
             @Nullable GetOutcome outcome,
             Reservation memory) {}
 
-    /** @param partitions Q */
+    /**
+     * @param memory the request's account of heap memory, to which the values are charged
+     * @param partitions the number of partitions of the ring
+     */
     IndexListing(RequestCoordinator coordinator, Reservation memory, int partitions, IndexParameters asked) {
         this.memory = memory;
         this.coordinator = coordinator;
@@ -138,10 +149,12 @@ final class IndexListing {
             Bytes before = hasAdvanced ? cursor.position() : null;
             FullName entry = cursor.next();
             hasAdvanced = true;
+            // The key of the value that the entry points to; null if the entry turns out not to match the query.
             FullName name = entry == null ? null : query.valueOf(entry);
             if (entry == null || name == null) {
                 continue;
             }
+            // The value is read if the client wants it, or if the entry alone can't tell whether it matches.
             if (asked.withValues() || query.mustRead(entry)) {
                 Key key = Key.of(query.bucket(), name, partitions);
                 // All reads but the first are in advance, and share a limited reservation.
@@ -152,7 +165,7 @@ final class IndexListing {
             } else if (reads.isEmpty()) {
                 add(new ListOutcome.Entry(name, null));
             } else {
-                // It keeps its place behind the values that are being read.
+                // This entry needs no read, but queues behind those that do, to keep the order of the index.
                 Key key = Key.of(query.bucket(), name, partitions);
                 reads.add(Uni.createFrom().item(new Candidate(before, entry, key, null, Reservation.UNCOUNTED)));
             }

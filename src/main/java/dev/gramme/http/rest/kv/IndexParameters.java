@@ -18,12 +18,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses the query parameters of a listing by an index: those of a read, {@code index} and {@code equals}, {@code
- * limit}, {@code values} and {@code reverse}, for an index of two fields {@code from}, {@code to} and {@code prefix},
- * and from the second page on {@code after}.
+ * Parses the query parameters of a listing by a secondary index, such as {@code ?index=city&equals=Rome}.
  *
- * @param after the {@linkplain IndexListing#position position} of the page before; null for the first one
- * @param text the query without {@code after}
+ * <p>An index covers one or two fields of JSON values. {@code equals} selects by the first field, and {@code from},
+ * {@code to} and {@code prefix} narrow the second. A query may also have {@code limit}, {@code values}, {@code reverse}
+ * and the options of a read, such as {@code r}. The link to the next page repeats the query and adds {@code after}.
+ *
+ * @param after where in the index the previous page ended; null for the first page
+ * @param text the raw query string without {@code after}, for the link to the next page
  */
 record IndexParameters(
         IndexQuery query, @Nullable Bytes after, int limit, ValueForm values, RequestOptions options, String text) {
@@ -65,7 +67,10 @@ record IndexParameters(
                 new RangeParameters(text, Set.of(AFTER), Integer.MAX_VALUE).others());
     }
 
-    /** Entries are stored on a majority of their owners, whatever the bucket's W, so a strict query needs no more. */
+    /**
+     * Parses the options of the read. The entries of an index are written to a majority of their owners, whatever the
+     * bucket's W. So a query with {@code quorum=strict} and no {@code r} sees them all by reading a majority.
+     */
     private static RequestOptions options(String query, BucketProperties bucket, Ring ring) {
         RequestOptions asked = RequestOptionsParser.parse(query, bucket, ring.replicas(), null);
         return asked.quorum() == Quorum.STRICT && asked.r() == 0
@@ -110,7 +115,7 @@ record IndexParameters(
         }
     }
 
-    /** Whether to read each value, and to leave it out if it no longer has its entry. */
+    /** Whether to read each value that the index finds. One that has changed and no longer matches is then left out. */
     boolean withValues() {
         return values != ValueForm.NONE;
     }

@@ -37,8 +37,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers the listings of {@link KvResource}: of a bucket's keys, of a key's records, and by an index. It parses the
- * query, lets a {@link KeyListing} or an {@link IndexListing} collect the page, and writes the JSON.
+ * Answers the listings of {@link KvResource}: of a bucket's keys, of a key's records (its values with sort keys, at the
+ * path {@code KEY/}), and by a secondary index. It parses the query, lets a {@link KeyListing} or an
+ * {@link IndexListing} collect the page, and writes the JSON.
  *
  * <p>The link to the next page holds the whole position, so no node keeps anything between two pages.
  */
@@ -116,6 +117,7 @@ public final class KeyListings {
         }
     }
 
+    /** Answers {@code ?parts=N} with links to N listings that divide the bucket, so a client can read in parallel. */
     private static Reply parts(RoutingContext http, ListQuery query, int parts) {
         ListPosition whole = query.position();
         List<String> links = IntStream.range(0, parts)
@@ -164,7 +166,10 @@ public final class KeyListings {
                 KeyPath.KV + position.range().bucket() + "?cursor=" + query.cursor(position), http);
     }
 
-    /** Each part of a name as text, or in Base64 if it is not UTF-8. With the values, if the client wants them. */
+    /**
+     * Returns the JSON of one listed key. Its key and sort key are text, or Base64 if they are not UTF-8. If the entry
+     * has been read with its values, they are included with their context.
+     */
     KeyList.ListedKey listed(String bucket, ListOutcome.Entry entry, boolean asJson) {
         KeyName name = KeyName.of(
                 bucket, entry.name().key().array(), entry.name().sort().array());

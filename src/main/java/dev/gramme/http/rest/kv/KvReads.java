@@ -29,7 +29,7 @@ public final class KvReads {
         this.contexts = contexts;
     }
 
-    /** The same reads through another coordinator. */
+    /** Returns a copy that sends its reads to {@code other}. A batch passes a wrapper that limits their memory. */
     KvReads through(RequestCoordinator other) {
         return new KvReads(other, buckets, contexts);
     }

@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Turns the coordinator's outcome of a read or a write into an HTTP answer: status, context, ETag and body.
  *
+ * <p>The context is the opaque {@code Gramme-Context} that a client sends with its next write, and the ETag is made
+ * from dots, the unique ids of writes. A <i>renewal</i> is a request that only extends a value's expiry.
+ *
  * <p>A read answers 200 with the value, 300 with siblings, 304 or 404. The methods for writes take the answer for a
  * success, {@code done}, and add the outcome's headers to it. Several methods hide details from a client that may write
  * but not read.
@@ -46,7 +49,7 @@ final class KvReplies {
      * @param policy the bucket's
      * @param latest whether to answer siblings with the latest value only
      * @param tombstones whether to show tombstones among the siblings
-     * @param conflicts whether to show the values of a document that later ones hide
+     * @param conflicts whether to show, for a merged document, the concurrent values of its fields that lost
      * @param memory is charged for a body that is more than the stored value
      */
     record ReadRequest(
@@ -133,9 +136,9 @@ final class KvReplies {
     }
 
     /**
-     * Answers a document together with the values that later concurrent ones hide: {@code
-     * {"value":{"name":"Ann"},"conflicts":{"/name":["Eve"]}}}. A value from before the bucket merged documents may be
-     * no JSON. It is answered as it is.
+     * Answers a merged document together with the concurrent values of its fields that lost to later ones:
+     * {@code {"value":{"name":"Ann"},"conflicts":{"/name":["Eve"]}}}. A value from before the bucket merged documents
+     * may be no JSON. It is answered as it is.
      */
     private static Reply withConflicts(Version only, GetOutcome.Read read) {
         DocumentState merged = DocumentState.of(read.replicaState(), read.atMillis());
@@ -193,7 +196,9 @@ final class KvReplies {
     }
 
     /**
-     * @param isDocument whether the renewal has made a new version
+     * Completes the answer to a renewal with the new expiry and the ETag, or replaces it with an error.
+     *
+     * @param isDocument whether the renewal has made a new version, as it does in merging and strong buckets
      * @param done the head of the answer, see {@link #renewable}
      */
     static Reply renewed(

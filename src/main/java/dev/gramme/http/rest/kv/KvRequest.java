@@ -18,9 +18,10 @@ import org.jspecify.annotations.Nullable;
  * fields stand for headers.
  *
  * @param query as in the request line; null if there is none
- * @param accept the {@code Accept} header, which the framework does not see
+ * @param accept the {@code Accept} header. It is not among the headers, because a filter hides it from the framework
  * @param uri the request target as the client sent it
- * @param mayRead whether the client may learn what is stored
+ * @param mayRead whether the client has the read permission for the key. If not, the answer to its write must reveal
+ *     nothing about the stored value
  * @param expiresMillis when the value of a put expires, in milliseconds since the epoch; 0 if the headers decide
  */
 record KvRequest(
@@ -42,7 +43,7 @@ record KvRequest(
                 0);
     }
 
-    /** @param client null if the cluster asks for no keys */
+    /** @param client null if the cluster has no access keys */
     static boolean mayRead(@Nullable Client client, Key key) {
         return client == null || client.may(Right.READ, key.bucket(), key.name());
     }

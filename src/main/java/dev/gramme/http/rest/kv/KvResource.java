@@ -28,8 +28,9 @@ import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.MediaType;
 
 /**
- * The core of the REST API, {@code /v1/kv}: reads, writes, renews and deletes the values of keys and records, and lists
- * or deletes many of them.
+ * The core of the REST API, {@code /v1/kv}: reads, writes and deletes values, renews their expiry, and lists or deletes
+ * many of them. {@code BUCKET/KEY} names a key's value, {@code BUCKET/KEY/SORT} one of the key's <i>records</i>, which
+ * are further values ordered by a sort key, and {@code BUCKET/KEY/} a range of its records.
  *
  * <p>The methods only dispatch, to {@link KvReads}, {@link KvWrites}, {@link DocumentWrites}, {@link KeyListings} and
  * {@link BulkDeleteRequests}. They take the bucket and the key from {@link KeyPathFilter} and not from path parameters,
@@ -83,7 +84,8 @@ public class KvResource {
     }
 
     /**
-     * Answers {@code HEAD} too; the framework leaves the body out. It also sends a path here that ends with a slash.
+     * Reads a value. For {@code HEAD}, the framework leaves the body out. The framework also routes {@code KEY/} here,
+     * which lists the key's records.
      */
     @GET
     @Path("{key}")
@@ -156,6 +158,9 @@ public class KvResource {
         return delete(http);
     }
 
+    /**
+     * Writes a value under a new key, which the node derives from the idempotency key and names in {@code Location}.
+     */
     @POST
     public Uni<Reply> post(@Context RoutingContext http) {
         return requestRunner.run(MeasuredOperation.POST, http, () -> {

@@ -35,11 +35,16 @@ import java.util.Collections;
 import java.util.function.Supplier;
 
 /**
- * Carries out the put, delete or renewal of one key, for {@link KvResource} and for batches. It turns the request's
- * headers into a command for the coordinator.
+ * Carries out the put, delete or renewal (extension of the expiry) of one key, for {@link KvResource} and for batches.
+ * It turns the request's headers into a command for the coordinator.
  *
  * <p>A plain put goes straight to the coordinator. A write that must read the key first goes through
  * {@link ConditionalWrite}, and changes of JSON documents are the business of {@link DocumentWrites}.
+ *
+ * <p>The path of a write depends on the kind of its bucket. In a strong bucket, the owners check conditions such as
+ * {@code If-Match} atomically. In any other, this node reads the key and checks them itself. In a bucket that merges
+ * documents, even a plain put reads first, because it replaces the fields that are there. A client may have the
+ * permission to write but not to read, and its answers must then reveal nothing about the stored value.
  */
 @Singleton
 public final class KvWrites {
@@ -69,12 +74,12 @@ public final class KvWrites {
         return documents;
     }
 
-    /** The same writes for a request for one key, which is charged for what they read. */
+    /** Returns a copy for a single request, which charges the values that it reads to that request's memory. */
     KvWrites within(Reservation memory) {
         return through(ReservingCoordinator.ofOneKey(coordinator, memory));
     }
 
-    /** The same writes through another coordinator. */
+    /** Returns a copy that sends its commands to {@code other}, a wrapper that counts memory or gathers puts. */
     KvWrites through(RequestCoordinator other) {
         return new KvWrites(other, buckets, contexts, limits, idempotencyKeys, documents.through(other));
     }
@@ -105,7 +110,7 @@ public final class KvWrites {
                 .withTtlSeconds(
                         request.expiresMillis() == 0
                                 ? ContentHeaders.ttl(headers)
-                                // Older members understand only a time to live.
+                                // An absolute expiry is sent as a time to live too, for nodes of older versions.
                                 : TimeToLive.secondsUntil(request.expiresMillis(), System.currentTimeMillis()));
         String type = ContentHeaders.type(headers);
         var metadata = ContentHeaders.metadata(headers, limits.metadataBytes());
@@ -213,8 +218,8 @@ public final class KvWrites {
                     if (!(outcome instanceof GetOutcome.Read read) || found.ending() != Reply.Ending.OK) {
                         return Uni.createFrom().item(found);
                     }
-                    // Unlike in a put, this includes strong buckets: in both kinds, a renewal is a write with a new
-                    // version.
+                    // True for merging and for strong buckets, where a renewal writes a new version. In the others, the
+                    // versions that were read stay the same and only get a later expiry.
                     boolean isDocument = documents.canPatch(key);
                     conditions.check(EntityTag.named(
                             read, buckets.properties(key.bucket()).policy()));

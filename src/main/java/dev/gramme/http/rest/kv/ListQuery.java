@@ -12,12 +12,17 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses the query parameters of a listing. Besides those of a read these are {@code prefix}, {@code from}, {@code
- * limit} and {@code values}, for a bucket {@code parts}, and for the records of a key {@code to} and {@code reverse}.
- * Or {@code cursor} alone stands for all of them.
+ * Parses the query parameters of a listing, which pages through the keys of a bucket, or through the records (values
+ * with sort keys) of one key.
  *
- * @param parts into how many listings to divide the bucket; 0 to answer the first page
- * @param asJson whether the values have the form {@link ValueForm#JSON}
+ * <p>The first request may have {@code prefix}, {@code from}, {@code limit}, {@code values} and the options of a read,
+ * such as {@code r}. For a bucket it may add {@code parts}, and for records {@code to} and {@code reverse}. Requests
+ * for later pages have only {@code cursor}, which encodes the whole query and how far it has got.
+ *
+ * @param position what to list, and where this page begins
+ * @param parts if positive, the answer has no keys, but links to this many listings that divide the bucket between
+ *     them, for a client that reads in parallel
+ * @param asJson whether JSON values are embedded in the answer as JSON ({@code values=json})
  */
 record ListQuery(ListPosition position, int parts, boolean asJson) {
     /** Begins the cursors of a listing with {@code values=json}. No encoded position has a dot. */

@@ -91,7 +91,10 @@ final class SiblingsBody {
         return out;
     }
 
-    /** A boundary that no value contains: the siblings' ETag, and a hash of all values if one of them has that. */
+    /**
+     * Returns a multipart boundary that no value contains. It is made from the siblings' ETag. If a value happens to
+     * contain that, a hash of all values is appended.
+     */
     private static String boundary(List<Version> siblings) {
         StringBuilder boundary = new StringBuilder("gramme")
                 .append(EntityTag.of(siblings, EntityTag.Form.JSON).replace("\"", "-"));

@@ -35,8 +35,15 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * One operation of a REST transaction, both as the client sent it and as the coordinator runs it. It has the syntax of
- * a {@link BatchOperation}, with one more kind: a {@code check} tests a condition and writes nothing.
+ * One operation of a REST transaction, parsed from JSON such as {@code {"op":"put","bucket":"b","key":"k","text":"v"}}.
+ * The syntax is that of a {@link BatchOperation}, with one more kind: a {@code check} tests a condition and writes
+ * nothing.
+ *
+ * <p>A transaction has one type of command for all kinds, so even a get or a check becomes a {@link PutCommand} and
+ * ends in a {@link PutOutcome}. A flag of the operation says whether its result is stored.
+ *
+ * @param request the operation as if it were an HTTP request of its own
+ * @param operation the operation as the transaction's coordinator runs it
  */
 record TransactionOperation(KvRequest request, Transaction.Operation operation) {
     private static final List<String> KINDS = List.of("get", "put", "patch", "delete", "check");
@@ -44,7 +51,10 @@ record TransactionOperation(KvRequest request, Transaction.Operation operation) 
     /** Reads the operations of one request. */
     static final class Reader {
         private final RoutingContext http;
+
+        /** The transaction's name, which is also the idempotency key of each of its writes. */
         private final Bytes name;
+
         private final Buckets buckets;
         private final VectorClocks contexts;
         private final RestLimits limits;
@@ -66,7 +76,8 @@ record TransactionOperation(KvRequest request, Transaction.Operation operation) 
                 throw JsonBody.invalid(
                         "only the whole transaction has an idempotency key: send the header Idempotency-Key");
             }
-            // A check is a write whose result is thrown away.
+            // A check is parsed as a write that is never stored: as a patch if it has conditions on the document's
+            // fields, and otherwise as a delete.
             boolean isCheck = op.equalsIgnoreCase("check");
             if (isCheck) {
                 json.put("op", Stream.of("json", "text", "base64").anyMatch(json::containsKey) ? "patch" : "delete");
@@ -84,6 +95,7 @@ record TransactionOperation(KvRequest request, Transaction.Operation operation) 
                         "the bucket " + key.bucket() + " is always writable, so its keys can't be locked",
                         "Use buckets with the consistency strong, or send a batch, which is not atomic.");
             }
+            // A check without a body needs a condition, and a get must have none.
             boolean hasCondition = asked.isConditional() || json.containsKey("context");
             if (!writes && asked.value().isEmpty() && hasCondition != isCheck) {
                 throw JsonBody.invalid(
@@ -145,6 +157,8 @@ record TransactionOperation(KvRequest request, Transaction.Operation operation) 
 
     /**
      * Returns the answer that the operation would have had alone, or 424 if another one has refused the transaction.
+     * The cases are, in this order: its own failure, the failure of another, a value to show, a get whose value was not
+     * kept for a retry, and a write or check without a value to show.
      */
     Reply reply(PutOutcome outcome, boolean isCommitted, VectorClocks contexts) {
         if (outcome instanceof PutOutcome.Failed failed) {

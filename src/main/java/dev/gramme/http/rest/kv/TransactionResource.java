@@ -42,7 +42,8 @@ import java.util.stream.Stream;
 
 /**
  * {@code POST /v1/transactions}: carries out all operations of a request or none, on keys of strong buckets. The body
- * and the answer have the form of a batch ({@link BatchBody}).
+ * and the answer have the form of a batch ({@link BatchBody}): a JSON array, or one object on each line. This class
+ * only translates; the coordinator locks the keys, checks the conditions and commits.
  *
  * <p>The client's name and the idempotency key together name a writing transaction, so a retry gets the outcome of the
  * first attempt. If an operation is refused, the answer is a 412 with the result of each one.
@@ -50,13 +51,16 @@ import java.util.stream.Stream;
 @Path("/v1/transactions")
 @Produces(MediaType.WILDCARD)
 public class TransactionResource {
-    /** As for the idempotency keys of single writes. */
+    /** How long the cluster remembers the outcome for a retry. It is the same as for single writes. */
     private static final long REMEMBERED_MILLIS = TimeUnit.DAYS.toMillis(1);
 
-    /** Longer than any deadline, so that a coordinator still finds its own decision. */
+    /**
+     * The same for a read-only transaction. No retry looks for its outcome, so this only has to outlast the request's
+     * deadline.
+     */
     private static final long READS_REMEMBERED_MILLIS = TimeUnit.MINUTES.toMillis(10);
 
-    /** Values up to this size in total are always shown. */
+    /** Values up to this size in total need no reserved memory, so the answer always includes them. */
     private static final int UNCOUNTED_BYTES = 64 << 10;
 
     private final RequestRunner requestRunner;
