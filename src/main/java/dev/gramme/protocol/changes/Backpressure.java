@@ -8,16 +8,17 @@ import dev.gramme.protocol.message.Shard;
 import dev.gramme.protocol.message.ShardMessage;
 
 /**
- * Detects that the {@link Publisher} of a shard can't keep up, and asks all members to throttle the writes to that
- * shard. It applies to <em>histories</em>, the streams that must publish every single change. After each page it sends
- * a {@link ShardMessage.Pace} with the number of published changes, from which {@code strong.PacedWrites} derives how
- * many writes may begin.
+ * Detects that a change stream can't keep up with the writes to its bucket, and asks all members to throttle them. It
+ * applies to <em>histories</em>, the streams that must publish every single change. Each ordered part of a stream (a
+ * <em>shard</em>) has a {@link Publisher}, which appends the changes in batches (<em>pages</em>), and calls this class
+ * after each. While changed keys wait too long for a page, it sends a {@link ShardMessage.Pace} with the number of
+ * published changes, and the members admit half as many writes ({@code strong.PacedWrites}).
  */
 final class Backpressure {
     /** Writers are several times as fast as a publisher, so this delay already stands for seconds of backlog. */
     private static final int MAX_DELAY_MILLIS = 1_000;
 
-    /** Between sites, so many round trips are added to the delay that is tolerated. */
+    /** Across data centres, so many round trips are added to the delay that is tolerated. */
     private static final int ROUND_TRIPS = 20;
 
     /** If fewer keys wait and pages have room for them, the cause of a delay is a fault and not the load. */
@@ -51,6 +52,7 @@ final class Backpressure {
         if (!isBehind && !wasBehind) {
             return;
         }
+        // For how long the throttling holds unless it is renewed. 0 ends it.
         int millis = isBehind ? (int) Math.min(MAX_DELAY_MILLIS + 2 * pageMillis, MAX_PACE_MILLIS) : 0;
         for (NodeId member : view.topology().members()) {
             if (view.mayAnswer(member) && view.understands(member, Formats.PACED_HISTORIES)) {

@@ -30,17 +30,22 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entry point for change streams at one node. It keeps these objects for each shard, creates them on demand, and
- * routes messages to them:
+ * The entry point for change streams at one node. A stream, the feed of a bucket's writes, is split by key into ordered
+ * <em>shards</em>. The replicas (<em>owners</em>) of a changed key send a <em>notice</em> to the one node that
+ * publishes its shard, and keep it in their on-disk <em>outboxes</em> until that is confirmed. The publisher appends
+ * the events in batches (<em>pages</em>), which are stored in strong keys, so that clients can read them at any node.
+ * The key with a shard's latest page is its <em>head</em>.
+ *
+ * <p>This class keeps these objects for each shard, creates them on demand, and routes messages to them:
  *
  * <ul>
- *   <li>a {@link Publisher}, which appends pages of events, if owners send this node their {@link Notices} of changed
- *       keys;
+ *   <li>a {@link Publisher}, which appends the pages, if owners send their notices to this node;
  *   <li>a {@link HeadWatch}, which waits for new pages on behalf of the clients that {@link #read} here;
  *   <li>a {@link Barrier}, while a request waits for earlier writes to be published.
  * </ul>
  *
- * <p>It also closes the shards of streams that have ended. Not thread-safe.
+ * <p>When a stream is turned off (<em>ends</em>), it also <em>closes</em> each shard with a final, empty page. Not
+ * thread-safe.
  */
 public final class ChangeStreams {
     public static final int MAX_LIMIT = Page.MAX_ENTRIES;
@@ -54,7 +59,10 @@ public final class ChangeStreams {
     /** The most reads in progress, each of which holds a page and its values. Further readers wait for their turn. */
     static final int MAX_READS = 32;
 
-    /** The budget for the pages of histories that are being published. The heads that are being read have as much. */
+    /**
+     * The budget for the pages that are being published in <em>histories</em>, the streams whose events include the old
+     * and new values. The heads that are being read have as much.
+     */
     static final int MAX_PAGE_BYTES_IN_FLIGHT = 24 << 20;
 
     /** The budget for the heads (the latest pages) that are kept for further readers. */
@@ -62,7 +70,7 @@ public final class ChangeStreams {
 
     private static final int END_CHECK_MILLIS = 10_000;
 
-    /** How long a request waits for earlier writes to be published; between sites, some round trips more. */
+    /** How long a request waits for earlier writes to be published; across data centres, some round trips more. */
     private static final int CATCH_UP_MILLIS = 2_000;
 
     private static final int CATCH_UP_ROUND_TRIPS = 20;
@@ -123,7 +131,7 @@ public final class ChangeStreams {
 
     private boolean isStopping;
 
-    /** @param run names this process and no other */
+    /** @param run a name that is unique to this process, from which ids and idempotency keys are derived */
     public ChangeStreams(NodeId self, Node node, LocalClient client, String run) {
         this.self = self;
         this.node = node;
@@ -328,7 +336,7 @@ public final class ChangeStreams {
                 List.of(), head.last().behind(shard), head.last().link().isLast());
     }
 
-    /** Finds the position before the pages of the last day. */
+    /** Finds the oldest position at which a reader may begin, which is before the pages of the last day. */
     public void start(Shard shard, Reservation memory, Consumer<ChangesOutcome> then) {
         awaitPage(
                 shard,

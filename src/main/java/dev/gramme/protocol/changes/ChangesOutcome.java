@@ -7,9 +7,13 @@ import dev.gramme.protocol.core.ValueChange;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The outcome of a read of a stream. */
+/**
+ * The answer to a client that reads a change stream, the feed of a bucket's writes. A read covers one <em>shard</em>,
+ * an ordered part of the stream, from a {@link Position} on. A <em>stream of keys</em> only tells which keys have
+ * changed, while a <em>history</em> has every change with its old and new value.
+ */
 public sealed interface ChangesOutcome {
-    /** Whether the stream has ended, and the reader is behind the shard's last event. */
+    /** Whether the stream was turned off, and the reader has got the shard's last event. */
     default boolean isEnd() {
         return false;
     }
@@ -19,8 +23,9 @@ public sealed interface ChangesOutcome {
      *
      * @param at the event's own place
      * @param next where a reader goes on that has handled this event
+     * @param wallMillis when the change was made; in a stream of keys, when it was published
      * @param value the present state of the key, or in a history its new one; null if the reader wants no values
-     * @param change null in a stream of keys
+     * @param change the old and the new version; null in a stream of keys
      */
     record Event(
             Key key,
@@ -30,6 +35,7 @@ public sealed interface ChangesOutcome {
             GetOutcome.@Nullable Read value,
             @Nullable ValueChange change) {}
 
+    /** The events, possibly none, and the position for the next read. */
     record Found(List<Event> events, Position next, boolean isEnd) implements ChangesOutcome {}
 
     /** The position is too old, events before it were lost, or its stream no longer exists. */

@@ -19,11 +19,12 @@ import java.util.function.BiConsumer;
 
 /**
  * Makes expired values show up as deletes in a <em>history</em>, the change stream that has every change of a strong
- * bucket. Expiry by itself writes nothing, so this class reads each value of its loop when it expires. The read makes
- * the owners agree on a delete, which is a change like any other.
+ * bucket. Expiry by itself writes nothing, so this class reads each value when it expires. A read that finds an expired
+ * value makes the key's replicas agree on a delete, which is a change like any other. Each of a node's event loops has
+ * an instance for its own partitions.
  *
- * <p>Memory holds only the next expiries. The tombstone purge comes across the others, and reports them through {@link
- * #keeps}.
+ * <p>Memory holds only the next expiries. The background purge, which removes tombstones and expired values, comes
+ * across the others later, and asks {@link #keeps} about them.
  */
 public final class Expiries {
     private static final int MAX_REMEMBERED = 16_384;
@@ -43,6 +44,9 @@ public final class Expiries {
         this.self = self;
     }
 
+    /**
+     * Notes the expiry of a state that is being stored. Only the first replica that is up does, as one read will do.
+     */
     void stored(Mutation.SetState set, EventContext event) {
         if (self.equals(event.cluster().view().firstWritableOwner(set.partition()))) {
             remember(set.key(), set.state());
@@ -63,7 +67,11 @@ public final class Expiries {
         }
     }
 
-    /** Whether a history still needs this state, so that the purge must leave it alone. */
+    /**
+     * Whether the purge must leave this state alone, because it has a value whose expiry a history has yet to show, or
+     * changes that are not published yet. Such a value is also scheduled for its read. Only the states of strong keys,
+     * which are those with a register, can be needed.
+     */
     public boolean keeps(Key key, VersionSet state, ClusterState cluster) {
         if (state.register() == null) {
             return false;

@@ -21,10 +21,14 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members' side of a {@link Barrier}, for one loop. A {@link ShardMessage.Flush} asks for an answer once all {@link
- * Notices} of changed keys that the loop holds for a shard have reached its publisher. This class finds those notices
- * in the outbox, and waits until they are delivered. The answer is <em>incomplete</em> if the loop may have lost
- * notices, can't read them, or knows a newer ring than the sender.
+ * Answers another node that wants to know when all earlier writes are published in one <em>shard</em> of a change
+ * stream, the part for every n-th partition. That node's {@link Barrier} sends each member a
+ * {@link ShardMessage.Flush}, and each of a member's event loops answers for its own partitions.
+ *
+ * <p>For each changed key, the loop keeps a <em>notice</em> in its <em>outbox</em> on disk, until the shard's publisher
+ * has confirmed it. This class finds those notices, waits until {@link Notices} has delivered them, and then answers.
+ * The answer is <em>incomplete</em> if the loop may have lost notices, can't read them, or knows a newer ring than the
+ * sender.
  */
 public final class Flushes {
     private static final int MAX_FLUSHES = 256;
@@ -69,6 +73,10 @@ public final class Flushes {
     private final Map<Long, Flush> byId = new LinkedHashMap<>();
     private int readsLeft = MAX_READS_PER_TICK;
 
+    /**
+     * @param loop the number of this loop, which has every {@code loops}-th partition from that number on
+     * @param isIncomplete whether this node may lack data of a partition, as after the loss of a disk
+     */
     public Flushes(NodeId self, int loop, int loops, OutboxStore outbox, IntPredicate isIncomplete) {
         this.self = self;
         this.loop = loop;

@@ -11,9 +11,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets the readers at this node wait for new events of one shard (long polling). It reads the shard's <em>head</em>,
- * the strong key that holds the latest {@link Page}, once for all of them, and caches it. The {@link Publisher} says
- * when there is a new page. That message may be lost, so the head is also read every two seconds.
+ * Lets the readers at this node wait for new events of a change stream (long polling). It serves one <em>shard</em>, an
+ * ordered part of the stream, which grows by numbered batches of events ({@link Page}s). The latest page is the value
+ * of a strong key, the shard's <em>head</em>, and each earlier one has a copy under a key of its own.
+ *
+ * <p>This class reads the head once for all readers, and caches it. After each read it asks the {@link Publisher}, the
+ * node that appends the pages, to say when there is a new one. That message may be lost, so the head is also read every
+ * two seconds.
  */
 final class HeadWatch {
     private static final int TICK_MILLIS = 100;
@@ -37,7 +41,7 @@ final class HeadWatch {
     private final Runnable onOpen;
     private final Runnable onIdle;
 
-    /** The size of the last value that was read for a reader; 0 before the first. */
+    /** The likely size of a changed key's value, which {@link PageRead} keeps here between requests; 0 at first. */
     long valueBytes;
 
     private List<Reader> readers = new ArrayList<>();
@@ -58,7 +62,10 @@ final class HeadWatch {
     private boolean isOutdated = true;
 
     /**
-     * @param onOpen runs after each read that finds the shard without its last page
+     * @param readMemory is held while the head is being read
+     * @param cacheMemory is held while its entries are cached
+     * @param onOpen runs after each read that finds the shard not closed. When a stream is turned off, each shard is
+     *     closed by a final, empty page
      * @param onIdle runs when nobody has read for a while; no reader may wait here afterwards
      */
     HeadWatch(
@@ -98,7 +105,7 @@ final class HeadWatch {
         return from != null && (from.page() <= head.number() || endsAt(from));
     }
 
-    /** Finds a page up to the last one; {@link Page#NONE} if it has expired. */
+    /** Finds a page up to the latest one; {@link Page#NONE} if it has expired. */
     void page(long number, Reservation memory, Consumer<ChangesOutcome> otherwise, Consumer<Page> then) {
         if (number != head.number()) {
             readCopy(number, memory, otherwise, then);

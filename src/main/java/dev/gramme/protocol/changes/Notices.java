@@ -41,10 +41,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells the publishers of change streams which keys of one loop have changed. When an owner stores a new state of a key
- * in a bucket with a stream, this class adds a <em>notice</em> to the outbox, in the same log record. A notice has only
- * the key's name. Notices go in batches to the {@link Publisher} of the key's shard, and stay in the outbox until that
- * confirms them. Not thread-safe.
+ * Reports changed keys to the change streams of their buckets. A stream is split by partition into <em>shards</em>, and
+ * one node publishes the events of each ({@link Publisher}). When this node stores a new state of a key in a bucket
+ * with a stream, this class adds a <em>notice</em> to the <em>outbox</em>, the list of follow-up work on disk,
+ * atomically with the state. A notice has only the key's name. Notices go to the publisher in batches, and stay in the
+ * outbox until that confirms them.
+ *
+ * <p>A <em>stream of keys</em> only tells which keys have changed. A <em>history</em> has every change of a strong
+ * bucket, and each key stores its <em>unsent changes</em> until the publisher has fetched them. Each of a node's event
+ * loops has an instance for its own partitions. Not thread-safe.
  */
 public final class Notices implements OutboxConsumer {
     private static final int MAX_KEYS = 256;
@@ -52,7 +57,7 @@ public final class Notices implements OutboxConsumer {
     private static final int MAX_BYTES_IN_FLIGHT = 2 << 20;
     private static final int TIMEOUT_MILLIS = 3_000;
 
-    /** Between sites, the timeout grows by so many round trips: enough for the page in progress and the next one. */
+    /** Across data centres, the timeout grows by so many round trips, enough to publish two batches of events. */
     private static final int ROUND_TRIPS = 50;
 
     /** The outbox tries a notice again within this time, so one that failed earlier has been delivered since. */
@@ -141,7 +146,10 @@ public final class Notices implements OutboxConsumer {
         return added.joinRecord(token, event.out());
     }
 
-    /** Returns the notice's key in the outbox, whose name is the encoded changed key; null if no notice is needed. */
+    /**
+     * Returns the notice's key in the outbox; null if no notice is needed. Its bucket {@code PAGES} only tells notices
+     * from other entries of the outbox, and its name is the encoded changed key.
+     */
     private @Nullable Key entryFor(
             Mutation.SetState set, BucketProperties bucket, Supplier<VersionSet> before, EventContext event) {
         ChangeStream stream = bucket.latestStream();
@@ -161,16 +169,16 @@ public final class Notices implements OutboxConsumer {
     }
 
     /**
-     * Whether a stored state needs a notice. In a <em>history</em>, which has every change of a strong bucket, it does
-     * if the key has unsent changes and they differ from before. In a stream of keys, it does if the siblings have
-     * changed.
+     * Whether a stored state needs a notice. In a history, it does if the key has unsent changes and they differ from
+     * before. In a stream of keys, it does if the siblings have changed.
      */
     private boolean isNews(ChangeStream stream, VersionSet before, VersionSet after) {
         if (stream.isHistory()) {
             return UnsentChanges.areIn(after)
                     && !Register.of(after).changes().equals(Register.of(before).changes());
         }
-        // A promise or a refused write also leaves a new tombstone in a strong key.
+        // A strong key (one with a register) may get a new tombstone without a delete, from a Paxos promise or a
+        // refused write.
         boolean staysEmpty = after.register() != null
                 && after.values().isEmpty()
                 && before.values().isEmpty();
@@ -235,7 +243,7 @@ public final class Notices implements OutboxConsumer {
         flushes.asked(from, flush, event);
     }
 
-    /** Must come before the event writes any state. */
+    /** Sends the notices that are due. Must come before the loop writes any state in the current event. */
     public void tick(EventContext event) {
         if (queue.tryBeginRound(event)) {
             queue.dropDelivered(event.out());

@@ -17,9 +17,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A batch of events in one shard of a change stream. A {@link Publisher} appends pages one by one, and a page never
- * changes afterwards. The latest one is the value of the shard's <em>head</em>, a strong key, and each is copied to a
- * key of its own, which expires.
+ * A batch of events in a change stream. A stream is split by key into ordered <em>shards</em>, and a {@link Publisher}
+ * appends pages to a shard one by one. A page never changes afterwards. The latest one is the value of the shard's
+ * <em>head</em>, a strong key, and each is copied to a key of its own, which expires.
  *
  * @param number from 1
  * @param wallMillis by the publisher's clock
@@ -39,7 +39,7 @@ public record Page(long number, long wallMillis, List<Entry> entries, Link link)
     /** A page expires so much later, so that a reader that begins with the oldest one can go on. */
     static final int GRACE_SECONDS = 3_600;
 
-    /** @param change null in a stream of keys */
+    /** @param change the old and the new version; null if the stream only tells which keys have changed */
     public record Entry(Key key, @Nullable ValueChange change) {
         int sizeBytes() {
             return key.sizeBytes() + (change == null ? 0 : change.sizeBytes());
@@ -47,7 +47,9 @@ public record Page(long number, long wallMillis, List<Entry> entries, Link link)
     }
 
     /**
-     * Ties a page to those before it. It is stored as parameters of the page's content type, which version 0.4 ignores.
+     * Ties a page to those before it. If nodes lose data, the head may go back to an earlier page, and page numbers are
+     * then used again. The link lets a reader notice that, because its {@link Position} has the stamp of the last page
+     * that it has seen. It is stored as parameters of the page's content type, which version 0.4 ignores.
      *
      * @param stamp tells this page from any other with its number, and rises from page to page; 0 if a member may have
      *     been too old for positions with stamps
@@ -105,6 +107,7 @@ public record Page(long number, long wallMillis, List<Entry> entries, Link link)
         return index < entries.size() ? new Position(shard, number, index, link.stamp) : behind(shard);
     }
 
+    /** Returns the position after this page, which is the beginning of the next. */
     Position behind(Shard shard) {
         return new Position(shard, number + 1, 0, link.stamp);
     }
@@ -114,6 +117,7 @@ public record Page(long number, long wallMillis, List<Entry> entries, Link link)
         return position.stamp() == link.stamp || (position.index() == 0 && position.stamp() == link.previous);
     }
 
+    /** Decodes the page in a key's value; {@link #NONE} if the key has no value. */
     static Page in(GetOutcome.Read read) {
         if (!(read.visible().latestValue() instanceof Version version)) {
             return NONE;

@@ -16,10 +16,13 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Collects the entries for one page of a <em>history</em>, the stream that has every change of a strong bucket. Each
- * key stores its own {@link UnsentChanges}, and this class reads them for the keys that the {@link Publisher} has
- * taken. Each read reserves a part of the page, and gets no more than that. So the answers in flight fit into the page,
- * and a large change is sent to the publisher only once.
+ * Collects the entries for the next page (batch of events) of a <em>history</em>, the change stream that has every
+ * change of a strong bucket. Each key stores its own {@link UnsentChanges} until they are published, and its replicas
+ * send the {@link Publisher} a <em>notice</em> that the key has some. This class reads those changes, for the keys that
+ * the publisher has picked for the page.
+ *
+ * <p>Each read reserves a part of the page, and gets no more than that. So the answers in flight fit into the page, and
+ * a large change is sent to the publisher only once.
  */
 final class PageFill {
     /** A key whose first change exceeds its share answers with the size, and is read again. */
@@ -29,7 +32,7 @@ final class PageFill {
     private static final int ENOUGH_BYTES = Page.MAX_BYTES * 3 / 4;
 
     /**
-     * @param finished the keys whose notices end with this page
+     * @param finished the keys whose announced changes are all in this page, so that their notices can be confirmed
      * @param unfinished those that have further changes
      * @param unread those for which the page has no room
      */
@@ -39,7 +42,7 @@ final class PageFill {
     private final Consumer<Result> then;
     private final int shareBytes;
 
-    /** Owners with version 0.4 take no limit. */
+    /** False while some node runs Gramme 0.4, which does not understand a limit on the size of a read. */
     private final boolean areReadsLimited;
 
     /** In their original order, so that the oldest keys come first in the next page. */
@@ -98,12 +101,13 @@ final class PageFill {
     private void read(Waiting key) {
         int limit = limitFor(key);
         reservedBytes += limit;
-        // A trim that names no change drops nothing, and shows the oldest changes.
+        // A trim removes a key's changes up to a given one. With null it removes nothing, and returns the oldest ones.
         requests.trim(key.key, new Action.Trim(null, areReadsLimited ? limit : 0), outcome -> {
             reservedBytes -= limit;
             if (outcome instanceof PutOutcome.Written written && written.shown() instanceof Content shown) {
                 add(key, UnsentChanges.Oldest.decode(shown.value()));
             } else {
+                // Fail the key's notices, so that its replicas send them again.
                 key.end(false);
             }
             advance();

@@ -4,8 +4,9 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 
 /**
- * A memory budget for the pages of change streams at one node, of which each shard has a {@link Share}. The size of a
- * page is bounded, but the number of shards is not.
+ * A memory budget for change streams at one node. A stream is split into <em>shards</em>, each of which is written and
+ * read in batches of events (<em>pages</em>). The size of a page is bounded, but the number of shards is not. So each
+ * shard has a {@link Share}, and waits for room before it builds or reads a page.
  */
 final class PageMemory {
     /** Reserved for a page of unknown size. One change has an old and a new value. */

@@ -13,14 +13,20 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers one request of a client for the events of a change stream. It walks the pages from the client's {@link
- * Position} towards the latest one, until the answer is full. In a stream of keys, the pages have only names, so it
- * then reads the current values. If a step fails, the client gets the events before it.
+ * Answers one request of a client for the events of a change stream. The events are stored in numbered batches, the
+ * <em>pages</em>, and {@link HeadWatch} knows the latest one and fetches the others. This class walks the pages from
+ * the client's {@link Position} towards the latest one, until the answer is full. If a step fails, the client gets the
+ * events before it.
+ *
+ * <p>There are two kinds of stream. The pages of a <em>history</em> have each change with its values. Those of a
+ * <em>stream of keys</em> only name the changed keys, so this class then reads their current values.
  */
 final class PageRead {
     private static final int MAX_PAGES = 100;
 
-    /** Each page takes a round trip. Between sites, a reader that is far behind would time out before every answer. */
+    /**
+     * Each page takes a round trip. Across data centres, a reader that is far behind would otherwise always time out.
+     */
     private static final long MAX_PAGES_NANOS = 500_000_000;
 
     private final long beganNanos;
@@ -49,8 +55,8 @@ final class PageRead {
     }
 
     /**
-     * Reads the next page, or goes on to the answer. A position before the first page that is known to be intact, or
-     * beyond the end, shows that pages were lost.
+     * Reads the next page, or goes on to the answer. If nodes have lost pages, the latest page says from which one on
+     * the stream is intact ({@code first}). A position before that, or beyond the end, can't be continued.
      */
     void advance() {
         Page last = head.last();
@@ -76,6 +82,7 @@ final class PageRead {
         return events.size() == query.limit() || bytes >= Page.MAX_BYTES;
     }
 
+    /** Adds the page's events from the position on. An expired page arrives as an empty one with the number 0. */
     private void take(Page page) {
         if (page.number() != position.page()
                 || (position.index() > page.entries().size() && !page.link().isLast())) {
@@ -148,7 +155,8 @@ final class PageRead {
         requests.get(event.key(), index == 0 ? query.memory() : ahead, otherwise, read -> {
             events.set(index, new Event(event.key(), event.at(), event.next(), event.wallMillis(), read, null));
             int size = StateCodec.sizeHint(read.replicaState());
-            // It falls slowly, or one small value would let the next read ask for many large ones at once.
+            // This estimate of a value's size falls slowly, or one small value would let the next read ask for many
+            // large ones at once.
             head.valueBytes = Math.max(size, head.valueBytes - head.valueBytes / 32);
             ended.accept(size);
         });

@@ -32,8 +32,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends pages to one shard of a change stream. The owners of changed keys send it their {@link Notices}, which
- * collect in {@link WaitingKeys}. It works on one page at a time, in these steps:
+ * Appends batches of events (<em>pages</em>) to one <em>shard</em>, an ordered part of a change stream. The replicas
+ * (<em>owners</em>) of a changed key send it a <em>notice</em>, and repeat that until it is confirmed. The keys collect
+ * in {@link WaitingKeys}. A <em>stream of keys</em> publishes only their names. A <em>history</em> publishes every
+ * change of a strong bucket, which each key stores among its <em>unsent changes</em> until then.
+ *
+ * <p>Normally one node publishes a shard, but during failures there may be a <em>rival</em>. A publisher works on one
+ * page at a time, in these steps:
  *
  * <ol>
  *   <li><b>Begin.</b> Take the waiting keys. Read the shard's <em>head</em>, the strong key with the latest page, and
@@ -46,7 +51,9 @@ import org.jspecify.annotations.Nullable;
  *       from them.
  * </ol>
  *
- * <p>The package documentation explains why the steps must come in this order.
+ * <p>A page must be settled before the next is filled. Otherwise it would be lost when the head is replaced, and its
+ * changes would be read and published again. When the stream is turned off, an empty <em>last</em> page closes the
+ * shard.
  */
 final class Publisher {
     /** A page begins no sooner after the last one began, unless it is full. Larger pages cost less for each change. */
@@ -71,10 +78,7 @@ final class Publisher {
     private record Settled(@Nullable Dot dot, long number, Page.Link link, boolean hasLostPages) {}
 
     private final Shard shard;
-    /**
-     * True for a <em>history</em>, which has every change of a strong bucket with its values. False for a <em>stream of
-     * keys</em>, which only names the keys that have changed.
-     */
+    /** False for a stream of keys. */
     private final boolean isHistory;
 
     private final Requests requests;
@@ -100,7 +104,10 @@ final class Publisher {
     /** Null while the head must be read, or is being replaced. */
     private @Nullable Settled head;
 
-    /** The view in which the head was read last. In any other, a rival may have added pages that are lost by now. */
+    /**
+     * The view of the cluster (the ring, and which nodes are up) in which the head was read last. In any other, a rival
+     * may have added pages that are lost by now.
+     */
     private @Nullable ClusterView headView;
 
     private long lastPublished;
@@ -117,7 +124,7 @@ final class Publisher {
 
     /**
      * Whether several keys compete for room in the page. Only that calls for throttling the whole shard, because the
-     * proposer of a single busy key holds back its writers itself.
+     * writers of a single busy key are held back at that key.
      */
     private boolean isContended;
 

@@ -23,11 +23,13 @@ import java.util.function.IntConsumer;
 import java.util.function.LongConsumer;
 
 /**
- * The reads, writes and timers that the publishers and readers of change streams need. They reach heads, pages and keys
- * as a client of this node would.
+ * The reads, writes and timers that the publishers and readers of change streams need. A stream is split into
+ * <em>shards</em>, each a sequence of <em>pages</em> of events. Pages are stored as the values of hidden strong keys,
+ * and the key with a shard's latest page is its <em>head</em>. This class reaches those keys, and the changed keys
+ * themselves, as a client of this node would. A method with two callbacks calls {@code otherwise} if it fails.
  */
 final class Requests {
-    /** A page needs all its trims, so on a busy node it would never end without further attempts. */
+    /** Publishing a page takes a {@link #trim} of each of its keys. On a busy node, one would always be refused. */
     private static final RetryPolicy RETRIES = new RetryPolicy(8, 25, 100, RetryPolicy::isOverload);
 
     final ChangeStreams.Node node;
@@ -35,7 +37,7 @@ final class Requests {
     private final String run;
     private long writes;
 
-    /** @param run names this process and no other */
+    /** @param run a name that is unique to this process, from which ids and idempotency keys are derived */
     Requests(ChangeStreams.Node node, LocalClient client, String run) {
         this.node = node;
         this.client = new InternalClient(client);
@@ -72,14 +74,17 @@ final class Requests {
         });
     }
 
-    /** Writes the head of a shard, or a page. */
+    /** Writes the head of a shard, or a page, if the conditions in {@code terms} hold. */
     void put(Key key, Content content, int ttlSeconds, Terms terms, Consumer<PutOutcome> then) {
         Content named = content.withIdempotencyKey(Bytes.utf8(run + '/' + ++writes));
         RequestOptions options = RequestOptions.DEFAULT.withTtlSeconds(ttlSeconds);
         send(new PutCommand(key, CausalContext.EMPTY, 0, named, options).withMode(terms), then);
     }
 
-    /** Reads the unsent changes of a strong key, or drops those that are published: see {@link Action.Trim}. */
+    /**
+     * A strong key keeps its changes until the stream has published them. This removes the published ones, or returns
+     * the oldest ones if the trim names none. Like every command for a strong key, it travels as a put.
+     */
     void trim(Key key, Action.Trim trim, Consumer<PutOutcome> then) {
         send(new PutCommand(key, CausalContext.EMPTY, 0, trim, RequestOptions.DEFAULT).withMode(Terms.NONE), then);
     }

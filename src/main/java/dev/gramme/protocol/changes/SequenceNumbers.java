@@ -7,15 +7,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Converts between a {@link Position} and the sequence number of a record in DynamoDB Streams. The number consists of
- * these decimal digits:
+ * Converts between a {@link Position} in a change stream and the sequence number that the DynamoDB Streams API gives to
+ * the event there. A position names a shard of the stream, a numbered page of events, and an index in that page. It may
+ * also have a <em>stamp</em>, a time-based id that tells the page from a lost one with the same number. The sequence
+ * number consists of these decimal digits:
  *
  * <ul>
  *   <li>1 if the position has no stamp; otherwise 2 and the stamp in 18 digits;
- *   <li>the page in 15 digits, the index within it in 4, and the shard in 1.
+ *   <li>the page in 15 digits, the index within it in 4, and the shard in 1, as a table's stream has four.
  * </ul>
  *
- * <p>The stamp comes first, so the numbers of a shard still rise after it has lost pages.
+ * <p>The stamp comes first, so sequence numbers still rise when page numbers are used again after a loss of data.
  */
 public final class SequenceNumbers {
     private static final Pattern NUMBER = Pattern.compile("(?:1|2([0-9]{18}))([0-9]{15})([0-9]{4})([0-9])");
@@ -33,7 +35,7 @@ public final class SequenceNumbers {
                         at.shard().number());
     }
 
-    /** Returns the number of a closed shard's last page, which has no records. */
+    /** Returns the number of the empty page that closes a shard, given the position after that page. */
     public static String ofLastPage(Position end) {
         return of(new Position(end.shard(), end.page() - 1, 0, end.stamp()));
     }

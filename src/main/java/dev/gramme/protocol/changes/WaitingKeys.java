@@ -17,14 +17,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The queue of a {@link Publisher}: the changed keys that wait for a page of its shard. Every owner of a key sends its
- * own notice of a change, so notices of the same key are combined. An owner's message names many keys, and is answered
- * when all of them are published, or one has failed.
+ * The changed keys that wait to be published in one part (<em>shard</em>) of a change stream. The {@link Publisher}
+ * takes them from here for its next batch of events, a <em>page</em>. Every replica (<em>owner</em>) of a key sends its
+ * own <em>notice</em> that the key has changed, so notices of the same key are combined. An owner's message names many
+ * keys, and is answered when all of them are published, or one has failed.
  */
 final class WaitingKeys {
     /**
-     * A key waits at most this long, and a round trip between sites, for the notices of its other owners. So a write is
-     * mostly one event.
+     * A key waits at most this long, plus a round trip between data centres, for the notices of its other owners. So a
+     * write is mostly one event.
      */
     private static final long HOLD_NANOS = 60 * EventContext.NANOS_PER_MILLI;
 
@@ -49,10 +50,16 @@ final class WaitingKeys {
         private final Set<NodeId> senders = new HashSet<>();
         private final List<Batch> batches = new ArrayList<>();
 
-        /** The changes that the last read of a history's key has left; null if they are not known. */
+        /**
+         * If the stream has every single change, those are stored in the key, and {@link PageFill} reads them in
+         * portions. This describes the ones that its last read has left; null if they are not known.
+         */
         UnsentChanges.@Nullable Rest rest;
 
-        /** The newest change at the first read after all notices. Later ones have notices of their own. */
+        /**
+         * In such a stream, the id of the newest change at the first read after all notices; null before that read. The
+         * key is done once this change is published, because later ones bring notices of their own.
+         */
         @Nullable
         Dot lastNoticed;
 

@@ -19,14 +19,18 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Finds the entries of a value in an index over an array: usually one for each distinct element.
+ * Computes the entries that a JSON value has in an index over an array: usually one for each distinct element. An entry
+ * is a hidden sorted record. Its key is the element, and its sort key consists of the index's optional <em>second
+ * field</em>, by which results are ordered, the name of the value, and a <em>spelling</em>. The spelling is empty
+ * unless the element is a text that looks like a number, which shares the key of that number.
  *
- * <p>A value can't be refused for having too many, because merges and older values have any number. So such a value
- * gets one entry beneath {@link #OVERFLOW} instead, or one for each second field of its siblings. Every query lists
- * that key too, and reads those values.
+ * <p>A value can't be refused for having too many elements, because it may result from a merge, or be older than the
+ * index. So such a value gets one entry beneath {@link #OVERFLOW} instead, or one for each second field of its
+ * siblings. Every query lists that key too, and reads those values.
  *
  * <p>A query also reads a value of which it could meet several entries, and lists it at the first one only. That
- * happens if siblings differ in the second field, or an array has both 1 and "1".
+ * happens if siblings differ in the second field, or an array has both 1 and "1". The entries of all values that must
+ * be read are marked as {@link #UNSURE}.
  */
 final class ArrayEntries {
     /** Each write of a value stores and sends all its entries, so this bounds the cost of a write. */

@@ -12,17 +12,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * Builds the two fields of an index entry: the first, which a query must match exactly, and the optional second, by
  * which results are sorted. Each field is defined by one or more JSON pointers, and this class joins the parts that
- * {@link JsonFields} has found at them.
+ * {@link JsonFields} has found at them in a value. {@link FullName#joined} serves only as an encoding here: it
+ * concatenates two byte strings so that their order is kept, and escapes each zero byte of the first by two bytes.
  */
 final class CompositeFields {
     /**
-     * The longest single field after escaping. Only an item that is older than its index can have a longer sort key.
+     * The limit for a second field of several parts, after escaping: as much as a single part can take. A value that
+     * exceeds it gets no entry. That can happen only to a DynamoDB item that is older than its index.
      */
     private static final int MAX_ESCAPED_BYTES = 2 * Field.MAX_ORDERED_BYTES;
 
     private CompositeFields() {}
 
-    /** Returns null if a part is missing. */
+    /** Returns the first field, given the value's parts by their pointers; null if a part is missing. */
     static @Nullable Field first(Index index, Map<String, Field> found) {
         List<Field> parts = parts(index.fields().getFirst(), found);
         return parts.isEmpty() ? null : first(parts);

@@ -16,11 +16,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Computes the entries that a value has in the secondary indexes of its bucket, and the names under which they are
- * stored. An entry is a record in a hidden bucket, and all its information is in its name.
+ * stored. An entry is a sorted record (a key with a sort key) in a hidden bucket, and all its information is in that
+ * name. An index finds JSON values by a <em>first field</em>, and may order them by a <em>second field</em>.
  *
- * <p>An index's bucket is named {@code #BUCKET#INDEX#TIME}. The key of an entry is its {@linkplain Field#name first
- * field}. Its sort key {@linkplain FullName#joined joins} four parts: the {@linkplain Field#ordered second field}, the
- * key and the sort key of the value, and the {@linkplain Field#spelling spelling} of the first field.
+ * <p>An index's bucket is named {@code #BUCKET#INDEX#TIME}, with the time of the index's creation. The key of an entry
+ * is its {@linkplain Field#name first field}. Its sort key {@linkplain FullName#joined joins} four parts: the
+ * {@linkplain Field#ordered second field}, the key and the sort key of the value, and the {@linkplain Field#spelling
+ * spelling} of the first field. The spelling is empty except for a text such as "1.50", which shares the key of the
+ * number 1.5.
  *
  * <p>For example, in an index of orders by customer and date, the order {@code o1} has an entry whose key is its
  * customer, and whose sort key begins with its date and {@code o1}. A query lists the records of that key.
@@ -75,7 +78,7 @@ public final class Entries {
     /**
      * Returns the key of the value that an entry stands for.
      *
-     * @param partitions Q
+     * @param partitions the number of partitions in the ring
      */
     public static Key valueOf(Key entry, int partitions) {
         String bucket = entry.bucket().substring(1, entry.bucket().indexOf(HIDDEN, 1));
@@ -86,7 +89,7 @@ public final class Entries {
      * Returns the entries of a value, each with the value's time.
      *
      * @param resolved the state as readers see it
-     * @param partitions Q
+     * @param partitions the number of partitions in the ring
      */
     public static Map<Key, EntryState> of(Key key, VersionSet resolved, List<Index> indexes, int partitions) {
         Map<Key, EntryState> entries = new LinkedHashMap<>();

@@ -20,8 +20,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Delivers the index updates in one loop's outbox to the owners of the index entries. An update is done when all owners
- * that are up have stored it, if they are a majority. Otherwise it stays in the outbox for later.
+ * Sends index updates to the nodes that store the index. A secondary index consists of <em>entries</em>, hidden keys
+ * that each point to one value, and that have replicas (<em>owners</em>) of their own. When this node stores a value,
+ * it adds updates to its <em>outbox</em> on disk, each of which says that an entry is present or absent as of some
+ * time. This class delivers them, for the partitions of one event loop. An update is done when all owners that are up
+ * have stored it, if they are a majority. Otherwise it stays in the outbox for later.
  *
  * <p>An owner <em>contradicts</em> an update if it holds a later state of the entry that says the opposite. Timestamps
  * can't tell which is right, so this class reads the indexed value from a majority. If that confirms the update, it is
@@ -87,7 +90,8 @@ final class EntryDelivery {
 
         @Override
         public void answered(NodeId node, IndexReply.Answer answer, EventContext event) {
-            // The fence is the token of the owner's last purge. A refusal names it only if that purge was the reason.
+            // The fence is the number of the owner's last purge of tombstones. A refusal names it only if that purge
+            // was the reason.
             hasFailed |= !answer.isDone() && answer.fence() == 0;
             hasMissedPurge |= !answer.isDone() && answer.fence() != 0;
             contradictedAt = Math.max(contradictedAt, answer.contradictedAt());
@@ -98,7 +102,7 @@ final class EntryDelivery {
         }
     }
 
-    /** Call this before the event writes any state. */
+    /** Sends the updates that are due. Call this before the loop writes any state in the current event. */
     void tick(EventContext event) {
         if (!queue.tryBeginRound(event)) {
             return;
@@ -138,7 +142,17 @@ final class EntryDelivery {
         owners.forEach(owner -> requests.add(owner, partition, entry, state, attempt, event));
     }
 
-    /** Decides what becomes of an update once all owners that were asked have answered. */
+    /**
+     * Decides what becomes of an update once all owners that were asked have answered. The first case applies:
+     *
+     * <ol>
+     *   <li>Too few owners are up, and the entry has a newer state by now: send that one.
+     *   <li>An owner has failed, or too few are up: leave the update on disk for later.
+     *   <li>An owner wants its last purge named: send the update again.
+     *   <li>There is no contradiction to check: the update is done.
+     *   <li>Otherwise: check it against the indexed value.
+     * </ol>
+     */
     private void ended(Attempt attempt, EventContext event) {
         PendingUpdate update = attempt.update;
         Key entry = update.id().entry();
@@ -151,7 +165,8 @@ final class EntryDelivery {
             // view has changed meanwhile, that scan has passed over this update, so ask for another one.
             queue.putOff(update, attempt.hasFailed || !event.cluster().view().equals(attempt.view));
         } else if (attempt.hasMissedPurge) {
-            // At once, because the next purge may come before a later attempt, and so a pass would never end.
+            // At once, because the next purge may come before a later attempt, and a scan that builds the index and
+            // waits for this update would then never end.
             queue.repeat(update, attempt.state);
         } else if (attempt.contradictedAt == 0
                 || PassMarks.isMark(entry)

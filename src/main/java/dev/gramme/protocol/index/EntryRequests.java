@@ -21,17 +21,19 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Batches the items that index maintenance sends to other nodes into {@link IndexRequest}s, and hands each answer back
- * to the item's sender. An item is an update of an entry ({@link EntryDelivery}), or the question whether an entry is
- * still right ({@link Pass}). {@link EntryResponder} is the receiving side.
+ * Batches the items that the maintenance of secondary indexes sends to other nodes into {@link IndexRequest}s, and
+ * hands each answer back to the item's sender. An index consists of <em>entries</em>, hidden keys that each point to
+ * one value. An item is either an update for a replica of an entry ({@link EntryDelivery}), or asks a replica of the
+ * value whether the entry is still right ({@link Pass}). {@link EntryResponder} is the receiving side.
  */
 final class EntryRequests {
-    /** The receiver's loop does nothing else while it stores these. */
+    /** The receiver's event loop does nothing else while it stores these. */
     private static final int MAX_ITEMS = 128;
 
     private static final int MAX_BATCH_BYTES = 64 << 10;
     private static final int MAX_BYTES_IN_FLIGHT = 4 << 20;
     private static final int TIMEOUT_MILLIS = 2_000;
+    /** The answer that an item gets if its batch has had no reply: not done. */
     private static final IndexReply.Answer LOST = new IndexReply.Answer(0, false, 0, 0);
 
     /** Takes the answer of one node, exactly once. */
@@ -52,7 +54,7 @@ final class EntryRequests {
             this.node = node;
         }
 
-        /** Each loop of the node answers its own items. */
+        /** The node spreads its partitions over several event loops, each of which answers its own items. */
         @Override
         public boolean expectsSeveralReplies() {
             return true;
@@ -87,8 +89,9 @@ final class EntryRequests {
     private record Copy(NodeId node, int partition) {}
 
     /**
-     * The last tombstone purge (its fence) that each replica has named. An item that repeats it proves that it was sent
-     * after that purge.
+     * The last <em>fence</em> that each replica has named: the number of its latest purge of tombstones. A replica
+     * refuses an update from before that purge, which might bring back a removed entry, unless the item repeats the
+     * fence and so proves that it is no delayed message.
      */
     private final Map<Copy, Long> fences = new HashMap<>();
 
@@ -104,7 +107,10 @@ final class EntryRequests {
         return sent.hasRoom();
     }
 
-    /** Names the rings that decide who owns an entry. A node that copies a partition later must be sent it too. */
+    /**
+     * Returns a hash of the present ring, and of the next one during a ring change. The receiver refuses a request
+     * unless it has the same. Otherwise a sender that has not heard of a change would leave out the new replicas.
+     */
     static long rings(ClusterState cluster) {
         Topology topology = cluster.view().topology();
         Ring target = topology.target();

@@ -21,14 +21,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Handles the items of one {@link IndexRequest} that belong to this loop, and replies once its writes are durable.
- * There are two kinds of items:
+ * The receiving side of index maintenance. A secondary index consists of <em>entries</em>, hidden keys that each point
+ * to one value, and are present or absent as of some time. An entry and its value usually have different replicas
+ * (<em>owners</em>). This class handles those items of one {@link IndexRequest} that belong to the partitions of this
+ * event loop, and replies once its writes are durable. There are two kinds of items:
  *
  * <ul>
  *   <li>An item with a state updates an index entry that this node owns. The answer says whether a later state here
  *       contradicts it.
- *   <li>An item with an empty state comes from a {@link Pass}, and asks the owner of the indexed value whether the
- *       entry is still right. If it is not, this node puts its removal into its own outbox.
+ *   <li>An item with an empty state comes from a background check of the index ({@link Pass}), and asks the owner of
+ *       the indexed value whether the entry is still right. If it is not, this node puts its removal into its own
+ *       outbox, the queue of index updates that it has yet to send.
  * </ul>
  */
 final class EntryResponder implements WriteWaiter {
@@ -51,8 +54,8 @@ final class EntryResponder implements WriteWaiter {
         try {
             for (IndexRequest.Item item : request.items()) {
                 boolean isOwner = store.isWritable() && responder.accepts(item, self, event.cluster());
-                // The fence is the token of the partition's last purge of tombstones. A refusal without one tells the
-                // sender that the purge was not the reason.
+                // The fence identifies the partition's last purge of tombstones, and includes its time. A refusal
+                // without one tells the sender that the purge was not the reason.
                 long fence = isOwner ? event.cluster().purgeFences().minimumMergeFence(item.partition()) : 0;
                 boolean isDone = isOwner && !mayUndoPurge(item, fence);
                 long contradictedAt = 0;
@@ -110,9 +113,9 @@ final class EntryResponder implements WriteWaiter {
     }
 
     /**
-     * If this node's value does not have the entry, adds a removal to the outbox that loses to every other state
-     * ({@code DOUBTED}). The entry's owners contradict it, so {@link EntryDelivery} checks the value with a majority
-     * before anything changes.
+     * If this node's value does not have the entry, adds a removal to the outbox. This node may just be behind, so the
+     * removal is dated to lose to every other state ({@code DOUBTED}). The entry's owners contradict it, so
+     * {@link EntryDelivery} checks the value with a majority before anything changes.
      */
     private static void doubtUnlessTrue(
             IndexRequest.Item item, IndexStore store, DeliveryQueue.Additions doubts, ClusterState cluster) {

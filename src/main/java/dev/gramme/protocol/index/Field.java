@@ -10,7 +10,10 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The value of an indexed field: a text or a number. The words true and false count as texts.
+ * The value of a JSON field in a secondary index: a text or a number. The words true and false count as texts. An index
+ * finds values by a <em>first field</em>, which becomes the key of an index entry ({@link #name}), and may sort them by
+ * a <em>second field</em>, which begins the entry's sort key ({@link #ordered}). Both encodings begin with a tag byte
+ * for a number, a text, or in a key the hash of a long text.
  *
  * @param text as it is written
  * @param isNumber whether the JSON has a number here, and not a text that looks like one
@@ -31,6 +34,7 @@ record Field(Bytes text, boolean isNumber) {
     private static final Pattern NUMBER = Pattern.compile("-?(0|[1-9][0-9]*)(\\.[0-9]+)?([eE][+-]?[0-9]{1,9})?");
     private static final Pattern TYPED_NUMBER =
             Pattern.compile("([+-]?(?:[0-9]++\\.?[0-9]*+|\\.[0-9]++))(?:[eE]([+ -]?)0*([0-9]++))?");
+    /** Replaces an exponent of more than nine digits, which no indexed number has. */
     private static final int BEYOND_ALL_EXPONENTS = 1_100_000_000;
 
     /** Returns null if the text is no JSON number of a sensible size. */

@@ -8,9 +8,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Walks through the results of an {@link IndexQuery}. A query may have to list the entries of several keys, for
- * instance of a text and of the number that it spells, and this class merges those sorted lists. It does no I/O. Until
- * it {@link #isAtEnd}, the caller lists the range that is {@link #wanted}, or takes the {@link #next} entry if none is.
+ * Walks through the results of a query of a secondary index. The index has an <em>entry</em> for each value, which is
+ * stored under the indexed field as its key, and ordered by a sort key. An {@link IndexQuery} may have to list the
+ * entries of several keys, for instance of a text and of the number that it spells, and this class merges those sorted
+ * lists.
+ *
+ * <p>It does no I/O. Until the cursor {@link #isAtEnd}, the caller repeats this: if a range is {@link #wanted}, it
+ * fetches a page of that and passes it to {@link #listed}, and otherwise it takes the {@link #next} entry.
  */
 public final class IndexCursor {
     private final IndexQuery query;
@@ -19,6 +23,7 @@ public final class IndexCursor {
     /** The sort key of the last entry that was taken or passed over; null at the beginning. */
     private @Nullable Bytes last;
 
+    /** The entries of one key: those that are fetched and not taken yet, and the ranges that are still to fetch. */
     private static final class Source {
         private final Bytes key;
         private final ArrayDeque<FullName> listed = new ArrayDeque<>();

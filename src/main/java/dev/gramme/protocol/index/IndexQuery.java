@@ -19,11 +19,17 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks an index for the values whose first field equals a text or a number.
+ * A query of a secondary index, and its translation into ranges of stored keys. It asks for the values whose first
+ * indexed field equals a text or a number. An index may have a second field, which orders and bounds the results.
+ *
+ * <p>The index has an <em>entry</em> for each value, a sorted record in a hidden bucket. Its key is the first field.
+ * Its sort key consists of the second field, the name of the value, and a <em>spelling</em>. A text such as "1.50"
+ * shares the key of the number 1.5, and the spelling is then that text; otherwise it is empty.
  *
  * <p>Numbers come before texts in the second field. A bound limits texts, and if it looks like a number also numbers.
  * So "from 2026" finds the text 2026-01 and the number 2026.5.
  *
+ * @param equal the first field, as the client has written it. It does not say whether it is a text or a number
  * @param from the lowest second field; null for all
  * @param to the first second field above the range; null for all
  * @param prefix with which the second field begins, which must be a text then; null for all
@@ -40,7 +46,11 @@ public record IndexQuery(
     /** Such as 007 or a postal code. It does not equal the number 7. */
     private static final Pattern PADDED_DIGITS = Pattern.compile("0[0-9]+");
 
-    /** Returns the keys beneath which the entries lie. The entries of each are in the order of the answer. */
+    /**
+     * Returns the keys beneath which the entries lie: that of the text, that of the number that it may stand for, and
+     * in an index over an array the one for values with too many elements to index singly. The entries of each are in
+     * the order of the answer.
+     */
     List<Bytes> keys() {
         Set<Bytes> keys = new LinkedHashSet<>(List.of(Entries.keyOf(List.of(equal))));
         Bytes ofNumber = keyOfNumber();
@@ -135,7 +145,7 @@ public record IndexQuery(
     /**
      * Whether a value that was read belongs into the answer at the place of this entry.
      *
-     * @param partitions Q
+     * @param partitions the number of partitions in the ring
      */
     public boolean isStillTrue(FullName entry, Key key, GetOutcome.Read read, int partitions) {
         if (index.isOverArray()) {
@@ -145,11 +155,15 @@ public record IndexQuery(
                 .anyMatch(present -> present.fullName().equals(entry));
     }
 
-    /** Returns the first of the second fields with which the siblings match; null if none does. */
+    /**
+     * Returns the second field at which a value with an array is listed; null if none of its siblings matches. Siblings
+     * may match with different second fields, and the value appears only at the first.
+     */
     private @Nullable Bytes firstPlace(Key key, VersionSet visible) {
         Bytes ofNumber = keyOfNumber();
         Predicate<Field> matches = field ->
                 field.text().equals(equal) || (field.isNumber() && field.name().equals(ofNumber));
+        // Only the bounds on the sort key matter here, so any key will do.
         List<KeyRange> ranges = ranges(ArrayEntries.OVERFLOW, null);
         return visible.siblings().stream()
                 .flatMap(sibling -> ArrayEntries.elements(sibling.content(), index, matches).stream())

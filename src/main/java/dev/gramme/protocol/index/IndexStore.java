@@ -14,11 +14,12 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Port: the storage of one loop, as {@link IndexUpkeep} needs it. Reads do not show the writes of the current event,
- * and throw an {@link UnreadableException} while the partition can't be read. Any thread may list keys and buckets.
+ * Port: the storage that the maintenance of secondary indexes ({@link IndexUpkeep}) needs, for the partitions of one of
+ * the node's event loops. A write shows in reads only from the loop's next event on. Reads throw an
+ * {@link UnreadableException} while the partition can't be read. Any thread may list keys and buckets.
  */
 public interface IndexStore {
-    /** Returns the state that this node holds as an owner. */
+    /** Returns the state that this node holds as one of the key's replicas, without hints. */
     VersionSet read(int partition, Key key);
 
     /** Returns the first names of the range that readers see here. */
@@ -27,6 +28,7 @@ public interface IndexStore {
     /** Returns the first buckets behind {@code after} of which the partition holds anything. */
     BucketPage buckets(int partition, String after);
 
+    /** Whether this node may lack data of the partition, as after the loss of a disk. */
     boolean isIncomplete(int partition);
 
     boolean isWritable();
@@ -34,7 +36,7 @@ public interface IndexStore {
     /**
      * Merges states of any of this loop's partitions, in one write.
      *
-     * @return the tokens of the writes to wait for
+     * @return the ids of the log writes to wait for, until the states are durable
      */
     List<Long> merge(List<Message.KeyState> states, EventContext event);
 

@@ -23,11 +23,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entry point for maintaining secondary indexes in one loop. The data plane calls it in three roles:
+ * The entry point for maintaining secondary indexes, for the partitions of one of the node's event loops. An index
+ * consists of <em>entries</em>, hidden keys that each point to one value. They are placed by the indexed field, so an
+ * entry and its value usually have different replicas (<em>owners</em>), and entries are updated asynchronously. A node
+ * has three roles in that:
  *
  * <ul>
- *   <li>As an owner of values, it adds the index updates that a write causes to the outbox, from where {@link
- *       EntryDelivery} sends them.
+ *   <li>As an owner of values, it adds the index updates that a write causes to the <em>outbox</em>, a queue on disk
+ *       that is written atomically with the value. {@link EntryDelivery} sends them from there.
  *   <li>As an owner of index entries, it stores the updates that it is sent ({@link EntryResponder}).
  *   <li>In the background, it builds, checks and removes indexes by scanning partitions ({@link Passes}).
  * </ul>
@@ -43,7 +46,10 @@ public final class IndexUpkeep implements OutboxConsumer {
     private final EntryDelivery delivery;
     private final Passes passes;
 
-    /** @param partitions Q */
+    /**
+     * @param loop the number of this event loop, among the node's {@code loops}
+     * @param partitions the number of partitions in the ring
+     */
     public IndexUpkeep(
             NodeId self,
             int loop,
@@ -62,6 +68,7 @@ public final class IndexUpkeep implements OutboxConsumer {
         this.passes = new Passes(self, loop, loops, partitions, store, queue, requests);
     }
 
+    /** The outbox is shared with change streams and transactions, which mark their items by these two buckets. */
     private static boolean isIndexUpdate(Key entry) {
         return !entry.bucket().equals(ChangeStream.PAGES) && !entry.bucket().equals(Catalogue.TRANSACTIONS);
     }
@@ -101,7 +108,8 @@ public final class IndexUpkeep implements OutboxConsumer {
             return;
         }
         List<Index> indexes = cluster.bucket(set.key().bucket()).indexes().all();
-        // Also the entries that stay: another owner may have seen a state between the two, and lose its disk.
+        // Send even the entries that both states have. Another owner may have removed one for a state in between, which
+        // this node never saw, and may lose its disk before it adds the entry again.
         Map<Key, EntryState> updates = Entries.ofStored(set.key(), set.state(), indexes, cluster);
         EntryState absent = EntryState.absent(set.state().latestTime());
         Entries.ofStored(set.key(), before, indexes, cluster)
@@ -110,7 +118,7 @@ public final class IndexUpkeep implements OutboxConsumer {
         updates.forEach((entry, state) -> added.add(set.partition(), entry, state, null));
     }
 
-    /** Must come before the event writes any state. It may write states itself. */
+    /** Must come before the loop writes any state in the current event. It may write states itself. */
     public void tick(EventContext event) {
         delivery.tick(event);
         if (event.cluster().buckets().hasAny(Catalogue.Kind.ONCE_INDEXED)) {
@@ -125,7 +133,7 @@ public final class IndexUpkeep implements OutboxConsumer {
         passes.repair(bucket);
     }
 
-    /** Notes that a partition gets values for which the outbox has no entries. */
+    /** Notes that a partition is being copied here in bulk. That bypasses the outbox, so it needs a scan afterwards. */
     public void copiedInBulk(int partition) {
         passes.copiedInBulk(partition);
     }
@@ -134,7 +142,10 @@ public final class IndexUpkeep implements OutboxConsumer {
         EntryResponder.answer(from, request, self, store, queue, event);
     }
 
-    /** Returns the keys that {@link #asked} reads: the entries to merge, and the values of doubted entries. */
+    /**
+     * Returns the keys that {@link #asked} reads: the entries to merge, and the values whose entries it is asked to
+     * check.
+     */
     public static List<Key> keysReadBy(IndexRequest request, ClusterState cluster) {
         int partitions = cluster.view().ring().partitions();
         return request.items().stream()

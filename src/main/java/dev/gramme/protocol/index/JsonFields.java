@@ -32,6 +32,9 @@ final class JsonFields {
                     .build()));
 
     /**
+     * A pointer that is being followed while the parser descends.
+     *
+     * @param pointer the whole pointer, under which a match is reported
      * @param rest of the pointer, from where the parser stands to its end or its next step {@link Index#EACH}
      * @param inElements the part behind that step; null if there is none
      */

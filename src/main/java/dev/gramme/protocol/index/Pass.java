@@ -26,10 +26,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A background scan of one partition that builds, checks or removes its part of some indexes. {@link Passes} plans it
- * as a list of {@linkplain Step steps}, most of which walk through a range of keys page by page. The next page begins
- * when all updates and questions of the last one are answered. If one has failed, the same page is repeated after a
- * pause.
+ * A background scan of one partition that builds, checks or removes its part of some secondary indexes. An index
+ * consists of <em>entries</em>, hidden keys that each point to one value, mostly in another partition. So a pass works
+ * through other nodes: it sends <em>updates</em> of entries through the outbox, the queue on disk that ordinary writes
+ * use too, and asks the replicas (<em>owners</em>) of values <em>questions</em> about the entries that it finds.
+ *
+ * <p>{@link Passes} plans a pass as a list of {@linkplain Step steps}, most of which walk through a range of keys page
+ * by page. The next page begins when all updates and questions of the last one are answered. If one has failed, the
+ * same page is repeated after a pause.
  */
 final class Pass implements PendingUpdate.Watcher, EntryRequests.Asker {
     private static final int MAX_PAGE = 128;
@@ -37,13 +41,13 @@ final class Pass implements PendingUpdate.Watcher, EntryRequests.Asker {
     /** A page of values ends early when it has this many entries, because an array gives a value many. */
     private static final int MAX_ENTRIES = 4 * MAX_PAGE;
 
-    /** It also ends when this much was read, or a slice of background work if that is less. */
+    /** It also ends when this much was read, or as much as the budget for background work allows at once. */
     private static final int MAX_PAGE_BYTES = 1 << 20;
 
     private static final int FIRST_RETRY_MILLIS = 1_000;
     private static final int MAX_RETRY_MILLIS = 4_000;
 
-    /** Each owner of an entry reads and writes it, outside its own budget. */
+    /** The charge to this node's budget for an update. It includes the work of the entry's owners, who charge none. */
     private static final int ENTRY_COST_BYTES = 3 * BackgroundBudget.KEY_COST_BYTES;
 
     sealed interface Step {}
@@ -57,7 +61,7 @@ final class Pass implements PendingUpdate.Watcher, EntryRequests.Asker {
     /** Removes the entries and marks in the range that belong to dropped indexes. */
     record Removal(KeyRange range) implements Step {}
 
-    /** Stores the {@linkplain PassMarks mark} that says that the steps before are done. */
+    /** Stores a <em>mark</em>, a hidden key that records when a pass has finished this partition for one index. */
     record Mark(Key mark) implements Step {}
 
     final int partition;

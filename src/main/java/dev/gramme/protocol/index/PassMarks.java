@@ -6,9 +6,11 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
 
 /**
- * Names the marks by which a {@link Pass} records that it has scanned a partition for an index, and when. A mark is
- * stored and replicated like an index entry, and must lie in the partition that it is about. So its key is the first of
- * "0", "1", "2", ... that hashes into that partition. Its sort key is the name of the index's bucket.
+ * Names the <em>marks</em>: hidden keys that record when a background scan ({@link Pass}) last built or checked a
+ * secondary index for one partition. An index is complete once all partitions have a mark. A mark is stored and
+ * replicated like an entry of the index, and must lie in the partition that it is about. So its key is the first of
+ * "0", "1", "2", ... that hashes into that partition. Its sort key is the name of the hidden bucket that holds the
+ * index's entries.
  */
 public final class PassMarks {
     private static final String BUCKET = Entries.HIDDEN;
@@ -16,7 +18,7 @@ public final class PassMarks {
     /** By partition. */
     private final Bytes[] names;
 
-    /** @param partitions Q */
+    /** @param partitions the number of partitions in the ring */
     public PassMarks(int partitions) {
         names = new Bytes[partitions];
         for (int number = 0, found = 0; found < partitions; number++) {

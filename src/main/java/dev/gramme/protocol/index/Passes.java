@@ -29,12 +29,14 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Schedules the background scans ({@linkplain Pass passes}) that build, check and remove indexes in one loop. A
- * partition needs a pass if an index is new or dropped, if its last pass was a day ago, if an operator asks for a
- * repair, or if it was copied in bulk.
+ * Schedules the background scans ({@linkplain Pass passes}) that build, check and remove secondary indexes, for the
+ * partitions of one of the node's event loops. An index is a hidden bucket of <em>entries</em>, each of which points to
+ * one value. Writes normally keep the entries up to date, but failures may leave wrong ones. A partition needs a pass
+ * if an index is new or dropped, if its last pass was a day ago, if an operator asks for a repair, or if its values
+ * were copied here in bulk, which updates no index.
  *
- * <p>The scheduler checks one partition after the other, if this node is its first owner that is up. It does so
- * whenever the buckets or the members change, and at least every hour.
+ * <p>The scheduler checks one partition after the other, if this node is the first of its replicas (owners) that is up.
+ * It does so whenever the buckets or the members change, and at least every hour.
  */
 final class Passes {
     static final long CHECK_AFTER_MILLIS = 24 * 3_600_000L;
@@ -44,7 +46,7 @@ final class Passes {
 
     private static final int MAX_PAUSE_MILLIS = 3_600_000;
 
-    /** The time until the next check if a partition was incomplete or could not be read. */
+    /** The time until the next check if a partition still lacked data or could not be read. */
     private static final int RETRY_MILLIS = 2_000;
 
     /** A pass mostly waits for other nodes, so several take turns. */
@@ -79,7 +81,10 @@ final class Passes {
     /** The next partition to check; beyond the last one between two checks. */
     private int next = Integer.MAX_VALUE;
 
-    /** @param partitions Q */
+    /**
+     * @param loop the number of this loop, which has every {@code loops}-th partition from that number on
+     * @param partitions the number of partitions in the ring
+     */
     Passes(
             NodeId self,
             int loop,

@@ -20,11 +20,13 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The in-memory queue of the updates that one consumer of the {@link Outbox} has yet to deliver, at least once. An
- * update passes through it as follows:
+ * The in-memory queue of the updates that one consumer of the {@link Outbox} has yet to deliver to other nodes, at
+ * least once. The outbox is a list on disk of the work that writes have caused, and the consumers of this queue are
+ * indexes and change streams. An <em>update</em> says that an <em>entry</em>, for instance that of an index, must get a
+ * certain timestamped {@link EntryState}. It passes through the queue as follows:
  *
  * <ul>
- *   <li>The consumer adds it through {@link Additions}, mostly to the log record of the state that causes it.
+ *   <li>The consumer adds it through {@link Additions}, mostly to the commit log record of the write that causes it.
  *   <li>Once that record is durable, {@link #next} hands it out.
  *   <li>The consumer reports the result: {@link #settled}, {@link #repeat}, {@link #release} or {@link #putOff}.
  *   <li>{@link #dropDelivered} removes a settled update from the disk.
@@ -104,7 +106,7 @@ public final class DeliveryQueue implements ScanTarget {
             added.put(update, latest);
         }
 
-        /** Returns the updates for the log record with this token. */
+        /** Returns the updates for the caller to add to a log record, whose write {@code token} identifies. */
         public List<Mutation> joinRecord(long token, Effects out) {
             if (!mutations.isEmpty()) {
                 out.await(token, this);
@@ -145,7 +147,7 @@ public final class DeliveryQueue implements ScanTarget {
             VersionSet state = store.read(id.partition(), id.entry());
             return state == null ? null : EntryState.of(state);
         } catch (UnreadableException e) {
-            // If the new update is too early, the entry's owners contradict it.
+            // If the new update's time is too early as a result, the entry's replicas say so, and it is dated anew.
             return null;
         }
     }
@@ -263,7 +265,7 @@ public final class DeliveryQueue implements ScanTarget {
         keyBytes -= update.id.entry().sizeBytes();
     }
 
-    /** Has all updates on the disk tried again. Must be called with each new view and each change of the buckets. */
+    /** Retries all updates on the disk. Must be called with each new view and each change of the buckets. */
     public void clusterChanged() {
         scans.resetBackoff();
         scans.request();

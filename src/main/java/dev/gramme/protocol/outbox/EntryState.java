@@ -9,17 +9,21 @@ import dev.gramme.model.version.VersionSet;
 import java.util.List;
 
 /**
- * The state of an index entry: present or absent, as of some time. It is a last-write-wins register. As a {@link
- * VersionSet} it is a single version whose counter is the time, so the ordinary merge of replicas keeps the later of
- * two states. The outbox entries of change streams use only the time.
+ * The state of an index entry, the hidden key by which a secondary index finds one value: present or absent, as of some
+ * time. It is a last-write-wins register. To be stored and replicated like any key, it is encoded as a
+ * {@link VersionSet} with a single version. All such versions have the same writer ({@code ACTOR}) in their vector
+ * clocks, and a counter that follows the time, so the ordinary merge of replicas keeps the later of two states.
+ *
+ * <p>Change streams queue their pending work in the same form, and use only the time.
  *
  * @param time hybrid logical time, at least 1
- * @param expiresMillis when the value expires; 0 for never, and for an absent entry
+ * @param expiresMillis when the indexed value expires; 0 for never, and for an absent entry
  */
 public record EntryState(long time, boolean isPresent, long expiresMillis) {
     /**
-     * An absence that loses to every other state. It is sent for an entry that seems to be wrong. The entry's owners
-     * contradict it, which makes the sender check the value with a majority before anything changes.
+     * An absence that loses to every other state. It is sent for an entry that seems to be wrong. The entry's replicas
+     * answer that they hold a later state, which makes the sender read the indexed value from a majority before
+     * anything changes.
      */
     public static final EntryState DOUBTED = absent(1);
 

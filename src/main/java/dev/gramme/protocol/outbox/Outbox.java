@@ -14,10 +14,14 @@ import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /**
- * The transactional outbox of one loop. Before a log record is written, the data plane lets it {@linkplain #extend
- * extend} the record with the follow-up work that its states cause, such as updating an index. So a crash keeps both or
- * neither. The {@linkplain OutboxConsumer consumers} say which entries a state needs, and do the work. The outbox also
- * scans the disk for the entries that they do not have in memory. Not thread-safe.
+ * The transactional outbox: a list on disk of the follow-up work that writes cause, such as updating an index. Before a
+ * record is appended to the commit log, this class {@linkplain #extend extends} it with <em>entries</em> for the work
+ * that its new key states cause. So a crash keeps both or neither. The {@linkplain OutboxConsumer consumers} say which
+ * entries a state needs, and do the work. The outbox also scans the disk for the entries that they do not have in
+ * memory.
+ *
+ * <p>Each of a node's event loops has an outbox for its own partitions. A loop handles one <em>event</em>, such as a
+ * message or a timer tick, at a time, and stores that event's writes when it ends. Not thread-safe.
  */
 public final class Outbox {
     private final BiFunction<Integer, Key, VersionSet> states;
@@ -29,7 +33,8 @@ public final class Outbox {
 
     /**
      * @param states reads this node's state of a key in a partition, and may throw {@link UnreadableException}
-     * @param partitions Q
+     * @param loop the number of this event loop, among the node's {@code loops}
+     * @param partitions the number of partitions in the ring
      */
     public Outbox(OutboxStore store, BiFunction<Integer, Key, VersionSet> states, int loop, int loops, int partitions) {
         this.states = states;
@@ -51,6 +56,8 @@ public final class Outbox {
     /**
      * Returns a log record with the entries that its states cause; the same list if they cause none. Must be called for
      * each record of an event in turn, at the event's end, and then {@link #eventEnded}.
+     *
+     * @param token identifies the write of the record, so that consumers can wait until it is durable
      */
     public List<Mutation> extend(long token, List<Mutation> record, EventContext event) {
         List<Mutation> entries = new ArrayList<>();
@@ -82,7 +89,8 @@ public final class Outbox {
         try {
             return before != null ? before : states.apply(set.partition(), set.key());
         } catch (UnreadableException e) {
-            // It was read a moment ago. The next pass of an index finds the entries that are left over.
+            // This is rare, as the state was read a moment ago. An index may keep stale entries as a result, until its
+            // daily check finds them.
             return VersionSet.EMPTY;
         }
     }

@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * A feature that keeps follow-up work in the {@link Outbox}: indexes, change streams, or the sweep for abandoned locks.
+ * A feature that has follow-up work after a write: indexes, change streams, or the search for abandoned locks. It
+ * records that work as <em>entries</em> in the {@link Outbox}, a list on disk. The entries go into the same record of
+ * the commit log as the key's new state, so a crash keeps both or neither.
  */
 public interface OutboxConsumer {
     /** Whether the state may cause entries. This is asked for every write, so it must be cheap. */
@@ -18,9 +20,10 @@ public interface OutboxConsumer {
      * Returns the changes of the outbox that belong in the same log record as a state.
      *
      * @param before reads the state that it replaces
-     * @param token of the log record
+     * @param token identifies the write of that log record, so that the consumer can wait until it is durable
      */
     List<Mutation> entriesFor(Mutation.SetState set, Supplier<VersionSet> before, long token, EventContext event);
 
+    /** Returns the receiver of this consumer's entries when they are read back from disk, as after a restart. */
     ScanTarget scanTarget();
 }

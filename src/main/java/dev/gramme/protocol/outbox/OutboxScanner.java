@@ -9,9 +9,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the {@link Outbox} of one loop from the disk, to find the entries that a consumer does not have in memory:
- * after a start, an overflow or a failed delivery. Each consumer has a cursor of its own, which advances by one page in
- * a tick.
+ * Scans the {@link Outbox}, the list on disk of the follow-up work that writes have caused, such as index updates. It
+ * finds the entries that a consumer of that work does not have in memory: after a start, an overflow or a failed
+ * delivery. Each of a node's event loops has a scanner for its own partitions. Each consumer has a cursor of its own,
+ * which advances by one page in a tick.
  */
 final class OutboxScanner {
     static final int PAGE = 128;
@@ -25,7 +26,10 @@ final class OutboxScanner {
     private final int partitions;
     private final List<Cursor> cursors = new ArrayList<>();
 
-    /** @param partitions Q */
+    /**
+     * @param loop the number of this event loop, among the node's {@code loops}
+     * @param partitions the number of partitions in the ring
+     */
     OutboxScanner(OutboxStore store, int loop, int loops, int partitions) {
         this.store = store;
         this.loop = loop;
@@ -33,7 +37,7 @@ final class OutboxScanner {
         this.partitions = partitions;
     }
 
-    /** @param budget null for scans that are never throttled */
+    /** @param budget limits background work in favour of clients; null for scans that are never throttled */
     void add(ScanTarget target, @Nullable BackgroundBudget budget) {
         cursors.add(new Cursor(target, budget));
     }

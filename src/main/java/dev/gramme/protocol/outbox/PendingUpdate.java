@@ -5,12 +5,16 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The delivery progress of one outbox entry in a {@link DeliveryQueue}. The entry may get newer states while an older
- * one is being sent, so it tracks the latest state, the next one to send, and the last one that was delivered. The disk
- * has the entry too, unless it is not durable yet.
+ * One piece of work that a write has caused and that must still reach other nodes: an index entry to update, or a
+ * changed key to report to a change stream. It is stored in the outbox on disk, and this object tracks its progress in
+ * a {@link DeliveryQueue}. The entry may get newer states while an older one is being sent, so it tracks the latest
+ * state, the next one to send, and the last one that was delivered.
  */
 public final class PendingUpdate {
-    /** @param partition of the value */
+    /**
+     * @param partition of the value whose write has caused the update
+     * @param entry the key of the index entry, or of the report to a stream
+     */
     public record Id(int partition, Key entry) {}
 
     /** Hears how the next attempt to deliver it ends. */

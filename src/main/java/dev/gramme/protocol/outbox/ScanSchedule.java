@@ -2,7 +2,11 @@ package dev.gramme.protocol.outbox;
 
 import dev.gramme.protocol.core.Backoff;
 
-/** Decides when the outbox is scanned for one consumer: on request, and less often while the scans achieve nothing. */
+/**
+ * Decides when the outbox, the list of unfinished work on disk, is scanned for the entries that one feature (such as
+ * indexes) does not have in memory. A scan begins only on request. Each one counts as a failure and lengthens the pause
+ * before the next, until {@link #resetBackoff} reports progress.
+ */
 public final class ScanSchedule {
     static final int FIRST_PAUSE_MILLIS = 1_000;
     public static final int MAX_PAUSE_MILLIS = 4_000;

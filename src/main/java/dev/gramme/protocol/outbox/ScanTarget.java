@@ -4,9 +4,12 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.protocol.core.EventContext;
 
 /**
- * The in-memory side of an outbox consumer, to which the {@link OutboxScanner} hands the entries that it finds on disk.
+ * The in-memory side of a feature that keeps unfinished work in the {@link Outbox} on disk, such as index updates.
+ * Memory holds only some of its entries, and none after a restart. The {@link OutboxScanner} reads the others from
+ * disk, and hands them to this interface.
  */
 public interface ScanTarget {
+    /** Returns the schedule that says when a scan should begin for this target. */
     ScanSchedule scans();
 
     /** The scan pauses while there is no room. */

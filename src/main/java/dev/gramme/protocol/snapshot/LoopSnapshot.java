@@ -19,13 +19,18 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One data loop's part of the snapshot for a consistent backup. It follows the backup's {@linkplain SnapshotStep
- * steps}. From the <em>cut</em> on, it saves each strong key's state before its first change (copy on write), and
- * {@linkplain #atCut replaces} the states in the backup's pages by the saved ones.
+ * A snapshot of the strong keys, for a backup that must contain each transaction whole or not at all. Each of a node's
+ * event loops takes one for its own partitions, at a moment of its own, the <em>cut</em>. From then on, it saves each
+ * strong key's state before its first change (copy on write), and {@linkplain #atCut replaces} the states in the pages
+ * that the backup reads by the saved ones.
  *
- * <p>It gives up if anything could make the snapshot inconsistent, such as a transaction that commits around the cut,
- * or a ring change. The backup learns the reason with its next step. A loop has at most one snapshot at a time. Not
- * thread-safe.
+ * <p>The cuts of all loops fit together if no transaction was writing its keys between the first and the last. A
+ * transaction does that while its <em>record</em>, the hidden key with its state, is <em>decided</em>. So the backup
+ * leads all loops through the {@linkplain SnapshotStep steps} {@code WATCH}, {@code CUT} and {@code CONFIRM}, and a
+ * loop must hold no decided record from the first of these to the last. The {@link Sweep} knows those that it holds.
+ *
+ * <p>A loop gives up if it sees such a record, or if the ring changes or data is lost. The backup learns the reason
+ * with its next step. A loop has at most one snapshot at a time. Not thread-safe.
  */
 public final class LoopSnapshot {
     /** The snapshot of a backup that sends no step for so long is given up. */
@@ -56,7 +61,9 @@ public final class LoopSnapshot {
     /** Why there is no snapshot; empty while there is one. */
     private String failure = "it has no snapshot";
 
+    /** The version of this node's view of the ring when the snapshot began. */
     private long epoch;
+    /** The result of {@link #generations(Topology)} when the snapshot began. */
     private long generations;
     private long maxBytes;
     private long leaseEndNanos;
@@ -150,8 +157,8 @@ public final class LoopSnapshot {
     }
 
     /**
-     * Must see each log record before the store does. It saves the old states of strong keys, which are those with a
-     * register.
+     * Must see each entry of the commit log before the store does. It saves the old states of strong keys, which are
+     * those with a register (Paxos's data).
      */
     public void beforeWrite(List<Mutation> record) {
         for (int i = 0; state != State.NONE && i < record.size(); i++) {
@@ -165,7 +172,7 @@ public final class LoopSnapshot {
                     && purge.keys().stream()
                             .map(KeyDigest::key)
                             .anyMatch(key -> !Entries.isHidden(key.bucket()) && saved.hadValue(key))) {
-                // A page is made from the keys that the store still has.
+                // A page is made from the keys that the store still has, so the backup would miss the saved value.
                 giveUp("a key was deleted and purged during the backup");
             }
         }

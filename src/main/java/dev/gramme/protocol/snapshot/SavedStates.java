@@ -16,14 +16,15 @@ import java.util.function.Supplier;
 
 /**
  * The states that strong keys had at the moment of a snapshot (its <em>cut</em>), for those keys that have changed
- * since. {@link LoopSnapshot} fills it, and uses it to take the pages of a backup back to that moment.
+ * since. {@link LoopSnapshot} fills it, and uses it to take the pages of a backup back to that moment. A <em>page</em>
+ * is a batch of keys with their current states (its {@code records}), which the backup reads from this node.
  */
 final class SavedStates {
     /** The heap that a key and a decoded state take besides their bytes. */
     private static final int ENTRY_BYTES = 512;
 
     private static final int MAX_PAGE_BYTES = 1 << 20;
-    /** Stands for a key that did not exist. A restore ignores it. */
+    /** The state of a strong key that was never written. It serves as a placeholder, which a restore ignores. */
     private static final VersionSet NEVER_WRITTEN = Register.promising(VersionSet.EMPTY, Ballot.NONE);
 
     /** Used only for lookups. */
@@ -64,7 +65,8 @@ final class SavedStates {
             }
         }
         if (records.isEmpty() && !page.complete()) {
-            // The next page begins after the last key of this one.
+            // No key of this page existed at the cut. But the backup asks for the next page by the last key of this
+            // one, so keep that key with a placeholder.
             records.add(
                     new Message.KeyState(page.records().getLast().key(), StateDigest.of(NEVER_WRITTEN), NEVER_WRITTEN));
         }

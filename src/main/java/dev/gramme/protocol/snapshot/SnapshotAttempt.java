@@ -12,10 +12,15 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * The backup's side of a snapshot: one attempt to lead all members through the {@linkplain SnapshotStep steps}, as the
- * package documentation describes. The backup calls {@link #take}, reads the data if that succeeds, and finally calls
- * {@link #verify}. A member that fails a step drops out, and the attempt succeeds if a majority of each partition's
- * owners is left.
+ * One attempt of a backup to take a snapshot of the strong keys that contains each transaction whole or not at all. It
+ * leads all members through the {@linkplain SnapshotStep steps}, each of which ends everywhere before the next begins.
+ * {@code HOLD} pauses new transactions. With {@code CUT}, each member fixes its snapshot, at a slightly different
+ * moment. With {@code WATCH} before and {@code CONFIRM} after that, it checks that no transaction was committing
+ * meanwhile. {@code KEEP} ends the pause, and asks whether the snapshot is still valid.
+ *
+ * <p>A member that fails a step drops out. The attempt succeeds if a majority of each partition's replicas
+ * (<em>owners</em>) is left, because one of those would have seen any commit. The backup calls {@link #take}, reads the
+ * data if that succeeds, and finally calls {@link #verify}.
  */
 public final class SnapshotAttempt {
     /** The longest pause of transactions. Their default timeout leaves them enough time after it. */
@@ -93,6 +98,7 @@ public final class SnapshotAttempt {
         return Collections.unmodifiableSet(participants);
     }
 
+    /** Strong keys are those whose state has a register, which is Paxos's data. */
     public static List<Message.KeyState> withoutStrongKeys(List<Message.KeyState> records) {
         return records.stream()
                 .filter(record -> record.state().register() == null)

@@ -3,11 +3,13 @@ package dev.gramme.protocol.snapshot;
 import java.util.List;
 
 /**
- * The answer of a loop, or of a whole member, to a {@link SnapshotStep} of a backup.
+ * The answer to one {@link SnapshotStep} by which a consistent backup takes a snapshot of the strong keys. Each of a
+ * node's event loops answers for its own partitions, and {@link #ofMember} combines those answers into the node's.
+ * Successful replies differ only if they were given under different rings, which makes the snapshot invalid.
  *
- * @param obstacle empty if the step has succeeded
- * @param ringVersion of its settled ring
- * @param majority of a partition's owners in that ring
+ * @param obstacle why the step has failed; empty if it has succeeded
+ * @param ringVersion of the ring that is in force at the answering node
+ * @param majority how many replicas of a partition are a majority in that ring
  */
 public record SnapshotReply(String obstacle, long ringVersion, int majority) {
     static final String BUSY = "transactions were still committing";
@@ -17,7 +19,12 @@ public record SnapshotReply(String obstacle, long ringVersion, int majority) {
         return new SnapshotReply(obstacle, 0, 0);
     }
 
-    /** @param isCoordinating whether the member runs a transaction that writes */
+    /**
+     * Returns the first failure among the loops' replies, or else the reply that they share.
+     *
+     * @param isCoordinating whether the member runs a transaction that writes. That fails the step {@code HOLD}, which
+     *     asks whether all such transactions have ended
+     */
     public static SnapshotReply ofMember(SnapshotStep step, boolean isCoordinating, List<SnapshotReply> loops) {
         for (SnapshotReply loop : loops) {
             if (!loop.isOk()) {

@@ -3,7 +3,12 @@ package dev.gramme.protocol.snapshot;
 import dev.gramme.protocol.transaction.Transactions;
 import java.util.Locale;
 
-/** The requests of a backup for a snapshot, in their order. Repeating one does no harm. */
+/**
+ * The requests by which a backup takes a snapshot of the strong keys on all members, in their order. The snapshot must
+ * contain each transaction whole or not at all, but each member fixes it at a slightly different moment. So the backup
+ * pauses transactions, and has the members check that none has committed around those moments. Repeating a step does no
+ * harm.
+ */
 public enum SnapshotStep {
     /** Holds back new transactions that write, and tells whether the earlier ones have ended. */
     HOLD,
@@ -13,7 +18,10 @@ public enum SnapshotStep {
     CUT,
     /** Tells that no commit was seen since {@link #WATCH}, and stops watching. */
     CONFIRM,
-    /** Lets transactions run again, renews the snapshot's lease, and tells whether it is still whole. */
+    /**
+     * Lets transactions run again, and tells whether the snapshot is still valid. The backup repeats this while it
+     * reads, because a member discards a snapshot that it hears nothing of.
+     */
     KEEP,
     /** Discards the snapshot. */
     END;

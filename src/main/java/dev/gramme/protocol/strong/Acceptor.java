@@ -31,12 +31,20 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Votes on the keys of strong buckets that this node owns, for other proposers and for its own. It is the acceptor of
- * CASPaxos (Rystsov 2018), whose rules are those of "Paxos Made Simple" (Lamport 2001). It keeps nothing in memory: the
- * promised and the accepted ballot are part of the key's stored state ({@link Register}).
+ * Casts this node's votes on the strong keys of which it is a replica (an <em>owner</em>). It is the acceptor of
+ * CASPaxos (Rystsov 2018), whose rules are those of "Paxos Made Simple" (Lamport 2001). A <em>proposer</em>, which is
+ * this or another owner, numbers its attempt to change a key with a <em>ballot</em>, and sends these requests:
  *
- * <p>Besides Paxos's Prepare and Accept, it answers a {@link VoteRequest.Look}, which only reads the state. It abstains
- * if its vote can't be trusted, as after the loss of a disk. The package documentation explains these additions.
+ * <ul>
+ *   <li>A Prepare asks for the key's state, and for the promise to refuse all lower ballots.
+ *   <li>An Accept asks to store a new state, which is granted unless a higher ballot was promised. An AcceptDelta does
+ *       the same, but carries only the difference from an earlier state, its <em>base</em>.
+ *   <li>A Look, which is no part of Paxos, only reads the state or compares it with a digest.
+ * </ul>
+ *
+ * <p>The acceptor keeps nothing in memory: the promised and the accepted ballot are part of the key's stored state
+ * ({@link Register}). It abstains if its vote can't be trusted, as when its partition is <em>incomplete</em>: still
+ * being copied from other owners, for instance after the loss of a disk.
  */
 public final class Acceptor {
     /**
@@ -86,8 +94,8 @@ public final class Acceptor {
     }
 
     /**
-     * This node's identity in ballots and dots. It changes whenever this node may have forgotten one of its ballots, so
-     * that it never uses one twice.
+     * This node's identity in ballots, and in the ids of versions (<em>dots</em>). It changes whenever this node may
+     * have forgotten one of its ballots, so that it never uses one twice.
      */
     public long actor() {
         return dots.actor();
@@ -178,7 +186,11 @@ public final class Acceptor {
                 && cluster.purgeFences().minimumMergeFence(partition) != PurgeFences.HIGHEST;
     }
 
-    /** Whether the proposer has yet to hear of the bucket's change stream, which would then miss its changes. */
+    /**
+     * Whether the proposer has yet to hear of the bucket's <em>history</em>, a change stream that must have every
+     * change. The proposer records changes for it in the state, along with the stream's id, and later streams have
+     * higher ids. Accepting a state with a lower id would leave a gap in the stream.
+     */
     private static boolean lacksHistory(VoteRequest request, VersionSet after, ClusterState cluster) {
         return (request instanceof VoteRequest.Accept || request instanceof VoteRequest.AcceptDelta)
                 && cluster.buckets().hasAny(Catalogue.Kind.STREAMED)
@@ -188,8 +200,8 @@ public final class Acceptor {
 
     /**
      * Returns the lowest ballot that this node takes part in. A purge of tombstones drops their keys' promises too, so
-     * all ballots from before the last purge are refused. The time of that purge is part of its token, the
-     * <em>fence</em>.
+     * all ballots from before the last purge are refused. Each purge is identified by a number, its <em>fence</em>,
+     * which includes its time.
      */
     private static Ballot floor(int partition, ClusterState cluster) {
         long purgedMillis = FenceTimestamps.millisOf(cluster.purgeFences().minimumMergeFence(partition));

@@ -16,10 +16,12 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Helps owners catch up that could not apply an Accept. The Accept of a large state carries only a delta, and an owner
- * that does not hold the state before it (the <em>base</em>) says so. While the poll is open, the {@link Round} sends
- * it the whole state. If a majority has decided by then, this class does. Otherwise an owner that has missed one Accept
- * would miss all later deltas too.
+ * Sends the whole state of a strong key to a replica (an <em>owner</em>) that has fallen behind. The node that carries
+ * out a write asks the other owners to store the result with an <em>Accept</em>, the second message of Paxos, which is
+ * numbered by a rising <em>ballot</em>. For a large state, the Accept carries only a delta, and an owner that does not
+ * hold the state before it says so. While the write still waits for a majority, its {@link Round} sends that owner the
+ * whole state. Afterwards, this class does. Otherwise an owner that has missed one Accept would miss all later deltas
+ * too.
  *
  * <p>One state at a time is in flight for a key and an owner.
  */
@@ -56,7 +58,7 @@ final class LaggingOwners {
             return;
         }
         long ring = event.cluster().view().topology().latest().version();
-        // A Look with the digest 0 only reads this node's state.
+        // Read this node's own state. A Look changes nothing, and returns the state if it names no digest (0).
         VersionSet own = acceptor.vote(context.self(), new VoteRequest.Look(0, key, ring, 0), event)
                 .vote()
                 .state();

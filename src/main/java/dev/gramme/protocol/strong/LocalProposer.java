@@ -28,16 +28,20 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entry point for requests on the strong keys of one loop. The coordinator hands it the commands for which this
- * node is the proposer, and it runs at most one {@link Round} of consensus for each key at a time. Commands that arrive
- * during a round share the next one. Reads first try to do without a round ({@link StrongRead}).
+ * The entry point for requests on strong keys, for the partitions of one of the node's event loops. The replicas
+ * (<em>owners</em>) of such a key agree on each change by Paxos. One of them, normally the first that is up, acts as
+ * the <em>proposer</em>: it applies the commands, and asks the others to accept the result, in a {@link Round}.
+ *
+ * <p>This class takes the commands for which this node is the proposer, and runs at most one round for each key at a
+ * time. Commands that arrive during a round share the next one. Reads first try to do without a round
+ * ({@link StrongRead}). Every command comes as a {@link PutRequest}, even a read.
  *
  * <p>A command that can't proceed is <em>parked</em> here. That happens when:
  *
  * <ul>
  *   <li>a transaction has locked its key, so that it must wait for the <em>release</em> of the lock;
  *   <li>its key holds too many changes that the bucket's change stream has not published yet, so that it must wait
- *       until the publisher drops (<em>trims</em>) them;
+ *       until the node that publishes them removes (<em>trims</em>) them from the key;
  *   <li>the rounds of other keys use up the {@link RoundMemory}.
  * </ul>
  *
@@ -62,7 +66,10 @@ public final class LocalProposer implements Proposer {
      */
     private final Map<Key, List<StrongWrite>> parked = new HashMap<>();
 
-    /** @param acceptor of the same loop: a proposer always votes itself before it asks others */
+    /**
+     * @param acceptor casts this node's own votes, which a proposer always gets before it asks others
+     * @param loop the number of this event loop, among the node's {@code loops}
+     */
     public LocalProposer(Acceptor acceptor, int loop, int loops) {
         this.pacedWrites = new PacedWrites(this, loop, loops);
         this.acceptor = acceptor;
@@ -94,6 +101,11 @@ public final class LocalProposer implements Proposer {
         return !rounds.containsKey(read.key()) && StrongRead.look(read, this, event, context);
     }
 
+    /**
+     * Takes a command. Returns null if it was admitted and will be answered, and otherwise the refusal.
+     *
+     * @param mayHaveActed whether another proposer may have applied the command already
+     */
     @Override
     public PutOutcome.@Nullable Failed propose(
             PutRequest request, boolean mayHaveActed, EventContext event, CoordinatorContext context) {

@@ -9,8 +9,10 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The value of a key, as a transaction receives it in the answer to its lock request. A large value is left out unless
- * it was asked for, so that the transaction can check its limits and reserve memory before any such value travels.
+ * The value of a strong key, as a transaction receives it in the answer to its request to lock that key. A large value
+ * is left out unless it was asked for, and only its size is sent. So the transaction can check its limits and reserve
+ * memory before it reads the value. The answer has room for one {@link Content}, whose bytes are the encoded version,
+ * and whose metadata has the size of a value that is left out.
  *
  * @param version with an empty value if that is left out
  * @param sizeBytes of the stored value; 0 if an older node has left it out, as those do with small values too

@@ -14,8 +14,12 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The owners that decide about a key of a strong bucket: more than half of them, and while the ring changes more than
- * half of the old and of the new ones. Fallbacks never count.
+ * The quorum rule for the keys of one partition in a strong bucket: which votes are enough to decide a read or a write.
+ * It takes more than half of the partition's owners, the nodes that the ring assigns to it. Unlike in a sloppy quorum,
+ * nodes that stand in for them never count.
+ *
+ * <p>While nodes join or leave, there are two rings: the old, <em>settled</em> one and the proposed one. A decision
+ * then needs more than half of the owners in each.
  *
  * @param quorums the owners in the settled ring, followed by those in the proposed ring if they differ
  */
@@ -28,7 +32,7 @@ record Majority(Topology topology, int partition, List<List<NodeId>> quorums) {
         return topology.owners(partition);
     }
 
-    /** The ring that requests name. */
+    /** The version of the newest ring. Requests carry it, and an owner that knows a newer one refuses them. */
     long ring() {
         return topology.latest().version();
     }
@@ -58,10 +62,10 @@ record Majority(Topology topology, int partition, List<List<NodeId>> quorums) {
     }
 
     /**
-     * Whether a vote counts towards the majority. It must be granted, and normally come from a complete replica. A new
-     * owner's vote counts before it has received the partition, because the majority of the old owners makes up for
-     * what it lacks. That ends at the phase {@code READY}, from which other nodes may finish the ring change and ask
-     * the new owners alone.
+     * Whether a vote counts towards the majority. It must be granted, and normally come from a replica that has all its
+     * data (status {@code OK}). A new owner's vote counts before it has received the partition, because the majority of
+     * the old owners makes up for what it lacks. That ends at {@code READY}, the last phase of a ring change, because
+     * other nodes may then finish the change and ask the new owners alone.
      */
     boolean counts(NodeId owner, Vote vote) {
         return vote.isGranted()

@@ -10,8 +10,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the outcomes of commands on a strong key. Every command that succeeds is answered with a {@link
- * PutOutcome.Written}, even a read or a lock. The data that it returns travels as the content that the outcome shows.
+ * Builds the outcomes of commands on a strong key. Every command that succeeds is answered with a
+ * {@link PutOutcome.Written}, even a read or a lock. The data that a command returns is in the outcome's optional
+ * content, which it is said to <em>show</em>.
  *
  * @param proposer the node that answers
  * @param votes the number of owners that the outcome reports as having acknowledged
@@ -35,7 +36,8 @@ record Outcomes(NodeId proposer, int votes) {
     }
 
     /**
-     * Returns an outcome that shows the result of a command in place of a version.
+     * Returns an outcome that shows the result of a command, such as the old item of a DynamoDB write, in place of the
+     * key's value. It stands for no version, so its dot (version id) is the placeholder {@code OUTDATED}.
      *
      * @param result null if it is not known
      * @param time hybrid logical time of the key's version

@@ -20,8 +20,10 @@ import java.util.Map;
 import java.util.Queue;
 
 /**
- * Throttles the writes of one loop to buckets whose change streams have fallen behind. It applies to
- * <em>histories</em>, the streams that must publish every single change.
+ * Throttles the writes to strong buckets whose change streams have fallen behind. It applies to <em>histories</em>, the
+ * streams that must publish every single change. A stream is split by partition into <em>shards</em>, and for each
+ * shard one node, its <em>publisher</em>, appends the changes in batches (<em>pages</em>). Each of a node's event loops
+ * has an instance, for the partitions whose writes it carries out (<em>proposes</em>).
  *
  * <p>The publisher of a shard that is behind sends a {@link ShardMessage.Pace} after each page, with the number of
  * changes that it has published. That fills a token bucket ({@code Gate}) with one permit for every two changes, and
@@ -73,8 +75,9 @@ final class PacedWrites {
     }
 
     /**
-     * Returns the fraction of the shard's partitions for which this loop proposes, counting at least one. Every
-     * proposing loop gets the same message, so each takes only this share of the permits.
+     * Returns the fraction of the shard's partitions for which this loop proposes, counting at least one. A loop has
+     * every {@code loops}-th partition, and a shard every {@code shards}-th. Every proposing loop gets the same
+     * message, so each takes only this share of the permits.
      */
     private double shareOf(Shard shard, int shards, ClusterView view, NodeId self) {
         int partitions = view.ring().partitions();
@@ -121,7 +124,7 @@ final class PacedWrites {
         write.answer(UnsentChanges.BEHIND, event);
     }
 
-    /** The writes that wait for one shard. It is an operation only for its timer. */
+    /** The writes that wait for one shard. It extends {@link Operation} only to get a timer. */
     private final class Gate extends Operation {
         private static final int NO_PARTITION = -1;
 

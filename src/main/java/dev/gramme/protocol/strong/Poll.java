@@ -25,9 +25,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request of a proposer to the owners of a strong key, a Prepare or an Accept, and the tally of their votes. It is
- * <em>won</em> when a {@link Majority} has granted it, and <em>lost</em> when too few owners are left that could. The
- * {@link Round} decides what follows.
+ * One Paxos request to the replicas (<em>owners</em>) of a strong key, and the tally of their votes. This node, the
+ * <em>proposer</em>, either asks them for their states and a promise to refuse lower ballots (a Prepare), or asks them
+ * to store a new state (an Accept). The <em>ballot</em> is the number that orders the requests of competing proposers.
+ * The poll is <em>won</em> when a {@link Majority} has granted it, and <em>lost</em> when too few owners are left that
+ * could. The {@link Round} that has created it decides what follows.
  *
  * <p>An Accept may travel as a delta from an earlier state, its <em>base</em>. An owner that does not hold the base
  * gets the whole state afterwards.
@@ -171,8 +173,9 @@ final class Poll {
     }
 
     /**
-     * Whether a majority that includes the proposer has granted the request. With its own vote in every majority, an
-     * owner that loses its disk can recover its votes from the others: see "Lost disks" in the package documentation.
+     * Whether a majority that includes the proposer has granted the request. So whatever is decided is on the
+     * proposer's disk too, and another owner that loses its disk gets the votes that counted back by copying from all
+     * others.
      */
     boolean isWon() {
         return granted.contains(self) && majority.isReachedBy(granted::contains);

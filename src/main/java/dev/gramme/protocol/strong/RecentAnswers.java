@@ -12,9 +12,10 @@ import java.util.List;
  * old item that a DynamoDB delete has returned. It keeps the latest {@value #MAX_BYTES} bytes. Each request drops those
  * that are older than {@value RecentRequests#ALL_SECONDS} seconds.
  *
- * <p>They are stored in front of the {@link RecentRequests}, disguised as such: each row of 16 bytes has 12 bytes of
- * content, and zeros where a request has its time. So a proposer with an older version takes them for requests from
- * 1970 and drops them, but keeps all real requests.
+ * <p>The key also stores its {@link RecentRequests}, in rows of 16 bytes: the hash of an idempotency key (8), a time
+ * (4), and 4 further bytes. The answers are stored in front of those rows, and disguised as such. They are encoded one
+ * after the other, and cut into pieces of 12 bytes, each of which fills a row around a time of 0. So a node with an
+ * older version of Gramme takes them for requests from 1970 and drops them, but keeps all real requests.
  */
 final class RecentAnswers {
     static final int MAX_BYTES = 4_096;
@@ -25,6 +26,10 @@ final class RecentAnswers {
     /** A hash, a time and a length. */
     private static final int HEAD_BYTES = 14;
 
+    /**
+     * @param keyHash of the request's idempotency key
+     * @param seconds when the request was carried out, since the epoch
+     */
     private record Answer(long keyHash, int seconds, Bytes bytes) {}
 
     /** The oldest comes first. */

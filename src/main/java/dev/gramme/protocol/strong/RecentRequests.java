@@ -18,16 +18,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The requests that a strong key has carried out or refused lately, by their idempotency keys. They are part of the
- * state on which the owners agree, so a retry has no second effect, whichever proposer it reaches.
+ * state on which the key's replicas agree, so a retry has no second effect, whichever replica carries it out.
  *
  * <p>A key remembers every request for {@value #ALL_SECONDS} seconds, and its last {@value #LASTING} for a day. It
  * takes no further requests rather than forget one early.
  *
  * <p>Each entry has 16 bytes: the hash of the idempotency key (8), the time in seconds since the epoch (4), a digest of
- * the request (3), and its result (1). The oldest entry comes first, after the {@link RecentAnswers}.
+ * the request (3), and its result (1). The oldest entry comes first. In front of all entries are the
+ * {@link RecentAnswers}, the data that some of the requests have returned.
  *
  * <p>One entry stands for the last transaction that wrote the key, and has the time of that version in place of a hash.
- * No request matches it, so older versions of Gramme keep it without understanding it.
+ * A restore needs it to tell which of two states is the later one. No request matches it, so older versions of Gramme
+ * keep it without understanding it.
  */
 final class RecentRequests {
     static final int ALL_SECONDS = 15;

@@ -23,6 +23,10 @@ final class RepeatedWrite {
     private final Version current;
     private final Outcomes outcomes;
 
+    /**
+     * @param earlier what the key remembers of the first attempt
+     * @param current the key's present version, which carries the idempotency key of the write that made it
+     */
     RepeatedWrite(PutCommand command, RecentRequests.Earlier earlier, Version current, Outcomes outcomes) {
         this.command = command;
         this.earlier = earlier;
@@ -54,8 +58,8 @@ final class RepeatedWrite {
             return outcomes.written(current, terms.isShown());
         }
         // The write's own version is not the current one. Either it was a renewal, which only extended the expiry of
-        // the version in its If-Match, or its version was replaced. Then it gets the dot OUTDATED, which no condition
-        // matches.
+        // the version in its If-Match, or its version was replaced. A replaced one is reported with the placeholder
+        // OUTDATED as its dot (its id and ETag), which no later condition matches.
         Terms.Tags match = terms.match();
         Dot dot = match != null && match.dots().contains(current.dot()) ? current.dot() : Decision.OUTDATED;
         long expires = earlier.answer().size() == Long.BYTES ? new ByteReader(earlier.answer()).int64("expiry") : 0;
@@ -63,7 +67,10 @@ final class RepeatedWrite {
         return outcomes.written(new Version(dot, current.time(), onlyExpiry), false);
     }
 
-    /** An earlier attempt of another kind counts too: while owners are older, the write of an item is a put. */
+    /**
+     * Answers the retry of a DynamoDB write. The earlier attempt counts even if it looks like a different request:
+     * while some replicas run an older version, such a write is sent as a plain put.
+     */
     private PutOutcome outcomeOfItemChange(Action.ItemChange change) {
         Bytes answer = rememberedAnswer();
         return switch (earlier.result()) {

@@ -12,16 +12,19 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Decides between the version of a strong key and its version in a backup: the one that a client wrote later stays.
+ * Decides what a restore does to a strong key that exists both in the cluster and in the backup: the version that a
+ * client wrote later stays. Two things make that hard to tell.
  *
- * <p>Ballots can't decide that, because reads and refused writes raise them too, and a proposer keeps its ballot for
- * many writes. The time of a version rises without a write as well: when a value expires, when a tombstone has to
- * outlive a refusal, and when a version is restored. Such a version carries the time of its write along, a restored one
- * in place of its idempotency key and a tombstone in its metadata. Older nodes keep both without understanding them.
+ * <p>First, a version's timestamp also rises without a write: when the value expires, when a refused request renews a
+ * tombstone to delay its purge, and when the version is restored. Such a version carries the time of the original write
+ * along ({@link #writtenTime}): a tombstone in its metadata, and a restored version in place of its idempotency key.
+ * Older nodes keep both without understanding them. The ballots that number the key's Paxos proposals are no
+ * substitute, because reads and refused writes raise them too.
  *
- * <p>The cluster's own backup may have caught a proposal that then lost against a rival with an earlier time. So within
- * the limit of clock drift, a later time is not enough: the backup's version must {@linkplain #follows follow} the
- * current one, or have a higher ballot.
+ * <p>Second, a backup copies the states of single replicas, so it may contain a write that no majority ever accepted.
+ * That write may have lost against a <em>rival</em>, a concurrent write with a slightly earlier timestamp. So if the
+ * backup is of this cluster (not <em>foreign</em>), and the times differ by no more than clocks may, its version must
+ * also be shown to {@linkplain #follows follow} the current one, or have a higher ballot.
  */
 public final class RestoredVersions {
     private static final String WRITTEN = "written";
@@ -56,7 +59,9 @@ public final class RestoredVersions {
 
     /**
      * Whether a later version in a backup was built on the current one, or was certainly decided. In neither case has
-     * it lost against the current one.
+     * it lost against the current one. The evidence is what each state remembers of its past: the idempotency keys of
+     * its latest writes, and the time of the last write by a transaction ({@code committedTime}). {@code there} is the
+     * memory of the backup, and {@code here} that of the current state.
      *
      * @param requests the encoded requests of the current state
      */
@@ -69,7 +74,8 @@ public final class RestoredVersions {
         }
         Version backedUp = Decision.versionOf(backup);
         Bytes backedUpWrite = backedUp.content().idempotencyKey();
-        // An undecided proposal remembers its write. This one is older, or is that of a transaction in version 0.4.
+        // A state that is still undecided remembers the write that made it. If the backup's does not, its version was
+        // decided earlier, or was written by a transaction under Gramme 0.4, which left no trace of that.
         if (!backedUpWrite.isEmpty()
                 && !isRestored(backedUp)
                 && !there.contains(backedUpWrite)

@@ -26,22 +26,29 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One round of consensus on a key of a strong bucket: it brings the key's owners to agree on the result of the commands
- * that wait at this node. {@link LocalProposer} starts it. Each request to the owners, with their votes, is a {@link
- * Poll}. The package documentation explains the protocol.
+ * One round of Paxos on a key of a strong bucket. It applies the commands that wait for the key at this node (the
+ * <em>proposer</em>), and gets a majority of the key's replicas (its <em>owners</em>) to store the result. The variant
+ * is CASPaxos, which has no log: the owners agree on the key's whole next state.
+ *
+ * <p>Each request to the owners bears a <em>ballot</em>, a number that orders the attempts of competing proposers. An
+ * owner that has promised a higher ballot refuses the request, and the proposer is then <em>outbid</em>. A {@link Poll}
+ * is one such request with the tally of its votes, and is won when a majority has granted it. This node's own
+ * {@link Acceptor} always votes first. A round has these steps:
  *
  * <ol>
- *   <li>Prepare: ask the owners for promises. This is left out if the last accepted ballot is this node's own.
- *   <li>Accept: carry out all waiting commands on the latest state, and ask the owners to accept the result.
+ *   <li>Prepare: ask the owners to promise that they will refuse lower ballots, and to return their states. This is
+ *       left out if this node made the last proposal, because the promises for that one still hold.
+ *   <li>Accept: carry out the waiting commands on the latest of those states, and ask the owners to accept the result,
+ *       the <em>proposal</em>. Of a large state, only a <em>delta</em> is sent: its difference from an earlier state,
+ *       the <em>base</em>. An owner that lacks the base says so, and gets the whole state.
  *   <li>Answer the clients. Commands that have come in the meantime get the next round.
  * </ol>
  *
- * <p>If another proposer has a higher ballot, or too few owners can vote, the round pauses and begins again. {@link
- * RoundTimers} decides for how long.
+ * <p>If another proposer has a higher ballot, or too few owners can vote, the round pauses and begins again.
+ * {@link RoundTimers} decides for how long.
  *
- * <p>A poll is <em>outdated</em> if its {@linkplain Majority#isOutdated majority is}, because the ring has changed.
- * Votes that are on their way may still decide it. Whenever it would take any other step, the round begins again
- * instead: the owners, this node included, would refuse the old ring, or be owners no longer.
+ * <p>{@link LocalProposer} starts the round. From then on it never blocks, and is called back with each vote
+ * ({@link #replied}) and timer ({@link #wake}). {@link #advance} chooses the next step.
  */
 final class Round extends Operation {
     private static final int MAX_COMMANDS = 256;
@@ -63,8 +70,9 @@ final class Round extends Operation {
     private final Acceptor acceptor;
     private final CoordinatorContext context;
     /**
-     * The commands of this round, in the order in which they came. The first {@code outcomes.size()} are in the
-     * proposal, and the others wait for the next round. This is the list that the constructor was given, not a copy.
+     * The commands of this round, in the order in which they came. Despite the name, they include reads and locks. The
+     * first {@code outcomes.size()} are in the proposal, and the others wait for the next round. This is the list that
+     * the constructor was given, not a copy.
      */
     private final List<StrongWrite> writes;
 
@@ -76,9 +84,8 @@ final class Round extends Operation {
     private final RoundTimers timers;
 
     /**
-     * The owners that had not voted when the round was decided, and were sent only a delta: the difference from an
-     * earlier state, its <em>base</em>. If one turns out to lack that base, {@link LaggingOwners} sends it the whole
-     * state.
+     * The owners that had not voted when the round was decided, and were sent only a delta. If one turns out to lack
+     * the base, {@link LaggingOwners} sends it the whole state.
      */
     private final List<NodeId> lateOwners = new ArrayList<>();
 
@@ -108,6 +115,7 @@ final class Round extends Operation {
         writes.add(write);
     }
 
+    /** Tells the caller which state the next vote may need from disk; null if an answer may lead to other keys too. */
     @Override
     public @Nullable Key onlyKey() {
         return writes.stream().anyMatch(StrongWrite::mayLeadToOtherKeys) ? null : key;
@@ -128,7 +136,7 @@ final class Round extends Operation {
             return;
         }
         Majority majority = Majority.of(event.cluster().view(), partition);
-        // A Look with the digest 0 only reads this node's state.
+        // Read this node's own state. A Look changes nothing, and returns the state if it names no digest (0).
         Vote ownVote = acceptor.vote(context.self(), new VoteRequest.Look(id, key, majority.ring(), 0), event)
                 .vote();
         if (!ownVote.isGranted()) {
@@ -137,7 +145,8 @@ final class Round extends Operation {
         }
         VersionSet own = ownVote.state();
         Register register = Register.of(own);
-        // If the last ballot is this node's own and no rival has outbid it, its promises still hold: skip the Prepare.
+        // This node "leads" if it has proposed the state that it holds, and has promised no rival anything since. Then
+        // the owners' promises still hold, and it skips the Prepare.
         if (acceptor.leads(own) && !highest.isAbove(register.accepted())) {
             propose(majority, register.accepted().next(), own, event);
         } else {
@@ -145,7 +154,11 @@ final class Round extends Operation {
         }
     }
 
-    /** Phase 1a: asks the owners to promise a ballot that is higher than any that this node has seen. */
+    /**
+     * Asks the owners to promise a ballot that is higher than any that this node has seen. A ballot consists of a time,
+     * the proposer's identity (its <em>actor</em>), and a step. The step is 0 for the Prepare, and {@code next()}
+     * raises it for each proposal that relies on these promises.
+     */
     private void prepare(Majority majority, VersionSet own, EventContext event) {
         long time = Math.max(
                 HybridLogicalClock.firstOf(event.now().wallMillis()),
@@ -160,7 +173,7 @@ final class Round extends Operation {
         }
     }
 
-    /** Phase 2a: carries out the waiting commands on the latest state, and asks the owners to accept the result. */
+    /** Carries out the waiting commands on the latest state, and asks the owners to accept the result. */
     private void propose(Majority majority, Ballot ballot, VersionSet latest, EventContext event) {
         // Answer the commands whose deadlines have passed, as after a long GC pause, so that they are not proposed.
         List.copyOf(writes).forEach(write -> write.wake(event));
@@ -176,8 +189,8 @@ final class Round extends Operation {
                 event.now().wallMillis());
         while (outcomes.size() < Math.min(writes.size(), MAX_COMMANDS) && !decision.isFull()) {
             StrongWrite next = writes.get(outcomes.size());
-            // If the key holds too many changes that its change stream has not published, the write leaves this round
-            // and is parked at the proposer.
+            // A key is "crowded" if it holds too many changes that its change stream has not published. If the write
+            // can wait, awaitsTrim hands it back to the LocalProposer until those are removed (trimmed).
             if (decision.isCrowded() && next.awaitsTrim(event)) {
                 writes.remove(outcomes.size());
             } else {
@@ -256,8 +269,8 @@ final class Round extends Operation {
             if (isAwaited()) {
                 timers.ownVoteEnded(latencyNanos, event);
                 replied(context.self(), status == ReplicaStatus.OK ? vote : Vote.abstention(id, status), event);
-                // The coordinator does this after the callbacks that it makes itself. It sets the round's timer, or
-                // removes the finished round.
+                // Set the round's timer, or remove the finished round. After a reply or a timeout the caller does that,
+                // but this callback comes from the disk.
                 context.operations().stepped(Round.this);
             }
         }
@@ -296,6 +309,7 @@ final class Round extends Operation {
         }
     }
 
+    /** A large message to or from the owner is still on its way, so that owner gets more time. */
     @Override
     public void progressed(NodeId node, EventContext event) {
         if (phase == Phase.LINGERING) {
@@ -331,7 +345,19 @@ final class Round extends Operation {
         }
     }
 
-    /** Takes the step that the votes and the time call for, if there is one. */
+    /**
+     * Takes the step that the votes and the time call for. The first case that applies decides:
+     *
+     * <ol>
+     *   <li>The Accept is won: answer the clients.
+     *   <li>This node may have lost its own vote, or a step is due but the ring has changed: begin again. The owners
+     *       would refuse any further request that names the old ring.
+     *   <li>The Prepare is won: send the Accept.
+     *   <li>The poll is lost, because too few owners can vote: pause and begin again, or fail after several times.
+     *   <li>A rival has a higher ballot: start a pause, after which the round begins again.
+     *   <li>Some owners have been silent for too long: ask them again.
+     * </ol>
+     */
     private void advance(EventContext event) {
         Poll asked = Objects.requireNonNull(poll);
         // The actor is this node's identity in ballots. It changes when the node may have lost data, such as its own

@@ -8,14 +8,17 @@ import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.Patience;
 
 /**
- * Decides when a {@link Round} takes a step that no vote triggers. Timing affects only progress, never safety. There
- * are three timers:
+ * The timers of a {@link Round}, in which this node (the <em>proposer</em>) gets the replicas (<em>owners</em>) of a
+ * strong key to agree on its next state by Paxos. Each request to the owners with its votes is a <em>poll</em>. A poll
+ * is <em>lost</em> if too few owners can vote, and <em>outbid</em> if they prefer a rival proposer. Timing affects only
+ * progress, never safety. There are three timers:
  *
  * <ul>
  *   <li><b>Repeat:</b> the owners that have not voted are asked again.
- *   <li><b>Report:</b> the nodes that have forwarded commands are told that the round is slow but advancing.
- *   <li><b>Pause:</b> the round begins again after it was outbid or found no majority. The same timer limits how long
- *       a decided round lingers for late votes.
+ *   <li><b>Report:</b> the nodes that have forwarded commands are told that the round is slow but advancing, so that
+ *       they do not turn to another proposer.
+ *   <li><b>Pause:</b> the round begins again after it was outbid or found no majority. The same timer limits how long a
+ *       decided round lingers for late votes.
  * </ul>
  */
 final class RoundTimers {
@@ -124,7 +127,7 @@ final class RoundTimers {
 
     /** Pauses for a time that differs among proposers, and grows while they keep getting in each other's way. */
     void pauseForRival(long roundId, EventContext event) {
-        // The rival needs two votes for its round.
+        // The rival's round has two polls, each of which waits for the disk.
         long rivalNanos = 2 * voteLatency.recentNanos(event.nanos());
         long jitteredMillis = outbidPauses.nextJitteredMillis(roundId + event.nanos());
         pauseEndNanos = event.nanosIn(slowMillis + jitteredMillis) + rivalNanos;

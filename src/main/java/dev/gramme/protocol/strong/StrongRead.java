@@ -34,13 +34,19 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A linearizable read of a strong key that writes nothing. It runs at one of the key's owners, which reads its own
- * state, and sends its digest to enough other owners for a majority ({@link VoteRequest.Look}). If they hold the same
- * state and have promised no higher ballot, that state is decided, and is the answer.
+ * A linearizable read of a strong key that writes nothing. It runs at one of the key's replicas (<em>owners</em>),
+ * which reads its own state, and sends a digest of it to enough other owners for a majority ({@link VoteRequest.Look}).
+ * The digest also covers the Paxos <em>ballots</em>, the numbers of the last proposal that an owner has accepted and of
+ * the highest that it has promised to take part in. If a majority holds the same state, and has promised nothing beyond
+ * it, that state is decided, and is the answer.
  *
- * <p>Otherwise a write may be in flight, and the read falls back to a {@link Round}, as a command that changes nothing.
+ * <p>Otherwise a write may be in flight, and the read goes to the <em>proposer</em>, the owner that carries out the
+ * key's writes. That runs a full {@link Round} of Paxos for it, as for a write that changes nothing. This is why a read
+ * is represented as a {@link PutCommand} from the start.
  *
- * <p>The publisher of a change stream reads a key's unsent changes in the same way.
+ * <p>If the bucket's change stream has every change, a key also stores its <em>unsent changes</em>, those that the
+ * stream has yet to publish. The node that publishes them reads them in the same way, with an {@link Action.Trim} that
+ * removes nothing.
  */
 final class StrongRead extends Operation {
     private final PutRequest request;
@@ -55,7 +61,7 @@ final class StrongRead extends Operation {
     private final List<NodeId> waiting = new ArrayList<>(3);
 
     private final List<NodeId> agreeing = new ArrayList<>(3);
-    /** The acceptor's identity when the read began. It changes if this node may have lost data. */
+    /** The identity under which this node voted when the read began. It changes if this node may have lost data. */
     private final long actor;
 
     private final long beganNanos;
@@ -98,7 +104,7 @@ final class StrongRead extends Operation {
         this.hedgeNanos = event.nanosIn(context.limits().hedgeCapMillis());
     }
 
-    /** See {@link Proposer#get}. */
+    /** Begins a client's read: here if that is possible, and otherwise at the proposer. */
     static void start(
             GetRequest.Requester requester,
             GetCommand command,
@@ -168,9 +174,9 @@ final class StrongRead extends Operation {
 
     /**
      * Picks the unsent changes for a publisher, and returns false if the read needs a round. After the answer, the
-     * owners stop telling the publisher about this key, so none of them may hold a later proposal. Only the last
-     * proposer can know that: a rival's proposal would show as a promise, but the next step of its own ballot would
-     * not.
+     * owners stop telling the publisher about this key, so none of them may hold a later proposal with further changes.
+     * Only the node that proposed last (that <em>leads</em>) can rule this out. Any other proposer must first get
+     * promises from a majority, which this read would notice, but the leader can propose again without.
      */
     private boolean findChanges(Action.Trim trim, EventContext event) {
         UnsentChanges unsent =

@@ -14,12 +14,14 @@ import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
 
 /**
- * A command for a key of a strong bucket, from its arrival at the proposer until it is answered. It keeps the command's
- * deadline and sends the answer, while a {@link Round} exchanges the messages with the owners. It may be a read, a lock
- * or a release as well as a write.
+ * A command for a key of a strong bucket, from its arrival at the <em>proposer</em> until it is answered. The proposer
+ * is the replica that applies the key's commands, and has the other replicas (<em>owners</em>) accept the result in a
+ * {@link Round} of Paxos. This class keeps the command's deadline and sends the answer. Despite its name, the command
+ * may also be a read, or a transaction's request to lock the key or to <em>release</em> (unlock) it.
  *
- * <p>A command that meets a lock, or a backlog of its bucket's change stream (its <em>history</em>), is {@linkplain
- * LocalProposer parked} and takes part in a later round.
+ * <p>A command that can't proceed is <em>parked</em>: {@link LocalProposer} keeps it for a later round. That happens if
+ * the key is locked, if memory is short, or if the bucket has a <em>history</em> (a change stream with every change)
+ * that has fallen behind in publishing the key's changes.
  */
 final class StrongWrite extends Operation {
     /** The longest wait for a change stream to catch up. It ends a second before {@link #lateNanos}. */
@@ -30,7 +32,10 @@ final class StrongWrite extends Operation {
     private final CoordinatorContext context;
     private final LocalProposer proposer;
 
-    /** From then on, the key may have forgotten an earlier copy of the command: see {@link Decision#carryOutLate}. */
+    /**
+     * A busy key remembers its requests only briefly. From this time on it may have forgotten that another proposer has
+     * applied the same command, so {@link Decision#carryOutLate} must rule that out first.
+     */
     private final long lateNanos;
 
     private final long waitsForHistoryUntilNanos;
@@ -47,7 +52,7 @@ final class StrongWrite extends Operation {
      */
     private long retryNanos = NEVER;
 
-    /** No progress is reported earlier, so most commands need no report. */
+    /** The earliest time for the next {@link #reportProgress}. Most commands are answered before the first. */
     private long reportNanos;
 
     private boolean hasMetLock;
@@ -144,7 +149,8 @@ final class StrongWrite extends Operation {
     }
 
     PutOutcome carryOut(Decision decision, EventContext event) {
-        // A fence numbers the purges of tombstones. After a later purge, the restore could bring back a deleted value.
+        // A fence is a number that rises with each purge of tombstones, and a restore carries the one from when it
+        // began. If there has been a purge since, the restore could bring back a value whose tombstone is gone.
         if (command.action() instanceof Action.Restore restore
                 && restore.fence() < event.cluster().purgeFences().minimumMergeFence(partition)) {
             return new PutOutcome.Failed(Failure.UNAVAILABLE, "tombstones were purged since the restore began");
@@ -152,9 +158,7 @@ final class StrongWrite extends Operation {
         return event.nanos() < lateNanos ? decision.carryOut(command) : decision.carryOutLate(command);
     }
 
-    /**
-     * Whether the answer may make this loop read other keys in the same event: see {@link ReplyTarget#getsOthersNext}.
-     */
+    /** Whether the receiver of the answer may at once read other keys, as a listing does, and so need the disk. */
     boolean mayLeadToOtherKeys() {
         return request.replyTarget().getsOthersNext();
     }

@@ -3,8 +3,10 @@ package dev.gramme.protocol.strong;
 import dev.gramme.protocol.core.EventContext;
 
 /**
- * Measures how long the votes of one loop take to become durable. That tells a slow disk or a busy node, where a rival
- * proposer would only add work, from a stalled one, which must be replaced.
+ * Measures how long this node takes to fsync its Paxos votes on strong keys, in one event loop. The node that carries
+ * out a write derives its waits from that. If its disk is merely slow, it asks the sender of the write to keep waiting,
+ * because turning to another replica would only add work. If the disk has stalled, it stays silent, so that another
+ * replica takes over.
  */
 final class VoteLatency {
     private static final long MAX_NANOS = 2_000 * EventContext.NANOS_PER_MILLI;
@@ -13,7 +15,7 @@ final class VoteLatency {
     private long lastNanos;
     private long endedNanos = Long.MIN_VALUE;
 
-    /** Notes that a vote is durable, and returns how long the votes of other owners may take beyond that. */
+    /** Notes that a vote is durable. Returns how long it took, up to a limit, as an estimate for other replicas. */
     long ended(long beganNanos, long nowNanos) {
         previousNanos = lastNanos;
         lastNanos = Math.min(nowNanos - beganNanos, MAX_NANOS);

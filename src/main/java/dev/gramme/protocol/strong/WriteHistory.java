@@ -8,16 +8,19 @@ import java.util.HashSet;
 import java.util.List;
 
 /**
- * The writes that led to a state of a strong key, as far as its {@link RecentRequests} remember them. {@link
- * RestoredVersions} compares two of these to find out whether the version in a backup descends from the current one.
- * Rounds that write nothing add nothing to it.
+ * The latest writes that led to a state of a strong key. The key remembers their idempotency keys to recognize retries
+ * ({@link RecentRequests}), and forgets the oldest ones to make room. During a restore, {@link RestoredVersions}
+ * compares two of these lists to find out whether the version in the backup descends from the current one.
  *
  * @param writes those outside transactions, the oldest first
  * @param committedTime hybrid logical time of the last version that a transaction wrote; 0 if none is remembered
  * @param forgottenBeforeSeconds earlier writes may have made room for later requests; 0 if none has
  */
 record WriteHistory(List<Write> writes, long committedTime, long forgottenBeforeSeconds) {
-    /** @param seconds since the epoch, by the proposer's clock */
+    /**
+     * @param keyHash of the write's idempotency key
+     * @param seconds since the epoch, by the clock of the node that has carried it out
+     */
     record Write(long keyHash, long seconds) {}
 
     boolean contains(Bytes idempotencyKey) {
@@ -29,7 +32,11 @@ record WriteHistory(List<Write> writes, long committedTime, long forgottenBefore
         return HybridLogicalClock.millis(time) / 1_000 < forgottenBeforeSeconds;
     }
 
-    /** Whether this history has the writes of {@code earlier} in the same order, followed by further ones. */
+    /**
+     * Whether this history has the writes of {@code earlier} in the same order, followed by further ones. Either may
+     * have forgotten its beginning, so B C D continues A B C, but A B D does not. If the last write of {@code earlier}
+     * is missing here, it must be old enough to have been forgotten, and so must all before it.
+     */
     boolean continues(WriteHistory earlier) {
         if (earlier.writes.isEmpty()) {
             return true;

@@ -3,7 +3,10 @@ package dev.gramme.protocol.transaction;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.PutOutcome;
 
-/** The outcomes of a transaction whose coordinator has given up. */
+/**
+ * Builds the answers to a client whose transaction this node has given up. {@code mayHaveActed} says whether the
+ * transaction may take effect all the same, because its commit may have been stored.
+ */
 final class Failures {
     private Failures() {}
 
@@ -12,7 +15,7 @@ final class Failures {
                 Failure.OVERLOADED, "other transactions leave no memory for its values: try again later", false);
     }
 
-    /** Passes on why the command of one step has failed, or is indeterminate. */
+    /** Passes on why one of the transaction's commands, such as a lock, has failed or has an unknown result. */
     static Transaction.Failed causedBy(PutOutcome cause, boolean mayHaveActed) {
         return cause instanceof PutOutcome.Failed failed
                 ? new Transaction.Failed(failed.failure(), failed.detail(), mayHaveActed)

@@ -18,9 +18,11 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Tracks which transactions some node is working on, so that no other node starts a {@link Recovery} or reads their
- * records meanwhile. Each node regularly sends all members the list of its long-running attempts. A lock or a record is
- * <em>covered</em> while such a list names it, or this node works on it.
+ * Tracks which transactions some node is working on. Locks that stay for long look abandoned, so other nodes would
+ * start a {@link Recovery} to finish or abort their transaction. They would read its <em>record</em>, the hidden key
+ * with its state, which may hold megabytes of new values. To spare them that, each node regularly sends all members the
+ * list of its long-running <em>attempts</em>, which are single tries of a transaction, each identified by a
+ * {@link Dot}. A lock or a record is <em>covered</em> while such a list names it, or this node works on it.
  *
  * <p>A heartbeat only saves others the work. It is no lease: it grants no right, and safety does not depend on it. It
  * lapses unless it is renewed.
@@ -34,6 +36,7 @@ final class Heartbeats {
     /** Extra time for a sender that the failure detector trusts. Taking over from a busy node only adds load. */
     private static final int BUSY_MILLIS = 4_500;
 
+    /** The last list from one node. {@code runId} identifies its process then, and changes with a restart. */
     private record Heard(Map<Bytes, List<Attempt>> byTransaction, long lapseNanos, long runId) {}
 
     private final NodeId self;
@@ -77,7 +80,10 @@ final class Heartbeats {
         return add(new Heartbeat(new Attempt(transaction, attempt), RENEWAL_MILLIS));
     }
 
-    /** Covers the record and all locks. It is announced with the next tick, before the next owner's turn. */
+    /**
+     * Covers the record and all locks. It is announced with the next tick, because the record's other replicas wait
+     * only briefly before they start recoveries of their own.
+     */
     Heartbeat forRecovery(Bytes transaction) {
         announceNanos = Long.MIN_VALUE;
         return add(new Heartbeat(new Attempt(transaction, null), 0));

@@ -22,9 +22,13 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * The keys of a transaction at its coordinator. It tracks which of them the current attempt has locked, and their
- * values, as {@link Locking} gets them. Once all are locked, it {@linkplain #decide computes} the outcome. It sends no
- * messages itself.
+ * The keys of a transaction, at the node that coordinates it. A transaction locks all its keys in their order, computes
+ * the new values from the old ones, and commits by writing them to its <em>record</em>, a hidden strong key. Then it
+ * sends each key a <em>release</em>, which removes the lock and writes the value. If it is aborted, it may start over
+ * in a new <em>attempt</em>.
+ *
+ * <p>This class tracks which keys the current attempt has locked, and their values, as {@link Locking} gets them. Once
+ * all are locked, it {@linkplain #decide computes} the outcome. It sends no messages itself.
  */
 final class LockedKeys {
     private static final int MAX_LOCKS_AT_ONCE = 25;
@@ -40,6 +44,7 @@ final class LockedKeys {
     /** The outcomes for the client, and the record that makes them true. */
     record Result(List<PutOutcome> outcomes, TransactionRecord record) {}
 
+    /** @param lock the id of the lock, which its release must name, and which becomes the id of the new version */
     private record Held(Dot lock, LockedValue value) {}
 
     private final Transaction transaction;
@@ -70,6 +75,7 @@ final class LockedKeys {
         return inKeyOrder.subList(held.size(), Math.min(inKeyOrder.size(), held.size() + atOnce));
     }
 
+    /** @param lock the answer to the lock request, with the id of the lock and the key's encoded value */
     void locked(Key key, PutOutcome.Written lock) {
         Invariants.check(
                 key.equals(inKeyOrder.get(held.size()).key()), "keys are locked in order, which prevents deadlocks");
@@ -128,8 +134,10 @@ final class LockedKeys {
     }
 
     /**
-     * Carries out each command on the value that its key has, as the key's proposer would. If any command fails, the
-     * record has no writes at all. Nothing is stored yet: the caller commits by writing the record.
+     * Carries out each command on the value that its key has, by the same code as outside a transaction. If any command
+     * fails, the record has no writes at all. Nothing is stored yet: the caller commits by writing the record.
+     *
+     * @param attempt the id of the current attempt
      */
     Result decide(Dot attempt) {
         Invariants.check(held.size() == inKeyOrder.size(), "a transaction decides only while it holds all its locks");
@@ -154,7 +162,7 @@ final class LockedKeys {
                         commits ? writes : List.of()));
     }
 
-    /** The bucket of a table that was deleted meanwhile may be forgotten. */
+    /** Falls back to the default properties, because the key's DynamoDB table may have been deleted meanwhile. */
     static BucketProperties bucketOf(Key key, Catalogue buckets) {
         return buckets.getOrDefault(key.bucket(), BucketProperties.defaults(key.bucket(), 1));
     }

@@ -18,10 +18,11 @@ import java.util.TreeMap;
 
 /**
  * The growing phase of two-phase locking for one {@link TransactionRun}: locks all keys of an attempt, and then reads
- * the values that were too large to come with their locks. The results go into {@link LockedKeys}.
+ * the values that were too large to come with their locks. The results go into {@link LockedKeys}. An <em>attempt</em>
+ * is one try of the transaction. Other nodes may abort it if it seems abandoned, and then its commit fails.
  *
- * <p>A transaction may wait for a key only while it holds no later key, which rules out deadlocks. Locking the keys
- * one by one would be slow, so it asks for several at once, without waiting. Suppose that it asks for A, B and C, and
+ * <p>A transaction may wait for a key only while it holds no later key, which rules out deadlocks. Locking the keys one
+ * by one would be slow, so it asks for several at once, without waiting. Suppose that it asks for A, B and C, and
  * another transaction holds B. Then it keeps A, releases C, and asks for B alone, this time willing to wait.
  */
 final class Locking {
@@ -71,7 +72,7 @@ final class Locking {
         this.beganTime = HybridLogicalClock.firstOf(node.now().wallMillis());
     }
 
-    /** @param newAttempt the dot of the open record */
+    /** @param newAttempt the id of the attempt, which each of its locks names */
     void lockAll(Dot newAttempt) {
         attempt = newAttempt;
         lock(keys.next());
@@ -79,7 +80,8 @@ final class Locking {
 
     /** Asks for the next batch of locks, within the limits. An empty batch means that all keys are locked. */
     private void lock(List<Transaction.Operation> next) {
-        // An older proposer does not tell the size of a value that it leaves out.
+        // The answer to a lock normally has only the size of a large value. A node with an older version does not tell
+        // the size, so while there is one, ask for the values themselves.
         boolean asksForValues =
                 !node.view().nodesNotUnderstanding(Formats.LOCKED_SIZES).isEmpty();
         if (keys.readBytes() > Transaction.MAX_BYTES) {
@@ -114,6 +116,7 @@ final class Locking {
     /** Keeps the locks up to the first key that was not granted, and releases those after it. */
     private void locksAnswered(SortedMap<Key, PutOutcome> outcomes) {
         PutOutcome obstacle = null;
+        // The commands that unlock the keys after the first one that was not granted.
         List<TransactionRecord.Release> tooEarly = new ArrayList<>();
         for (Map.Entry<Key, PutOutcome> each : outcomes.entrySet()) {
             if (!(each.getValue() instanceof PutOutcome.Written lock)) {
@@ -132,7 +135,7 @@ final class Locking {
             // has taken again.
             untilDeadline.drop(tooEarly, keys::oldBytes, this::waitForNextKey, this::failAfter);
         } else {
-            // The sweep finds the locks that this misses.
+            // If this fails, the keys' replicas find the abandoned locks later, and have them removed.
             beyondDeadline.drop(tooEarly, keys::oldBytes, () -> {}, failed -> {});
             failAfter(obstacle);
         }

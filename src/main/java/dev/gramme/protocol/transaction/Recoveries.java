@@ -12,10 +12,13 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Decides which node cleans up after a coordinator that has failed. The {@link Sweep} reports a lock that has stayed
- * for too long. This class forwards the report to the owners of the transaction's record, and at those it keeps one
- * {@link Recovery} for each transaction. The owners begin one after the other, in the order of the ring, so that mostly
- * only the first does the work.
+ * Decides which node cleans up after a transaction whose coordinator has failed. The state of a transaction is in its
+ * <em>record</em>, a hidden strong key, so the work falls to that key's replicas (its <em>owners</em>). Each node's
+ * {@link Sweep} reports the locks there that have stayed for too long. This class forwards such a report to the owners
+ * of the record, and at those it keeps one {@link Recovery} for each transaction, which finishes or aborts it.
+ *
+ * <p>A node that works on a transaction says so in {@link Heartbeats}, and the others then leave it alone. The owners
+ * begin one after the other, in the order of the ring, so that mostly only the first does the work.
  */
 final class Recoveries {
     /** The most recoveries at a time. Further reports are dropped, and the {@link Sweep} repeats them. */
@@ -36,6 +39,7 @@ final class Recoveries {
     private final ValueMemory memory = new ValueMemory();
 
     private final Map<Bytes, Recovery> recoveries = new LinkedHashMap<>();
+    /** The reports that go to other nodes with the next tick. */
     private final Map<NodeId, List<LockedKey>> unsent = new TreeMap<>();
 
     Recoveries(NodeId self, Transactions.Node node, Heartbeats heartbeats, Steps steps) {

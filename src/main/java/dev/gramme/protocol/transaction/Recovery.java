@@ -17,12 +17,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cleans up after one transaction whose coordinator seems to have failed. It reads the {@link TransactionRecord}, and
- * acts on its state:
+ * Cleans up after one transaction whose coordinator seems to have failed, because its locks have been reported as
+ * overdue. The transaction's state is in its <em>record</em>, a hidden strong key. Each lock names the <em>attempt</em>
+ * that took it, which is the version that the record had then. The recovery reads the record, and acts on it:
  *
  * <ul>
- *   <li>A decided transaction is finished: its values are written, and the record is ended.
- *   <li>An open one is aborted by deleting the record, if a report names that attempt.
+ *   <li>A <em>decided</em> record means that the transaction has committed, and lists its new values. Each key is sent
+ *       a <em>release</em>, which writes its value and unlocks it, and the record is marked as <em>ended</em>.
+ *   <li>An <em>open</em> record means that it has not. If a report names that attempt, deleting the record aborts it.
  *   <li>If the record has ended or is missing, only locks are left over.
  * </ul>
  *
@@ -118,9 +120,8 @@ final class Recovery {
             return;
         }
         reported.removeIf(heartbeats::cover);
-        // Another node has taken over. Keep the progress so far, because that node may fail too.
+        // If another node has taken over, keep the progress so far, because that node may fail too.
         if (!released.isEmpty() && heartbeats.coverRecord(name)) {
-            // The other node may fail too.
             forgetNanos = node.nanosIn(FORGET_MILLIS);
         }
         if (node.hasPassed(forgetNanos)) {

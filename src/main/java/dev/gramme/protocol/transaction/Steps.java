@@ -28,15 +28,34 @@ import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The commands that a {@link TransactionRun} and a {@link Recovery} send to strong keys: reading, writing and deleting
- * the record, and locking, reading and releasing keys. It sends them as a client of this node would. All of them are
- * idempotent, so it retries them a few times after transient failures.
+ * Sends the commands of which a transaction consists, each to one strong key, as a client of this node would. The node
+ * that coordinates a transaction ({@link TransactionRun}) uses it, and so does one that cleans up after a failed
+ * coordinator ({@link Recovery}).
+ *
+ * <p>A transaction keeps its state in its <em>record</em>, a strong key in a hidden bucket, and proceeds as follows:
+ *
+ * <ol>
+ *   <li>It creates the record as <em>open</em> ({@link #write}). The dot (the id) of that version identifies this
+ *       <em>attempt</em>. Until the next write of the record, any node may {@link #abort} the attempt.
+ *   <li>It locks its keys ({@link #send}), and reads their values ({@link #readVersion}). Each lock has a dot too.
+ *   <li>It replaces the record by a <em>decided</em> one, which lists the new values. That write is the commit.
+ *   <li>It sends each key a {@link #release}, the command that removes the lock and writes the new value.
+ *   <li>It {@linkplain #end ends} the record, which then only keeps the outcome for retries of the client.
+ * </ol>
+ *
+ * <p>Every command travels as a {@link PutCommand} and succeeds with {@code Written}, even a read, because a strong key
+ * runs all its commands through the same Paxos code. A result is in the outcome's {@code shown} content. All commands
+ * are idempotent, so they are retried a few times after transient failures. Of two callbacks, {@code then} runs after a
+ * success, and {@code otherwise} after a failure.
  */
 final class Steps {
-    /** A node refuses writes for half a second after a pause. Trying for longer would only keep other keys locked. */
+    /**
+     * A node refuses writes for half a second after its process has stalled, which these retries are meant to bridge.
+     * Trying for longer would only keep the transaction's other keys locked.
+     */
     private static final RetryPolicy RETRIES = new RetryPolicy(5, 20, 320, RetryPolicy::isTransient);
 
-    /** Stands for the size of an old value at a node that has not locked the key itself. */
+    /** The size that is assumed for a key's value if this node has not locked the key, and so has not learnt it. */
     static final int UNKNOWN_BYTES = 256 << 10;
 
     private final InternalClient client;
@@ -44,7 +63,10 @@ final class Steps {
     private final Supplier<Bytes> idempotencyKeys;
     private final LongSupplier timeoutMillis;
 
-    /** @param timeoutMillis is asked for each command */
+    /**
+     * @param idempotencyKeys supplies a new one for each write of a record, so that sending it again has no effect
+     * @param timeoutMillis is asked for each command
+     */
     Steps(InternalClient client, Transactions.Node node, Supplier<Bytes> idempotencyKeys, LongSupplier timeoutMillis) {
         this.client = client;
         this.node = node;
@@ -65,7 +87,12 @@ final class Steps {
         client.after((int) millis, now -> then.run());
     }
 
-    /** @param requestTime 0 for now */
+    /**
+     * Sends any command to a strong key.
+     *
+     * @param terms the conditions of the command, and whether its outcome shows the value
+     * @param requestTime the timestamp of the command, by the hybrid logical clock; 0 for now
+     */
     void send(Key key, Action action, Terms terms, long requestTime, Consumer<PutOutcome> then) {
         RequestOptions options = RequestOptions.DEFAULT
                 .withTimeoutMillis(Math.clamp(timeoutMillis.getAsLong(), 1, RequestOptions.MAX_TIMEOUT_MILLIS))
@@ -78,6 +105,7 @@ final class Steps {
         return outcome instanceof PutOutcome.Failed failed && failed.failure() == why;
     }
 
+    /** Reads the current version of a strong key, which may be a tombstone. */
     void readVersion(Key key, Consumer<Version> then, Consumer<PutOutcome> otherwise) {
         send(key, new Action.Read(), Terms.NONE, 0, outcome -> {
             if (outcome instanceof PutOutcome.Written written && written.shown() != null) {
@@ -88,7 +116,7 @@ final class Steps {
         });
     }
 
-    /** @param then receives null if there is no record */
+    /** Reads a transaction's record. {@code then} receives null if there is none. */
     void read(Key key, Consumer<TransactionRecord.@Nullable Stored> then, Consumer<PutOutcome> otherwise) {
         readVersion(
                 key,
@@ -96,7 +124,12 @@ final class Steps {
                 otherwise);
     }
 
-    /** @param replaced the version that the record must have; null if there must be none */
+    /**
+     * Writes a transaction's record by compare-and-set.
+     *
+     * @param replaced the version that the record must have; null if there must be none
+     * @param rememberedMillis how long the record stays once it has ended
+     */
     void write(
             Key key,
             @Nullable Dot replaced,
@@ -119,10 +152,12 @@ final class Steps {
     }
 
     /**
-     * Makes those releases of a decided record that have not succeeded yet.
+     * Writes the new values of a committed transaction and unlocks its keys, by sending the releases in its record.
      *
-     * @param released the locks that are known to be gone. Further ones are added
-     * @param oldBytes the size of a key's present value, which its owners read and a history keeps
+     * @param released the dots of the locks whose releases have succeeded before, and are skipped. Further ones are
+     *     added
+     * @param oldBytes the size of a key's present value. The owners have to read that for a release, so it counts
+     *     towards the limit on how many releases are in flight
      * @param otherwise receives the first outcome of a release that may not have happened
      */
     void release(
@@ -131,11 +166,13 @@ final class Steps {
             ToIntFunction<Key> oldBytes,
             Runnable then,
             Consumer<PutOutcome> otherwise) {
-        // The values get the time of the commit. Otherwise a recovery on an older disk would outdate a later backup.
+        // Date the values to the commit, not to now. Nodes that start from an old copy of their disks may finish a
+        // transaction long after its commit. If a newer backup is then restored, the later write of each key stays, and
+        // values dated now would wrongly beat those in the backup.
         release(stored.record().releases(), stored.time(), released, oldBytes, then, otherwise);
     }
 
-    /** Makes releases that write nothing. */
+    /** Unlocks keys without changing their values, as after an abort. */
     void drop(
             List<TransactionRecord.Release> releases,
             ToIntFunction<Key> oldBytes,
@@ -168,7 +205,10 @@ final class Steps {
                 () -> failures.stream().findFirst().ifPresentOrElse(otherwise, then));
     }
 
-    /** Ends a decided record, unless another node has. All its releases must have succeeded. */
+    /**
+     * Replaces a decided record by an ended one. All its releases must have succeeded. A refused compare-and-set counts
+     * as a success, because it means that another node has ended the record.
+     */
     void end(TransactionRecord.Stored stored, Runnable then, Consumer<PutOutcome> otherwise) {
         write(stored.key(), stored.version(), stored.record().ended(), stored.rememberedMillis(), outcome -> {
             if (RetryPolicy.isTransient(outcome)) {

@@ -30,18 +30,24 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects abandoned transactions. It watches the locks and the unfinished {@linkplain TransactionRecord records} that
- * one loop stores, and reports those that stay for too long, so that a {@link Recovery} settles them.
+ * Detects transactions whose coordinator has failed. A transaction locks its keys, and keeps its state in its
+ * <em>record</em>, a hidden strong key. The record is <em>open</em> while the keys are being locked, <em>decided</em>
+ * from the commit until all new values are written, and then <em>ended</em>. Each of a node's event loops has a sweep,
+ * which watches the locks and the open or decided records among the states that it stores. It reports those that stay
+ * for too long, so that a {@link Recovery} finishes or aborts their transactions.
  *
- * <p>Each has a marker (a <em>note</em>) in the {@linkplain dev.gramme.protocol.outbox outbox}, which is written and
- * dropped in the same log record as the state. So a node that starts finds them all without scanning its keys. Not
- * thread-safe.
+ * <p>Each watched key has a marker (a <em>note</em>) in the <em>outbox</em>, the node's list of follow-up work on disk.
+ * The note is written and dropped atomically with the key's state. So a node that starts finds them all without
+ * scanning its keys. Not thread-safe.
  */
 public final class Sweep implements OutboxConsumer, ScanTarget {
     /** Longer than a transaction takes on a busy cluster, and short enough for a waiting write to meet its deadline. */
     public static final int PATIENCE_MILLIS = 2_000;
 
-    /** Between sites, so many round trips come on top: each step of a transaction takes up to three. */
+    /**
+     * If the cluster spans data centres, so many round trips between them are added: each step of a transaction takes
+     * up to three.
+     */
     private static final int PATIENCE_ROUND_TRIPS = 8;
 
     /** An open record gets this much more time: its transaction may only be queued for a key, and blocks no other. */
@@ -95,7 +101,8 @@ public final class Sweep implements OutboxConsumer, ScanTarget {
 
     /** Returns the lock of a state; null if it has none. An unfinished record counts as a lock on itself. */
     public static @Nullable KeyLock unfinished(Key key, VersionSet state) {
-        // Only ended records have an expiry. The dot of any other serves as both the attempt and the dot of the lock.
+        // Only ended records have an expiry. A real lock names the version of the open record under which it was taken
+        // (the attempt), and has an id of its own. For a record, the id of its version (its dot) stands for both.
         Version record = key.bucket().equals(Catalogue.TRANSACTIONS) ? state.latestValue() : null;
         return record == null || record.content().expiresMillis() != 0
                 ? Register.of(state).lock()
@@ -120,7 +127,7 @@ public final class Sweep implements OutboxConsumer, ScanTarget {
                 FieldCodec.writeKey(new ByteWriter(64), key).toBytes());
     }
 
-    /** Only the keys of strong buckets, which have a register, can hold locks or records. */
+    /** Only strong keys can hold locks or records. Their states are those with a register, which is Paxos's data. */
     @Override
     public boolean isInterestedIn(Mutation.SetState set, ClusterState cluster) {
         return set.state().register() != null;
@@ -174,8 +181,8 @@ public final class Sweep implements OutboxConsumer, ScanTarget {
     }
 
     /**
-     * Reports the locks that are overdue. Must come before the event writes any state, because the store does not show
-     * those writes yet, and the note of a new lock could be dropped.
+     * Reports the locks that are overdue. Must come before the loop writes any state in the current event, because the
+     * store does not show those writes yet, and the note of a new lock could be dropped.
      */
     public void tick(EventContext event, BiConsumer<Key, KeyLock> overdue) {
         if (event.nanos() < nextCheckNanos) {

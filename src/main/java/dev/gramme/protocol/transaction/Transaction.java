@@ -14,10 +14,12 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * A client's transaction.
+ * A client's request to read and write several strong keys atomically, with the types of its possible answers. While it
+ * runs, its state is kept in its <em>record</em>, a key in a hidden bucket, which afterwards answers retries.
  *
- * @param name of its record. Requests with the same name have one outcome
- * @param digest tells a retry from another request with the same name
+ * @param name the key of its record, normally derived from the client's idempotency key. Requests with the same name
+ *     have one outcome
+ * @param digest a hash of the request, which tells a retry from another request with the same name
  * @param operations on different keys of strong buckets
  * @param rememberedMillis for how long a retry gets the same outcome
  */
@@ -25,13 +27,14 @@ public record Transaction(
         Bytes name, Bytes digest, List<Operation> operations, int timeoutMillis, long rememberedMillis) {
     public static final int MAX_OPERATIONS = 100;
 
-    /** For the new values, which travel in one record, and again for those that the operations read. */
+    /** The limit for all new values together, which the record must hold, and likewise for all that are read. */
     public static final int MAX_BYTES = 8 << 20;
 
     private static final int HASH_BYTES = 16;
 
     /**
-     * @param command as for a single key, with {@link Terms}
+     * @param command as for a single key, with its conditions as {@link Terms}. Strong keys take all commands in this
+     *     form, even reads
      * @param writes false if only the outcome of the command counts, as for a read or a check
      */
     public record Operation(PutCommand command, boolean writes) {
@@ -49,8 +52,10 @@ public record Transaction(
     public sealed interface Outcome {}
 
     /**
-     * @param outcomes of the operations, in their order. If one has failed, nothing was written. A retry gets large
-     *     values and details no more
+     * The transaction has committed, or was refused because an operation has failed. Then nothing was written.
+     *
+     * @param outcomes of the operations, in their order. Every success is a {@code Written}, even that of a read
+     * @param isRepeated whether this answers a retry from the record, which omits large values and error details
      */
     public record Decided(List<PutOutcome> outcomes, boolean isRepeated) implements Outcome {
         public Decided(List<PutOutcome> outcomes) {

@@ -20,7 +20,7 @@ import java.util.Set;
  * there are free <em>slots</em>, which measure the work in progress, and when it gets memory for its values.
  */
 final class TransactionQueue {
-    /** A transaction takes a slot for each key, and two for its record. */
+    /** A transaction takes a slot for each key, and two for the hidden key that stores its own state. */
     static final int SLOTS = 192;
 
     /** More would only wait for the key's lock, in slots that transactions on other keys could use. */
@@ -29,7 +29,7 @@ final class TransactionQueue {
     /** Leaves room at the node for transactions on other keys. */
     static final int MAX_PER_KEY = 768;
 
-    /** Between sites, a transaction spends most of its time waiting for the network. */
+    /** Extra slots if the cluster spans data centres, where a transaction mostly waits for the network. */
     private static final int SLOTS_PER_ROUND_TRIP_MILLI = 16;
 
     /** The moving average of the duration covers about so many transactions. */

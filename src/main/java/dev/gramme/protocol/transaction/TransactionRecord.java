@@ -26,13 +26,14 @@ import java.util.List;
  * retries.
  *
  * @param digest of the request, which tells a retry from another request with the same name
- * @param attempt the attempt that has decided; {@link Register#NEVER_WRITTEN} while the record is open
+ * @param attempt identifies the try of the transaction that has committed, by the id ({@link Dot}) that the version of
+ *     its open record had; {@link Register#NEVER_WRITTEN} while the record is open
  * @param outcomes of the operations, for retries
  * @param releases the commands that drop the locks of a decided transaction and write its values
  */
 public record TransactionRecord(
         State state, Bytes digest, Dot attempt, List<PutOutcome> outcomes, List<Release> releases) {
-    /** The values and details that a record keeps for retries. */
+    /** The most bytes of returned values and error details that a record keeps for retries. */
     static final int MAX_REMEMBERED_BYTES = 4 << 10;
 
     private static final int FORMAT = Formats.TRANSACTIONS;
@@ -44,7 +45,7 @@ public record TransactionRecord(
         ENDED
     }
 
-    /** A release with its key. */
+    /** The command that unlocks one key and may write its new value. It names the lock by the lock's own dot. */
     public record Release(Key key, Action.Release action) {
         static Release withoutWrite(Key key, Dot lock) {
             return new Release(key, new Action.Release(lock, null));
@@ -71,7 +72,9 @@ public record TransactionRecord(
         return new TransactionRecord(State.OPEN, digest, Register.NEVER_WRITTEN, List.of(), List.of());
     }
 
-    /** A transaction that writes nothing ends with its decision. */
+    /**
+     * Returns the record to commit, with large outcomes shortened. If there is nothing to write, it is ended at once.
+     */
     static TransactionRecord decided(Bytes digest, Dot attempt, List<PutOutcome> outcomes, List<Release> releases) {
         List<PutOutcome> remembered = new ArrayList<>();
         int room = MAX_REMEMBERED_BYTES;
@@ -121,9 +124,11 @@ public record TransactionRecord(
     }
 
     /**
-     * A record as one version of its key has it.
+     * A record as it is stored under its key.
      *
+     * @param version the id of the stored version, on which the next write of the record is conditional
      * @param time hybrid logical time of that version
+     * @param rememberedMillis how long the record stays once it has ended
      */
     public record Stored(Key key, Dot version, long time, long rememberedMillis, TransactionRecord record) {
         public static Stored decode(Key key, Version version) {

@@ -27,9 +27,13 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * The entry point for transactions at one node. For each request of a client it creates a {@link TransactionRun}, which
- * the {@link TransactionQueue} admits. It also passes overdue locks to the {@link Recoveries}, which settle the
- * transactions that other nodes have left, and it drives the timers of all these. Not thread-safe.
+ * The entry point for transactions at one node. A transaction locks its strong keys, commits by one write to a hidden
+ * key (its <em>record</em>), and then writes and unlocks the keys. For each request of a client, this class creates a
+ * {@link TransactionRun} that does so, once the {@link TransactionQueue} admits it.
+ *
+ * <p>If a coordinator fails, its locks stay behind. This class passes such overdue locks to the {@link Recoveries},
+ * which finish or abort their transactions, unless {@link Heartbeats} show that some node is still at work on them. It
+ * also drives the timers of all these. Not thread-safe.
  */
 public final class Transactions {
     /** The most transactions at a node, whether they wait, run, or finish their work after the answer. */
@@ -85,7 +89,7 @@ public final class Transactions {
 
     private boolean isTickScheduled;
 
-    /** @param runId differs from that of this node's other runs */
+    /** @param runId identifies this process, and differs after each restart of the node */
     public Transactions(NodeId self, long runId, LocalClient client, Node node) {
         this.self = self;
         this.runId = runId;
@@ -113,7 +117,11 @@ public final class Transactions {
         run(transaction, buckets, steps, then);
     }
 
-    /** @param client sends the commands of this transaction, and calls back in turn with the node's own client */
+    /**
+     * The same with a separate client for the commands of this transaction, for instance one that traces them.
+     *
+     * @param client must never call back concurrently with the client that the constructor was given
+     */
     public void run(
             Transaction transaction, Catalogue buckets, LocalClient client, Consumer<Transaction.Outcome> then) {
         run(transaction, buckets, steps.through(client), then);
@@ -142,6 +150,7 @@ public final class Transactions {
         }
     }
 
+    /** Gives each operation its timestamp, and turns its time to live into a fixed expiry. */
     private static Transaction withExpiries(Transaction asked, Catalogue buckets, Now now) {
         List<Transaction.Operation> operations = new ArrayList<>();
         for (Transaction.Operation operation : asked.operations()) {

@@ -33,7 +33,7 @@ final class ValueMemory {
             return true;
         }
 
-        /** Whether others need this memory more than a holder that is only waiting does. */
+        /** Whether this share is large and the budget nearly used up, so that an idle holder should release it. */
         boolean isScarce() {
             return bytes > SMALL_BYTES && reservedBytes > MAX_BYTES - Transaction.MAX_BYTES;
         }
