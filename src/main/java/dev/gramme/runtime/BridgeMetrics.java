@@ -4,7 +4,10 @@ import dev.gramme.runtime.metrics.NodeMetrics;
 import dev.gramme.transport.TransportCounts;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Registers the metrics of the bridge to the other nodes. */
+/**
+ * Registers the metrics of the <em>bridge</em>, the connections over which nodes talk to each other. Messages travel in
+ * batches called frames.
+ */
 final class BridgeMetrics {
     private final TransportCounts counts;
     private final NodeMetrics metrics;

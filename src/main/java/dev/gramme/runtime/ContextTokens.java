@@ -7,9 +7,9 @@ import dev.gramme.runtime.beans.RingAdmin;
 import dev.gramme.runtime.beans.VectorClocks;
 
 /**
- * The {@link VectorClocks} bean: turns a causal context into the opaque, signed token that clients carry, and back. It
- * uses the newest format that all members understand, because a client may send the token to any of them during a
- * rolling upgrade.
+ * The {@link VectorClocks} bean: turns a causal context, the vector clock of what a client has read, into the opaque,
+ * signed token that clients carry, and back. It uses the newest format that all members understand, because a client
+ * may send the token to any of them during a rolling upgrade.
  */
 final class ContextTokens implements VectorClocks {
     private final ContextToken token;

@@ -32,6 +32,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The node of this process, from its start to its stop. {@link Server} starts it, and it stops with the application.
  * {@link NodeBeans} offers its parts.
+ *
+ * <p>This class ties the node to the life cycle of Quarkus; the node itself is a {@link RunningNode}. Until that has
+ * started, health checks get answers and most other calls fail with {@link NotReadyException}. After SIGTERM the node
+ * <em>drains</em>: it finishes or hands over its work, and then stops. With {@code --follow} (automatic scaling), it
+ * first waits until the other nodes can spare it.
  */
 @ApplicationScoped
 public class GrammeNode implements LocalNode {
@@ -169,8 +174,9 @@ public class GrammeNode implements LocalNode {
         RunningNode running = runningNode;
         if (running != null) {
             running.askToStop();
-            // A node with a stuck loop is of no use to its peers, and may never decide. But a pod that stops while it
-            // leaves is never restarted, so a pause of the whole machine must count only as one poll.
+            // If one of the loops that handle requests and gossip stays stuck, mayStop() may never become true, so the
+            // wait ends. It counts polls instead of time, so that a pause of the whole machine does not end it: a pod
+            // that stops before it has left the ring is never restarted.
             long maxStuckPolls = FollowTimings.DEFAULT.patience().toNanos() / STOP_POLL_NANOS;
             long stuckPolls = 0;
             while (stopReason.isEmpty() && !running.mayStop() && stuckPolls < maxStuckPolls) {

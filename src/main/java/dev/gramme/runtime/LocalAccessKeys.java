@@ -11,8 +11,9 @@ import dev.gramme.runtime.loops.LoopRequest;
 import io.smallrye.mutiny.Uni;
 
 /**
- * The {@link AccessKeys} bean. It reads the table that the control plane published last, without waiting, and sends
- * changes to the control loop.
+ * Lets the HTTP layer read and change the access keys, the credentials of clients. The keys belong to the control
+ * plane, the single-threaded state machine for cluster-wide settings. Changes are queued for it on the
+ * {@link ControlLoop}. Reads do not wait for that loop, but use the immutable table that it published last.
  */
 final class LocalAccessKeys implements AccessKeys {
     private final ControlLoop control;

@@ -27,8 +27,13 @@ import java.util.function.IntToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads pages for a backup, and restores such pages. Each restored state goes to the loop of its partition, and the
- * caller gets one answer when all loops have answered.
+ * This node's side of {@code gramme backup} and {@code gramme restore}. Data travels in <em>pages</em>, batches of keys
+ * with their <em>states</em> (siblings and vector clock). The partitions are divided among <em>loops</em>, each of
+ * which handles its requests one at a time. So this class splits a request by loop, and combines the answers.
+ *
+ * <p>A <em>snapshot</em> freezes the strong keys for {@code --consistent}, in several steps that involve all loops and
+ * the transactions. A <em>fence</em> is a number that orders a partition's purges of tombstones. States whose fence is
+ * older than a purge are <em>outdated</em> and refused, because they could bring deleted values back.
  */
 final class LocalBackups implements Backups {
     /**
@@ -121,7 +126,8 @@ final class LocalBackups implements Backups {
         }
         Map<DataLoop, List<Message.KeyState>> byLoop = new LinkedHashMap<>();
         for (Message.KeyState each : records) {
-            // The backup may be of a cluster with another Q.
+            // The position of a sorted record on the ring depends on Q, and the backup may be of a cluster with another
+            // Q.
             Key key = each.key().isRecord()
                     ? Key.of(each.key().bucket(), each.key().fullName(), partitions)
                     : each.key();

@@ -8,8 +8,13 @@ import org.graalvm.word.UnsignedWord;
 import org.graalvm.word.WordFactory;
 
 /**
- * The native executable's garbage collection policy: see docs/internals/storage.md. GraalVM has no interface for this,
- * so these classes replace three methods of its "Proportionate" policy. They must not allocate.
+ * The native executable's garbage collection policy, which keeps pauses short. The young generation is at most 80 MiB,
+ * and a full collection starts when the heap has grown by 128 MiB since the last one, or is three quarters full
+ * (docs/internals/storage.md).
+ *
+ * <p>GraalVM has no interface for this, so the nested classes patch its "Proportionate" policy when the executable is
+ * built. {@code @TargetClass} names a class of GraalVM, {@code @Substitute} replaces one of its methods, and
+ * {@code @Alias} gives access to one of its members. The methods run inside the collector, so they must not allocate.
  */
 final class NativeGcPolicy implements BooleanSupplier {
     private static final String PACKAGE = "com.oracle.svm.core.genscavenge.";

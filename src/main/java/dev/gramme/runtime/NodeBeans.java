@@ -23,8 +23,10 @@ import jakarta.inject.Singleton;
 import org.eclipse.microprofile.config.Config;
 
 /**
- * Offers the parts of the running node as CDI beans. The four that the Dynamo paper describes have its names: ring,
- * coordinator, vector clock and anti-entropy.
+ * Offers the parts of the running node as CDI beans, which is how the HTTP layer gets them. Four are named after
+ * concepts of the Dynamo paper: ring, coordinator, vector clock and anti-entropy. Some parts implement their interface
+ * directly: for example, {@code loops}, the queues that serve the partitions, are the coordinator, and {@code control},
+ * which runs membership, administers the ring.
  *
  * <p>CDI asks for a bean when it is first used. If the node does not run yet, that use fails with
  * {@link NotReadyException}, and CDI asks again at the next one.

@@ -36,12 +36,13 @@ import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects the loops with the rest of the node. The control plane and the data planes are pure state machines, and
- * their loops call this class for the effects that reach beyond the loop: to send a message, to save the ring, the
- * buckets or the access keys, to hand a new view to all data loops, or to count an event.
+ * Connects the loops with the rest of the node. A <em>loop</em> feeds events, one at a time, to a state machine without
+ * I/O: the control plane for membership and cluster-wide settings, or a data plane for the keys of some partitions. The
+ * loops call this class for the effects that reach beyond the loop: to send a message, to save the ring, the buckets or
+ * the access keys, to hand a new view to all data loops, or to count an event.
  *
- * <p>It also holds the latest view, buckets and access keys, which requests read from any thread. All methods may be
- * called from any loop, and none of them blocks.
+ * <p>It also holds the latest <em>view</em> (the ring, and which members are up), buckets and access keys, which
+ * requests read from any thread. All methods may be called from any loop, and none of them blocks.
  */
 final class NodeEnvironment implements LoopEnvironment, AutoCloseable {
     private static final Logger LOG = Logger.getLogger("gramme");
@@ -169,6 +170,8 @@ final class NodeEnvironment implements LoopEnvironment, AutoCloseable {
         onNewView.run();
         Topology topology = published.topology();
         Ring ring = topology.settled();
+        // Forgets the statistics of partitions that this node no longer repairs, or whose tombstone purges it no longer
+        // leads.
         reports.repairs().retain((partition, peer) -> topology.owns(self, partition) && topology.owns(peer, partition));
         reports.purges().retain(partition -> TombstonePurge.isLeader(self, partition, ring));
         connections().loops().executeOnAll(new Event.ViewChanged(published));
@@ -227,7 +230,8 @@ final class NodeEnvironment implements LoopEnvironment, AutoCloseable {
         try {
             storage.saveAccessKeys(AccessKeyCodec.encode(published).array());
         } catch (UncheckedIOException e) {
-            // As with the buckets' properties. A node without others may take a removed key back after a restart.
+            // A full disk must not stop the node. But if there are no other members to correct it, a removed key may be
+            // valid again after a restart.
             LOG.errorf(
                     e,
                     "the access keys could not be written to the disk; this node uses them until it is restarted, and"
@@ -261,6 +265,7 @@ final class NodeEnvironment implements LoopEnvironment, AutoCloseable {
     @Override
     public void observed(MetricEvent metricEvent, long amount) {
         metrics.observed(metricEvent, amount);
+        // A transaction writes its values after its commit, so a backup at this moment might see only some of them.
         if (metricEvent == MetricEvent.TRANSACTION_COMMIT_STORED) {
             transactions().noteUnfinished();
         }

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param recovered whether the node takes requests after its start
  * @param incomplete the number of partitions that may have lost data
  * @param problems problems of the cluster or of this node, one line each
- * @param live whether no loop is stuck
+ * @param live false if one of the loops that handle requests and gossip is stuck
+ * @param draining whether the node is about to stop
  */
 record NodeHealth(
         boolean recovered, StorageStatus disk, int incomplete, List<String> problems, boolean live, boolean draining) {
@@ -86,6 +87,7 @@ record NodeHealth(
                 + (disk.truncatedLogBytes() > 0
                         ? ", " + disk.truncatedLogBytes() + " bytes of an unfinished write removed"
                         : "")
+                // After a crash, for example, the node writes under a new identity (actor) in vector clocks.
                 + (disk.keepsActors() ? "" : ", new actor");
     }
 

@@ -22,8 +22,10 @@ import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects the loops to the {@link PeerTransport}, which carries messages between nodes. Incoming messages go to the
- * {@link MessageRouter}. A message that this node sends to itself goes there directly, without the network.
+ * Carries messages between this node's loops, the queues on which it handles requests and gossip, and other nodes. The
+ * <em>bridge</em> is the port on which nodes listen for each other, and the {@link PeerTransport} has the connections.
+ * Incoming messages go to the {@link MessageRouter}, which picks the loop. A message that this node sends to itself
+ * goes there directly, without the network.
  */
 final class PeerBridge implements Bridge, AutoCloseable {
     private static final long OPEN_TIMEOUT_SECONDS = 30;

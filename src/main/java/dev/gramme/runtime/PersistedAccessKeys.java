@@ -9,7 +9,10 @@ import dev.gramme.protocol.codec.AccessKeyCodec;
 import dev.gramme.runtime.settings.StartRefusedException;
 import dev.gramme.storage.NodeStorage;
 
-/** Reads the keys of clients that the last run has left in the data directory. */
+/**
+ * Reads the access keys, the credentials of clients, that this node saved in its data directory before it last stopped.
+ * A table of keys is <em>open</em> if the cluster has never had one, and then clients need none.
+ */
 final class PersistedAccessKeys {
     private PersistedAccessKeys() {}
 
@@ -17,14 +20,15 @@ final class PersistedAccessKeys {
      * The keys on the disk. If their file is damaged, the table is empty but not open: the node refuses clients until
      * it gets the keys from another member, or a new one from {@code gramme key init}.
      *
-     * @param mayLack whether the node may have lost an earlier disk
-     * @param runId the actor of this run
+     * @param mayLack whether the node may have lost an earlier disk, and with it keys that it once knew
+     * @param runId a random number that identifies this start of the node
      * @throws StartRefusedException if a newer version wrote the keys
      */
     static StoredAccessKeys load(NodeStorage storage, boolean mayLack, long runId) {
         boolean[] damaged = {false};
         byte[] blob = storage.loadAccessKeys(() -> damaged[0] = true);
         if (blob == null) {
+            // A table is open until it has seen the id (dot) of some key, so a made-up id closes it.
             AccessKeyTable none = damaged[0] ? AccessKeyTable.OPEN.closed(new Dot(runId, 1)) : AccessKeyTable.OPEN;
             return new StoredAccessKeys(none, false, mayLack || damaged[0]);
         }

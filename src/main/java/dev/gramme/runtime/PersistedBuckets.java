@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>One file has all buckets, and three smaller ones have those that changed since. A change rewrites the smallest
  * file, and a file that is full passes its buckets on to the next, as in a log-structured merge tree. So a change
- * writes a few dozen buckets on average, however many there are. Reading merges the files, so they may be outdated.
+ * writes a few dozen buckets on average, however many there are. Loading merges the entries of each bucket from all
+ * files, so an outdated entry in any of them does no harm.
  */
 final class PersistedBuckets {
     /** The most buckets in each file of changes. */

@@ -15,7 +15,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Asks the parts of a running node for their problems, on behalf of the health checks and {@code gramme doctor}. */
+/**
+ * Asks the parts of a running node for their problems, on behalf of the health checks and {@code gramme doctor}.
+ *
+ * <p>A problem is one line of text for the operator. For the doctor, each is also labelled with the {@link Rule} under
+ * which it is shown.
+ */
 final class ProblemSources {
     private final ControlLoop control;
     private final NodeStorage storage;

@@ -32,23 +32,26 @@ import org.eclipse.microprofile.config.ConfigProvider;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The checked configuration of a node, as the settings that each of its parts needs.
+ * The checked configuration of a node, from which the settings of its parts are derived: those of the storage, of the
+ * <em>control plane</em> (membership and gossip), and of the <em>data planes</em> (requests on keys).
  *
- * @param bind the address at which the bridge listens
+ * @param bind the address of the bridge, the port on which this node listens for other nodes
  * @param http the address of the REST API that this node announces to the others, host:port
- * @param followed where the node reads the size of its cluster; null if it follows none
+ * @param announced the settings that are compared with those of the other nodes
+ * @param followed where the node reads the wanted number of nodes; null without {@code --follow}
  * @param partitions Q
  * @param replicas N of the first ring
  * @param zoneRoundTripMillis the round trip between zones; 0 if they share a local network
- * @param loops K
+ * @param loops the number of data planes, among which the partitions are divided
  * @param repairMillis the time within which the node compares each partition with each of its other owners
- * @param collectAfterMillis the least age of purged tombstones; 0 means that none is ever purged
+ * @param collectAfterMillis how long tombstones are kept before they may be removed; 0 keeps them forever
  * @param backgroundPace whether background work gives way to clients
  * @param hints the limits for the hints of one owner
- * @param firstKey an access key that the cluster has from its first start; null if none is configured
  * @param scrubMillis the time within which the scrub reads everything on the disk once; 0 means only on demand
+ * @param slowRequest the duration from which {@code gramme top} lists a request as slow
  * @param clusterKeys the secrets that all nodes share; the first one is used, all are accepted
  * @param plainToo whether a node with TLS also talks to nodes without it
+ * @param firstKey an access key that the cluster has from its first start; null if none is configured
  */
 record ServerSettings(
         NodeId self,
@@ -145,7 +148,10 @@ record ServerSettings(
                 : http;
     }
 
-    /** The settings of the control plane. Each call draws a new run id. */
+    /**
+     * The settings of the control plane. Each call draws a new run id, which tells this process from the node's earlier
+     * ones.
+     */
     ControlSettings controlSettings() {
         return new ControlSettings(
                 self,

@@ -29,6 +29,7 @@ final class SettingsWatch implements AutoCloseable {
     private static final ClusterReports.Topic<AnnouncedSettings> TOPIC =
             new ClusterReports.Topic<>("settings", AnnouncedSettings.class);
 
+    /** One process of a node. Each start draws a new id, so a restarted node is asked again. */
     private record Run(NodeId node, long id) {}
 
     private final RingAdmin ring;

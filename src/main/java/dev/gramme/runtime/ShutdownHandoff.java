@@ -4,8 +4,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Lets a stopping node deliver its outbox and its hints first, because nobody can deliver them while the node is down.
- * It waits as long as the loops make progress. The rest stays on the disk until the node is back.
+ * Lets a stopping node deliver its hints, or its outbox of pending updates for indexes and change streams, because
+ * nobody can deliver them while the node is down. Other threads do the delivering. This class only waits while their
+ * backlog shrinks, up to a deadline. The rest stays on the disk until the node is back.
  */
 final class ShutdownHandoff {
     private static final long POLL_MILLIS = 20;

@@ -14,9 +14,9 @@ import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * A timer that checks the disk's free space, its speed and the progress of a rebuild every few seconds, and logs what
- * has changed. It keeps the last reading of the free space for the metrics, which must not wait for a file system that
- * hangs.
+ * A timer that checks the disk's free space, its speed and the progress of a rebuild (the refilling of partitions that
+ * may have lost data) every few seconds, and logs what has changed. It keeps the last reading of the free space for the
+ * metrics, which must not wait for a file system that hangs.
  */
 final class StorageWatch implements AutoCloseable {
     private static final long INTERVAL_MILLIS = 5_000;
@@ -57,7 +57,10 @@ final class StorageWatch implements AutoCloseable {
         diskLog.updateFull(status.full());
     }
 
-    /** Also call this with each new view: a node with an empty disk starts to rebuild when it learns the ring. */
+    /**
+     * Also call this whenever the node's view of the cluster changes: a node with an empty disk starts to rebuild when
+     * it learns the ring.
+     */
     synchronized void logRebuild() {
         rebuildLog.update(
                 antiEntropy.rebuild(),

@@ -15,9 +15,11 @@ import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes this node's topology to the disk, so that a restart finds it again. It has its own thread, because the disk
- * may take longer than the control loop may be silent. Writes happen in order, and the control loop gets an event after
- * each.
+ * Writes this node's <em>topology</em> to the disk, so that a restart finds it again: the ring in force, the next ring
+ * during a membership change, and the members' addresses.
+ *
+ * <p>The requests come from the control loop, which also answers pings and so must not wait for a slow disk. This class
+ * therefore has its own thread. Writes happen in order, and the control loop gets an event after each.
  */
 final class TopologyWriter implements AutoCloseable {
     private static final Logger LOG = Logger.getLogger("gramme");
@@ -63,6 +65,8 @@ final class TopologyWriter implements AutoCloseable {
     /** @return empty if the topology is on the disk, else the reason why not */
     private String tryWrite(Effect.PersistTopology keep) {
         try {
+            // The node has learnt of a ring in which it is already a member, so it has lost its disk. Its partitions
+            // are marked for a rebuild first, so that a crash can't leave the ring without the marks.
             if (keep.incompleteBefore() > 0) {
                 storage.incompletePartitions().markAllIncomplete(keep.incompleteBefore());
             }

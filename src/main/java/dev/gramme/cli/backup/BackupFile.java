@@ -21,7 +21,8 @@ import java.util.regex.Pattern;
 
 /**
  * The format of a backup's data files, and the code that reads and checks them. {@link BackupFileWriter} writes them.
- * Each file has a random name, and never changes.
+ * Each file has a random name, and never changes. A <em>record</em> is a key with its <em>state</em>, that is, its
+ * siblings and their vector clock. A backup's manifest lists its files.
  *
  * <p>A <em>whole file</em> has all records of one partition: eight magic bytes, then pages of records
  * ({@link BackupPage}), each preceded by its length in four bytes. The last page is marked as the last.
@@ -124,8 +125,8 @@ final class BackupFile {
     }
 
     /**
-     * Reads and checks a whole file: the checksum of each page, the encoding of each state, the partition of each key,
-     * and that the last page is there.
+     * Reads a file of either kind to its end, and checks the checksum of each page, the encoding of each state, the
+     * partition of each key, and that the last page is there.
      *
      * @throws IOException naming the file and what is wrong with it
      */

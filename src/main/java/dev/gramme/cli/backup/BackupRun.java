@@ -36,6 +36,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>With {@code --consistent}, the keys of strong buckets are read from snapshots that the members take together
  * ({@link SnapshotClient}), so that no transaction is half in the backup. If a snapshot fails, it is taken again.
+ *
+ * <p>Each partition becomes a file of <em>records</em>, that is, keys with their stored versions. The manifest lists
+ * these files, and may reuse those of earlier backups in the same <em>archive</em>, a directory or a place in S3.
  */
 final class BackupRun {
     /** The pause before partitions that could not be read completely are read again. */

@@ -25,12 +25,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One node as a backup sees it: a client for its {@code /v1/backup} API, shared by all {@link PartitionBackup}s. For a
- * partition it fetches the root or the leaves of the Merkle tree, the hints, or the records page by page. It retries
- * failed requests a few times, and then throws {@link UnavailableException}.
+ * partition it fetches the root or the leaves of the Merkle tree, the hints, or the records (keys with their stored
+ * versions) in batches called pages. It retries failed requests a few times, and then throws
+ * {@link UnavailableException}.
  *
- * <p>Each answer comes with <em>fences</em> ({@link PageFences}), which tell how recent it is compared with the purges
- * of tombstones. They are collected here for each partition, so that a restore can later tell whether the backup could
- * bring back deleted values. Thread-safe.
+ * <p>Each answer comes with <em>fences</em> ({@link PageFences}), numbers that tell how recent it is compared with the
+ * purges, which remove old tombstones permanently. They are collected here for each partition, so that a restore can
+ * later tell whether the backup could bring back deleted values. Thread-safe.
  */
 final class BackupSource {
     private static final String ROOT = "Gramme-Root";
@@ -134,8 +135,9 @@ final class BackupSource {
     }
 
     /**
-     * Makes this source part of a consistent backup. From now on it returns the keys of strong buckets only from the
-     * node's snapshot, and leaves them out if the node has none. Other keys are returned either way.
+     * Makes this source part of a backup with {@code --consistent}, for which the nodes have frozen their strong keys
+     * in snapshots. From now on it returns the keys of strong buckets only from the node's snapshot, and leaves them
+     * out if the node has none. Other keys are returned either way.
      */
     void use(SnapshotAttempt taken) {
         snapshot = taken;
@@ -324,7 +326,10 @@ final class BackupSource {
         }
     }
 
-    /** Reads the three fences of an answer. A missing header counts as 0, which is older than any purge. */
+    /**
+     * Reads the three fences of an answer: that of its data, that of the node's last purge, and one derived from the
+     * time of the read. A missing header counts as 0, which is older than any purge.
+     */
     private static PageFences fencesIn(HttpHeaders answer) {
         return new PageFences(
                 answer.firstValueAsLong("Gramme-Stamp").orElse(0),

@@ -82,7 +82,8 @@ final class FirstRestoreMark {
     }
 
     /**
-     * Returns the fence to send with records that are restored again; see {@link dev.gramme.protocol.core.PurgeFences}.
+     * Returns the fence to send with data that is restored again: a number derived from the time of the first restore,
+     * which nodes compare with their purges of tombstones. See {@link dev.gramme.protocol.core.PurgeFences}.
      */
     static long fence(Instant first) {
         return FenceTimestamps.ofBackup(first.toEpochMilli());

@@ -27,10 +27,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The manifest of one backup: its files with their checksums, and the properties of the cluster.
+ * The manifest of one backup: its files with their checksums, and the properties of the cluster. An <em>archive</em>, a
+ * directory or a place in S3, holds the manifests of many backups in one folder, and the data files that they share in
+ * another.
  *
- * <p>It is stored as a JSON object with two fields: {@code manifest}, and the {@code sha256} of the manifest written
- * without white space. It is written last, so an interrupted backup has none.
+ * <p>A manifest is stored as a JSON object with two fields: {@code manifest}, and the {@code sha256} of the manifest
+ * written without white space. It is written last, so an interrupted backup has none.
  */
 record Manifest(String name, BackupManifest content) {
     /** Format 2 added the files of changes, and format 3 compression and encryption. */
@@ -141,7 +143,11 @@ record Manifest(String name, BackupManifest content) {
         return content.scope().equals("cluster") && content.unanswered().isEmpty();
     }
 
-    /** Whether the backup may hold a part of a transaction. If an older version made it, only its records can tell. */
+    /**
+     * Whether the backup may hold a part of a transaction. That is so if its data shows an unfinished one, or if the
+     * manifest says that transactions ran meanwhile. Older manifests do not say, and then a commit since the backup
+     * began counts.
+     */
     boolean isDuring(BackedUpTransactions transactions) {
         if (content.consistent()) {
             return false;

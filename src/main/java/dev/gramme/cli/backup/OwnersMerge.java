@@ -16,7 +16,8 @@ import java.util.TreeMap;
 /**
  * Produces the records of a partition's backup file by a k-way merge of its replicas. It reads the owners that
  * {@link PartitionBackup} has chosen side by side in key order, and merges the states of each key with each other and
- * with the hints for that key.
+ * with the hints for that key. A record is a key with its state, that is, its siblings and their vector clock. Merging
+ * keeps the versions that no other supersedes.
  */
 final class OwnersMerge {
     /** The next record of one owner. */
@@ -27,7 +28,7 @@ final class OwnersMerge {
             new PriorityQueue<>(Comparator.comparing(head -> head.record().key()));
     private BackupSource lastAsked;
 
-    /** @param leaves those whose records are wanted; empty for all */
+    /** @param leaves the leaves of the partition's Merkle tree whose records are wanted; empty for all */
     OwnersMerge(List<BackupSource> owners, int partition, BitSet leaves) {
         this.cursors =
                 owners.stream().map(owner -> owner.states(partition, leaves)).toList();

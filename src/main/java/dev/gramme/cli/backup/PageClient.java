@@ -18,7 +18,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the {@link PageRequest}s of a {@link BackupSource} to its node.
+ * Sends the {@link PageRequest}s of a {@link BackupSource} to its node. Each asks for one page, a piece of a
+ * partition's data or of its Merkle tree.
  *
  * <p>An incremental backup makes many small requests from many threads, so these are batched as in a group commit. Each
  * thread queues its request and takes the lock. The holder of the lock sends the queued requests as one HTTP request,

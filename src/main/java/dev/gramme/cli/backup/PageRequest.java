@@ -5,7 +5,10 @@ import java.util.BitSet;
 import java.util.List;
 
 /**
- * A request to {@code /v1/backup} for one page of a partition. {@link PageClient} sends it alone or in a batch.
+ * A request to a node's {@code /v1/backup} for one <em>page</em>, a piece of a partition's data of limited size.
+ * {@link PageClient} sends it alone or in a batch. A record here is any stored key; its <em>state</em> is its siblings
+ * with their vector clock, and its <em>digest</em> a hash of that. A <em>snapshot</em> is the view that a node freezes
+ * for {@code gramme backup --consistent}.
  *
  * @param part the kind of page: {@code root} or {@code leaves} of the Merkle tree, {@code digests} or {@code states} of
  *     the records, the states in a {@code snapshot}, or {@code hints}

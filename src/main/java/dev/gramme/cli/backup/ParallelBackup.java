@@ -23,8 +23,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a {@link PartitionBackup} for each partition, several at a time, and collects their files and warnings for the
- * manifest. {@link BackupRun} calls {@link #run} a second time if some partitions could not be read completely; the
- * better of the two reads counts.
+ * manifest, which lists what the backup holds. Each partition is read from its owners, and merged into one file.
+ * {@link BackupRun} calls {@link #run} a second time if some partitions could not be read completely; the better of the
+ * two reads counts.
  *
  * <p>Comparing a partition with the last backup is cheap, so many threads do that. Copying one is not, and a semaphore
  * limits the copies to {@code --concurrency}.
@@ -38,7 +39,10 @@ final class ParallelBackup {
     private final PreviousBackup previous;
     private final LongAdder fetched;
     private final long startNanos = System.nanoTime();
-    /** The partitions that some owner has delivered, empty ones included. Each result is that of {@link #reads}. */
+    /**
+     * The partitions that some owner has delivered, empty ones included. Each result comes from the partition's entry
+     * in {@link #reads}.
+     */
     private final SortedMap<Integer, PartitionBackup.Result> results = new TreeMap<>();
     /** The best read of each partition so far, whether or not it has a result. */
     private final SortedMap<Integer, PartitionBackup> reads = new TreeMap<>();

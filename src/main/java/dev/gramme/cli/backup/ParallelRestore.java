@@ -24,8 +24,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the pages of a backup to the cluster, several files at a time. {@link RestoreRun} does that twice: first the
- * nodes store the records, and then they read them back and report the {@link KeptKeys}.
+ * Sends the pages of a backup, batches of records (keys with their stored versions), to the cluster, several files at a
+ * time. {@link RestoreRun} does that twice: first the nodes store the records, and then they read them back and report
+ * the {@link KeptKeys}, which still have the cluster's value instead of the backup's.
  *
  * <p>Each page passes through the {@link RestorePlan}, which may skip records or move them to another bucket. A page
  * that still fails after its retries stops all threads.
@@ -39,7 +40,10 @@ final class ParallelRestore {
     private final @Nullable RestoreProgress progress;
     private final KeptKeys kept;
     private final Duration giveUp;
-    /** For each file, its fence, which measures its age, and whether the nodes store it or only read it back. */
+    /**
+     * For each file, its fence, a measure of its age that nodes compare with their purges of tombstones, and whether
+     * the nodes store it or only read it back.
+     */
     private final Function<BackupManifest.File, RestoreOptions> options;
 
     private final LongAdder records = new LongAdder();

@@ -21,8 +21,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Backs up one partition into one file, which holds the merged records of all its owners. {@link ParallelBackup} runs
- * one instance for each partition.
+ * Backs up one partition into one file, which holds the merged records (keys with their stored versions) of all its
+ * owners. {@link ParallelBackup} runs one instance for each partition.
  *
  * <ol>
  *   <li>Read the hints that any member stores for the partition. They come first, so that a hint that is delivered in
@@ -119,8 +119,9 @@ final class PartitionBackup {
     }
 
     /**
-     * Returns the fence for the manifest: a number that tells a restore how old the records are compared with purges of
-     * tombstones. It may be higher, which keeps the backup restorable for longer, if every member delivered all it had.
+     * Returns the fence for the manifest: a number that tells a restore how old the records are compared with purges,
+     * the permanent removals of tombstones. It may be higher, which keeps the backup restorable for longer, if every
+     * member delivered all it had.
      */
     private long fence() {
         return fences().fence(allMembers && !hintsMissing && !ownerMissing);
@@ -227,8 +228,9 @@ final class PartitionBackup {
     }
 
     /**
-     * Returns the groups of which one owner each must be read. With snapshots, each owner is a group of its own,
-     * because owners that agree now may have differed when their snapshots were taken.
+     * Returns the groups of which one owner each must be read. In a backup with {@code --consistent}, which reads from
+     * snapshots, each owner is a group of its own, because owners that agree now may have differed when their snapshots
+     * were taken.
      */
     private List<List<BackupSource>> groups(Collection<List<BackupSource>> byRoot) {
         if (members.stream().noneMatch(BackupSource::hasSnapshot)) {
@@ -306,7 +308,7 @@ final class PartitionBackup {
 
     /**
      * Looks for existing files that hold exactly what the owners do: those in the last manifest, or else the
-     * partition's last whole file, which an interrupted backup may have written.
+     * partition's last whole file (a full copy, not a file of changes), which an interrupted backup may have written.
      *
      * @return null if there are none, so that records must be fetched
      */

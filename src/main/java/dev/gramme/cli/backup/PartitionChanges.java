@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The plan for an incremental backup of one partition: the leaves of its Merkle tree that have changed since its last
- * whole file was written. {@link PartitionBackup} fetches only the records in these leaves, and writes them to a file
- * of changes ({@link BackupFile}). Changes are always relative to the whole file, so a restore reads at most two files
- * for a partition.
+ * <em>whole file</em>, a full copy, was written. {@link PartitionBackup} fetches only the keys in these leaves, and
+ * writes them to a file of changes ({@link BackupFile}). Changes are always relative to the whole file, so a restore
+ * reads at most two files for a partition.
  *
  * @param before the partition's last whole file
  * @param leavesBefore the Merkle tree of that file
@@ -66,7 +66,10 @@ record PartitionChanges(BackupManifest.File before, LeafTotals leavesBefore, Bit
                 : null;
     }
 
-    /** Whether the changes need a permit like a whole partition does, because an upload buffers its data in memory. */
+    /**
+     * Whether fetching the changes counts against {@code --concurrency}, as copying a whole partition does. That limit
+     * matters because an upload buffers its data in memory.
+     */
     boolean isLarge() {
         return before.bytes() / MerkleTree.LEAVES * leaves.cardinality() > LARGE_BYTES;
     }

@@ -24,9 +24,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The last backup in an archive. The next one reuses the files of partitions that have not changed since.
  *
- * <p>Each partition also has a <em>summary</em> of its last whole file, with the leaves of its Merkle tree. So the next
- * backup finds the changes without reading that file, even if the backup that wrote it was interrupted. If a summary is
- * missing or damaged, the whole partition is copied. Thread-safe.
+ * <p>A partition is stored as a <em>whole file</em> with all its keys, and perhaps a file of the changes since. The
+ * archive also keeps a <em>summary</em> of each partition's last whole file, with the leaves of its Merkle tree. So the
+ * next backup finds the changes without reading that file, even if the backup that wrote it was interrupted. If a
+ * summary is missing or damaged, the whole partition is copied. Thread-safe.
  */
 final class PreviousBackup {
     /** Some file systems record modification times only to two seconds. */
@@ -45,7 +46,10 @@ final class PreviousBackup {
     private final Set<String> intact = ConcurrentHashMap.newKeySet();
 
     private final Map<Integer, BackupManifest.File> files = new TreeMap<>();
+
+    /** By partition, the name of the whole file whose summary this process has saved last. */
     private final Map<Integer, String> summarised = new ConcurrentHashMap<>();
+
     /** When the last backup ended. A file that was modified later is verified before it is reused. */
     private final Instant written;
     /** The hours since the epoch, which decide which partitions' files are verified (see {@link #TURNS}). */
@@ -57,7 +61,7 @@ final class PreviousBackup {
 
     /**
      * @param last null if there is none
-     * @param now chooses the files to read again
+     * @param now decides which files have their checksums verified
      */
     PreviousBackup(Archive archive, @Nullable Manifest last, Instant now) {
         this.archive = archive;

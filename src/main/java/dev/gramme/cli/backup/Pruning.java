@@ -16,11 +16,16 @@ import java.util.stream.Collectors;
  * Implements {@code gramme backup --keep}: after a complete backup, removes the old ones that {@link Retention}
  * selects, and then the data files that no remaining manifest lists.
  *
- * <p>Manifests are deleted first, so a crash never leaves a backup without its files. A manifest that can't be read
- * stops the pruning, because it may need any file. Backups with a {@link ReaderMark} are spared.
+ * <p>A backup consists of a manifest and the data files that it lists, and backups share the files of unchanged
+ * partitions. Manifests are deleted first, so a crash never leaves a backup without its files. A manifest that can't be
+ * read stops the pruning, because it may need any file. A backup is spared while it has a {@link ReaderMark}, a file
+ * which shows that a restore or an export is reading it.
  */
 final class Pruning {
-    /** Pruning reads every manifest, and there may be thousands. So it waits until one in this many has expired. */
+    /**
+     * Pruning reads every manifest, and there may be thousands. So it is skipped until at least one in this many is
+     * older than the cutoff.
+     */
     private static final int MANIFESTS_PER_EXPIRED = 100;
 
     private final Archive archive;

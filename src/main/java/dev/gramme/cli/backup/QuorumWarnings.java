@@ -32,6 +32,12 @@ final class QuorumWarnings {
                 .toList();
     }
 
+    /**
+     * Returns a warning if R or W was chosen explicitly, if an old backup does not tell whether they were, or if a read
+     * and a write that count only owners (strict quorums) no longer overlap.
+     *
+     * @param replicas N of the target cluster; {@code bucket.n()} is that of the backup
+     */
     private static Optional<String> of(Bucket bucket, int replicas) {
         Map<String, Integer> chosen = bucket.chosenNumbers();
         int byDefault = BucketProperties.defaultQuorum(replicas);

@@ -13,11 +13,11 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An empty file in the archive that protects a backup from {@link Pruning} while a restore or an export reads it. The
- * reader renews the file every few minutes, and deletes it at the end.
+ * An empty file next to the backups that keeps {@code gramme backup --keep} from removing one of them ({@link Pruning})
+ * while a restore or an export reads it. The reader renews the file every few minutes, and deletes it at the end.
  *
- * <p>No lock is needed. A reader writes its mark and then looks for the manifest; pruning deletes the manifest and then
- * looks for marks. So at least one of them sees the other.
+ * <p>No lock is needed. A reader writes its mark and then looks for the backup's manifest, the list of its files;
+ * pruning deletes the manifest and then looks for marks. So at least one of them sees the other.
  */
 public final class ReaderMark implements Closeable {
     /** The mark of a killed reader protects its backup for so long, and so lets it resume. */

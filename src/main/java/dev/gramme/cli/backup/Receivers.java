@@ -10,7 +10,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.LongStream;
 
 /**
- * Chooses the members to which a restore sends its pages. Two things can rule a member out:
+ * Chooses the members to which a restore sends its pages, the batches of keys from the backup. Two things can rule a
+ * member out:
  *
  * <ul>
  *   <li>During a rolling upgrade, only the members with the newest restore features are used.
@@ -49,12 +50,15 @@ final class Receivers {
         return member.format() >= FORMAT_WITH_READ_BACK;
     }
 
-    /** Whether they can read restored records back. */
+    /** Whether any member can read restored keys back, to verify them. */
     boolean canReadBack() {
         return members.values().stream().anyMatch(Receivers::readsBack);
     }
 
-    /** Whether they report kept keys, and restore transaction records. */
+    /**
+     * Whether any member can list the keys that kept the cluster's value instead of the backup's. Such a member also
+     * restores the outcomes of transactions.
+     */
     boolean reportKeptKeys() {
         return members.values().stream().anyMatch(BackupOverview::keptKeys);
     }
@@ -93,8 +97,10 @@ final class Receivers {
     }
 
     /**
-     * Returns the oldest fence that the member accepts. Its own figure counts only if it has promised the same fence as
-     * the most advanced member. Otherwise it may be running on an older disk, and not know what was purged since.
+     * Returns the oldest fence that the member accepts. It reports two: {@code stamps} has the fence of the latest
+     * purge that it has agreed to, and {@code restoreStamps} the same without the internal purges. The second counts
+     * only if the first is the highest of all members. Otherwise the member may be running on an older disk and not
+     * know what was purged since, so that highest fence is used.
      */
     private long minimumFence(BackupOverview member, int partition) {
         long promised = members.values().stream()

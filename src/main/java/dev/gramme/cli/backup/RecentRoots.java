@@ -36,8 +36,8 @@ final class RecentRoots {
     }
 
     /**
-     * Returns the root of a partition, at most once for each answer, so that a partition that is read again gets a new
-     * one.
+     * Returns the root of a partition, and removes it from the cache, so that a second read of the partition gets a
+     * fresh root.
      *
      * @return null if the node must be asked for this partition alone
      */

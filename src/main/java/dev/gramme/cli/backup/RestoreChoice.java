@@ -96,6 +96,7 @@ final class RestoreChoice {
         return backup;
     }
 
+    /** Decides, for each bucket of the backup, whether it is restored, skipped or renamed. */
     RestorePlan plan(BackupContents contents, RestoreTarget target, boolean returnsDeleted) {
         String only = table == null ? bucket : table;
         return only == null

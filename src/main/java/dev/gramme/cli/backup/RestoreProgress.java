@@ -24,6 +24,8 @@ final class RestoreProgress {
     /**
      * Reads the progress of earlier runs.
      *
+     * @param backup the local directory for the file
+     * @param cluster identifies the destination
      * @param ring the version of the ring. A node that has left may have had the only copy of some records, so a
      *     restore starts over after a change of the ring
      */

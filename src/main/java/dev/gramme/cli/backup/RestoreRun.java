@@ -34,6 +34,10 @@ import org.jspecify.annotations.Nullable;
  *   <li>Wait until all hints are delivered, so that every owner has the records.
  *   <li>Read the records back, and report the keys that have kept another value ({@link KeptKeys}).
  * </ol>
+ *
+ * <p>A <em>record</em> is a key with its stored versions. The node that receives one passes it on to its owners,
+ * usually as hints. To <em>purge</em> a tombstone is to remove it permanently, after which nothing would stop the
+ * deleted value from coming back.
  */
 final class RestoreRun {
     /** {@link #hasEarlierRecords} gives up after this many keys that the cluster does not know. */

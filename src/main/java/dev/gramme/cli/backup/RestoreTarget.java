@@ -39,6 +39,10 @@ import org.jspecify.annotations.Nullable;
  * The cluster into which a backup is restored. It tells the {@link RestorePlan} which buckets exist, and makes the
  * requests of the restore: it sets bucket properties, sends pages, and waits for hints to be delivered. Writes are
  * retried, and spread over the members that were up at the start ({@link Receivers}). Thread-safe.
+ *
+ * <p>A <em>page</em> is a batch of records, that is, of keys with their stored versions. The node that receives one
+ * passes the records on to their owners, usually as hints. A DynamoDB table is stored in a bucket that has the table's
+ * definition among its properties.
  */
 final class RestoreTarget implements RestorePlan.Target {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -109,7 +113,7 @@ final class RestoreTarget implements RestorePlan.Target {
         return overview.cluster();
     }
 
-    /** The version of the cluster's settled ring. */
+    /** The version of the ring in force, not of one that a membership change is still moving to. */
     long ringVersion() {
         return overview.ringVersion();
     }

@@ -31,6 +31,10 @@ import org.jspecify.annotations.Nullable;
  * Takes the snapshots for {@code gramme backup --consistent}. {@link SnapshotAttempt} has the protocol, and this class
  * is its transport: it sends each step to the members in parallel over HTTP. A snapshot is leased, so the client also
  * renews the leases until {@link BackupRun} closes it.
+ *
+ * <p>A snapshot freezes a member's strong keys at a moment when no transaction is half written. To find that moment,
+ * the members briefly hold back transactions. Those that succeed are the <em>participants</em>, and they must include a
+ * majority of each partition's owners.
  */
 final class SnapshotClient implements SnapshotAttempt.Members, AutoCloseable {
     private final String id = HexFormat.of().toHexDigits(new SecureRandom().nextLong());
@@ -51,7 +55,9 @@ final class SnapshotClient implements SnapshotAttempt.Members, AutoCloseable {
         this.attempt = new SnapshotAttempt(sources.keySet(), owners);
     }
 
-    /** Returns why there is no snapshot; empty if the sources read from one now. */
+    /**
+     * Takes the snapshots, and makes the sources read from them. Returns the reason for a failure; empty on success.
+     */
     String take() {
         String failure = attempt.take(this);
         if (failure.isEmpty()) {
@@ -63,7 +69,11 @@ final class SnapshotClient implements SnapshotAttempt.Members, AutoCloseable {
         return failure;
     }
 
-    /** See {@link SnapshotAttempt#verify}. */
+    /**
+     * Checks after the read that the backup can't hold a part of a transaction. Returns why it may; empty on success.
+     *
+     * @param contributors for each partition, the owners whose data the backup has
+     */
     String verify(List<List<String>> contributors) {
         return attempt.verify(this, contributors);
     }

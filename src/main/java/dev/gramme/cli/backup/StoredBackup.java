@@ -24,12 +24,19 @@ import java.util.function.DoubleConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One backup in an archive, opened for reading by {@code gramme restore} or {@code gramme export --from}. It checks
- * each file against the manifest, and presents a partition's whole file and its file of changes ({@link BackupFile}) as
- * one sequence of pages. It needs no cluster.
+ * One backup in an archive (a directory or a place in S3), opened for reading by {@code gramme restore} or
+ * {@code gramme export --from}. It needs no cluster.
+ *
+ * <p>The backup's manifest lists its files with their checksums. Each partition has a <em>whole file</em> of records,
+ * that is, keys with their stored versions, in batches called pages. It may also have a later <em>file of changes</em>,
+ * which replaces the records in some leaves of the partition's Merkle tree ({@link BackupFile}). This class checks both
+ * files, and presents them as one sequence of pages.
  */
 public final class StoredBackup {
-    /** A name is the time at which its backup began, unless the clocks of two writers differed. */
+    /**
+     * A backup is named after the time at which it began, or a later one if the previous backup was named by a clock
+     * that was ahead. {@link #endedBy} allows for this much difference.
+     */
     private static final Duration MAX_CLOCK_SKEW = Duration.ofHours(1);
 
     private final Archive archive;
@@ -119,7 +126,7 @@ public final class StoredBackup {
                 new BackupContents(RestoreTarget.properties(buckets()).values());
         readAll("partitions checked", contents::add);
         // A transaction that was in flight during the backup may have written only some of its keys. These can be
-        // checked only in a second pass, once all transaction records are known.
+        // checked only in a second pass, once the hidden keys that hold the transactions' outcomes have all been read.
         if (contents.transactions().hasUnfinished()) {
             readAll(
                     "partitions searched for unfinished transactions",

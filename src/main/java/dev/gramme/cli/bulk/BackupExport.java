@@ -70,6 +70,7 @@ final class BackupExport {
         Content content = version.content();
         byte[] value = content.value().array();
         return new Siblings.Sibling(
+                // The dot is the unique id of the write that made this version.
                 version.dot().toString(),
                 Instant.ofEpochMilli(HybridLogicalClock.millis(version.time())).toString(),
                 false,

@@ -77,7 +77,10 @@ final class Export {
         }
     }
 
-    /** Any node can answer any page, and nothing of it is written before it is complete. So a retry does no harm. */
+    /**
+     * Fetches a page, with retries. These do no harm, because any node can serve any page, and a page is written only
+     * when all of it has arrived.
+     */
     private KeyList page(String path) throws InterruptedException {
         long begun = System.nanoTime();
         while (true) {

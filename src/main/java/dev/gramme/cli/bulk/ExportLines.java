@@ -24,6 +24,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes the values of a bucket or the items of a table, each as a line that {@code gramme import} reads, and counts
  * them. Thread-safe.
+ *
+ * <p>A bucket yields one JSON put for each sibling, and the first line also carries the bucket's properties. A DynamoDB
+ * table yields one line for each item, made of its latest sibling. A <em>record</em> is a value under a key and a sort
+ * key.
  */
 final class ExportLines {
     private static final int BAR_WIDTH = 30;

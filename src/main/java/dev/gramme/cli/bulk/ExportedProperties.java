@@ -22,8 +22,8 @@ import java.util.List;
  * The non-default properties of a bucket, such as its conflict policy, on their way from an export to an import.
  * {@link ExportLines} writes them, and {@link ImportCommand} applies them to an empty target bucket.
  *
- * <p>They are a field of the export's first put, not a line of their own, so that other programs can treat every line
- * as a value.
+ * <p>An export has one JSON line, a put, for each value. The properties are a field of the first put, not a line of
+ * their own, so that other programs can treat every line as a value.
  */
 record ExportedProperties(ObjectNode json) {
     static final String FIELD = "bucketProperties";

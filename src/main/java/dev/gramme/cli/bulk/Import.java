@@ -18,9 +18,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The engine of {@code gramme import}. One thread reads the input, and adds a {@link RecordWrite} for each record to
- * the {@link RecordQueue}. A few workers take batches from the queue, send them, and hand each answer to its write,
- * which is then done, has another operation to send, or is retried.
+ * The engine of {@code gramme import}. One thread reads the input, and adds a {@link RecordWrite} for each record (a
+ * row or object with a key and its values) to the {@link RecordQueue}. A few workers take batches from the queue, send
+ * them, and hand each answer to its write, which is then done, has another operation to send, or is retried.
  *
  * <p>The first record that can't be written stops the import: it starts no more requests and waits for those in flight.
  * A record that can't be read stops it too, once the records before it are written.

@@ -43,8 +43,9 @@ import picocli.CommandLine.Parameters;
  * {@code gramme import}: sets up an {@link Import} from the flags, and reports its result. The folder of a whole
  * DynamoDB export takes another path, through {@link MigrationFlags}.
  *
- * <p>A file is read twice: first to count and check its records, and then to write them. A stream can be read only
- * once, so its import has no progress bar and can't be resumed.
+ * <p>A <em>record</em> here is one entry of the input: a key, perhaps a sort key, and the values to write there. A file
+ * is read twice: first to count and check its records, and then to write them. A stream can be read only once, so its
+ * import has no progress bar and can't be resumed.
  */
 @Command(
         name = "import",
@@ -287,6 +288,7 @@ public final class ImportCommand extends ClientCommand {
         }
     }
 
+    /** Runs the import with a progress bar. Returns the error that stopped it, or null on success. */
     private @Nullable String run(Import task, ImportProgress progress, @Nullable Long total)
             throws InterruptedException {
         // On Ctrl-C, saves the progress and prints where the import will resume.
@@ -328,9 +330,9 @@ public final class ImportCommand extends ClientCommand {
      * writable.
      */
     private ImportProgress resume(Input input) throws IOException {
-        // Saved progress is used if its identity begins with this import's. So with the extra digit, an import with
-        // --overwrite does not resume one without, which may have kept other values. All other imports resume any
-        // earlier one, because starting over could write equal siblings.
+        // Saved progress is used if its identity begins with this import's. With --overwrite the identity gets an extra
+        // digit, so it does not match the progress of a run without that flag, which may have left old values in place.
+        // All other imports resume any earlier one, because starting over could write equal siblings.
         String overwrites = forExports() == OtherValues.REPLACED ? "0" : "";
         ImportProgress progress = new ImportProgress(identity(input) + overwrites, restClient.urls());
         List<Path> places = progressFile == null

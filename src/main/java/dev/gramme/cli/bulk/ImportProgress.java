@@ -23,8 +23,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The progress of an import, kept in a file so that an interrupted import can resume.
  *
- * <p>Records are acknowledged in any order. The file holds the number up to which all of them are done. The records
- * acknowledged beyond it are written again after an interruption, which changes nothing. Thread-safe.
+ * <p>The entries of the input are called records, and are numbered in order. The cluster acknowledges them in any
+ * order. The file holds the number up to which all of them are done. The records acknowledged beyond it are written
+ * again after an interruption, which changes nothing. Thread-safe.
  */
 final class ImportProgress {
     private static final int SAVE_EVERY = 1_000;

@@ -32,7 +32,7 @@ final class ImportTarget {
                     "DynamoDB table to write to. The input must come from a DynamoDB export or from gramme export.")
     private @Nullable String table;
 
-    /** @param table null unless the input has the items of one */
+    /** @param table null if the import is into a plain bucket */
     record Found(String bucket, @Nullable Table table) {}
 
     String tableName() {
@@ -62,7 +62,10 @@ final class ImportTarget {
         return found;
     }
 
-    /** Returns null if there is no such table. */
+    /**
+     * Finds a table's bucket; null if there is no such table. Each creation of a table makes a bucket with the same
+     * prefix and a higher number, so the last one with a table definition counts.
+     */
     static @Nullable Found table(String table, RestClient nodes) {
         String prefix = TableBuckets.prefix(table);
         List<BucketList.BucketSize> following = nodes.get(

@@ -6,8 +6,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Speeds up a large import into an empty bucket. A key is certainly new if the bucket was empty when the import began
- * and no earlier record had that key. Its {@link RecordWrite} then needs no condition, so the nodes need not read the
- * key first. If another client writes it meanwhile, the result is siblings, and nothing is lost.
+ * and no earlier record of the input had that key. Its {@link RecordWrite} then needs no {@code If-None-Match}
+ * condition, so the nodes need not read the key first. If another client writes it meanwhile, the result is siblings,
+ * and nothing is lost.
  *
  * <p>The keys seen so far are kept in a Bloom filter of 8 MiB. A false positive only costs time.
  */
@@ -43,7 +44,7 @@ final class NewKeys {
         }
     }
 
-    /** Adds the key of the next record, joined with its sort key, and returns whether it has no value. */
+    /** Adds the key of the next record, joined with its sort key, and returns whether the key is certainly new. */
     synchronized boolean add(byte[] key) {
         if (bits == null) {
             return false;

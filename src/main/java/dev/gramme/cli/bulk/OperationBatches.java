@@ -21,7 +21,8 @@ import java.util.stream.IntStream;
 
 /**
  * Sends a batch of an {@link Import} to {@code POST /v1/batch}, with the next operation of each {@link RecordWrite},
- * and returns an answer for each. Thread-safe.
+ * and returns an answer for each. Thread-safe. A {@code RecordWrite} imports one entry of the input, by one or more
+ * gets and puts. An answer is a JSON object with the HTTP status of that operation.
  */
 final class OperationBatches {
     static final int TOO_LARGE = 413;

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 
 /**
  * The values that a key has in the cluster, parsed from the answer to a get. {@link RecordWrite} compares them with the
- * record that it imports, to find out whether it has to write at all.
+ * entry of the input that it imports, to find out whether it has to write at all.
  *
  * @param isComplete false if the key has siblings, and the node has returned only the latest
  */
@@ -22,6 +22,7 @@ record PresentValues(List<RecordValue> values, boolean isComplete) {
     static PresentValues of(JsonNode answer) {
         List<RecordValue> values = new ArrayList<>();
         int status = RecordWrite.status(answer);
+        // 200 has one value, 300 has siblings, and 404 has none.
         if (status == 200) {
             values.add(value(answer, answer.has("base64") ? "base64" : "text"));
         } else if (status == 300) {

@@ -11,9 +11,10 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bounded queue between the reader and the workers of an {@link Import}. A record is <em>in flight</em> from
- * {@link #add} until {@link #done}. In between, workers {@link #take} it as part of a batch, and put it back for its
- * next operation or for a retry with backoff.
+ * The bounded queue between the reader and the workers of an {@link Import}. A record is one entry of the input, and
+ * writing it may take several gets and puts, its <em>operations</em>. It is <em>in flight</em> from {@link #add} until
+ * {@link #done}. In between, workers {@link #take} it as part of a batch, and put it back for its next operation or for
+ * a retry with backoff.
  *
  * <p>Records with the same key and sort key are written one after another, so that the last one wins.
  *

@@ -13,8 +13,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state machine that imports one record. It does no I/O: {@link Import} sends the operation that
- * {@link #writeOperation} produces, passes the result to {@link #answered}, and repeats that until the record is done.
+ * The state machine that imports one record, an entry of the input with a key and its values. It does no I/O:
+ * {@link Import} sends the operation that {@link #writeOperation} produces, passes the result to {@link #answered}, and
+ * repeats that until the record is done.
  *
  * <ol>
  *   <li>Put the value on the condition that the key has none. Most keys are new, so this is usually all. For a key that

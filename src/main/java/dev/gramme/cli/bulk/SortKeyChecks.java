@@ -14,16 +14,20 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The step of an import that handles sort keys. It converts them as {@code --sort-as} says, and stops the import if the
- * bucket does not allow sorted records. It also warns of sort keys whose order would surprise the user. Each warning is
- * printed once, although {@link ImportCommand} reads a file twice.
+ * The step of an import that handles sort keys. A bucket with the property {@code records} keeps many values under one
+ * key, ordered by the bytes of their sort keys. An {@link ImportRecord} is just one entry of the input, with or without
+ * a sort key.
+ *
+ * <p>This step converts sort keys as {@code --sort-as} says, and stops the import if the bucket does not allow sorted
+ * records. It also warns of sort keys whose order would surprise the user. Each warning is printed once, although
+ * {@link ImportCommand} reads a file twice.
  */
 final class SortKeyChecks {
     private static final String CUT = "times are truncated to milliseconds, so rows of one key within the same"
             + " millisecond replace each other. To keep all digits, write the times in UTC and import with --sort-as"
             + " text";
 
-    /** The bucket can't take the input. */
+    /** The input has sort keys, but the bucket does not allow them. */
     static final class NoRecordsException extends IOException {
         private NoRecordsException(String bucket) {
             super("the input has sort keys, but bucket " + bucket + " has no records. To allow them, run: "

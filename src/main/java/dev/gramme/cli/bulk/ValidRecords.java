@@ -7,8 +7,9 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the records of an import, and numbers the valid ones from 1, which is how {@link ImportProgress} identifies
- * them. An invalid record stops the import, or with {@code --skip-bad-rows} is reported and skipped.
+ * Reads the records of an import, that is, the rows or objects of its input, and numbers the valid ones from 1, which
+ * is how {@link ImportProgress} identifies them. An invalid record stops the import, or with {@code --skip-bad-rows} is
+ * reported and skipped.
  */
 final class ValidRecords {
     private final RecordReader reader;

@@ -26,15 +26,15 @@ public interface AntiEntropy {
     void repairNow(@Nullable String bucket);
 
     /**
-     * The number of partitions that this node owns and that are incomplete. Its answers about them do not count for
-     * reads until it has compared them with every other owner.
+     * The number of partitions that this node owns and that are incomplete, which means that it may have lost some of
+     * their data. Its answers about them do not count for reads until it has compared them with every other owner.
      */
     int partitionsIncomplete();
 
     /** How far this node is with the data that it lacked when it started. */
     RebuildStatus rebuild();
 
-    /** The results of the purge rounds that this node led. */
+    /** The results of the purges that this node has coordinated. */
     PurgeStatistics purges();
 
     /** The progress and the findings of the scrub. */

@@ -13,17 +13,27 @@ import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/** Reads this node's data for a backup, and restores states from one. */
+/**
+ * This node's side of {@code gramme backup} and {@code gramme restore}. Data travels in <em>pages</em>, batches of keys
+ * with their <em>states</em> (siblings and vector clock).
+ *
+ * <p>Old tombstones are <em>purged</em>, after which a restore of an older backup could bring deleted values back. So
+ * each purge of a partition has a <em>fence</em>, a number higher than all before it, and each backup file has a fence
+ * that tells how old it is compared with the purges.
+ */
 public interface Backups {
     /** Reads a page of a partition. */
     Uni<BackupReply> read(BackupRequest asked);
 
-    /** Restores states, or reads them back. They are restored once they are durable and on their way to all owners. */
+    /**
+     * Restores states, or if the options say so, only checks that an earlier restore has stored them. They are restored
+     * once they are durable and on their way to all owners.
+     */
     Uni<RestoreOutcome> restore(RestoreOptions options, List<Message.KeyState> records);
 
     /**
-     * By partition, the fence that this node has promised for purges of tombstones: it keeps no hint that is older.
-     * Partitions without a promise are left out.
+     * By partition, the fence of the latest purge that this node has agreed to, by promising to keep no older hint.
+     * Partitions without such a promise are left out.
      */
     SortedMap<Integer, Long> promisedFences();
 
@@ -40,7 +50,10 @@ public interface Backups {
     @Nullable
     Long millisSinceTransaction();
 
-    /** Takes a step of a snapshot in all loops. */
+    /**
+     * Carries out one step of the protocol by which {@code gramme backup --consistent} freezes the strong keys of all
+     * members, so that no transaction is half in the backup.
+     */
     Uni<SnapshotReply> snapshot(long id, SnapshotStep step);
 
     /** Notes that a backup of the cluster has just been completed. */

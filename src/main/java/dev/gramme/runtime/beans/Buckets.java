@@ -18,10 +18,13 @@ public interface Buckets {
     /** The cluster as this node sees it, from which the quorums of buckets follow. */
     ClusterView view();
 
-    /** Q, the number of partitions. It is needed to build the key of a record. */
+    /** Q, the number of partitions. It is needed to compute the ring position of a sorted record. */
     int partitions();
 
-    /** Whether zones are far apart, so that requests should keep to their site. */
+    /**
+     * Whether the cluster's zones are separate data centres (<em>sites</em>), so that requests should stay within their
+     * own.
+     */
     boolean spanSites();
 
     BucketProperties properties(String bucket);
@@ -45,12 +48,16 @@ public interface Buckets {
     Uni<BucketProperties> set(BucketProperties properties, Set<BucketProperties.Property> named);
 
     /**
-     * Creates, updates or deletes a table. Fails with the exception that {@code change} throws, if any.
+     * Creates, updates or deletes a DynamoDB table, which is stored in a bucket with a generated name. Fails with the
+     * exception that {@code change} throws, if any.
      *
      * @param prefix the beginning of the names of the table's buckets
      */
     Uni<TableAgreement.Outcome> changeTable(String prefix, TableAgreement.Change change);
 
-    /** Tells all members that an index is built, so that none has to ask the partitions again. */
+    /**
+     * Tells all members that a secondary index covers all existing values, so that none has to ask the partitions
+     * again.
+     */
     void built(String bucket, Index index);
 }

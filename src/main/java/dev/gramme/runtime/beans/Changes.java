@@ -9,14 +9,22 @@ import dev.gramme.protocol.message.Shard;
 import io.smallrye.mutiny.Uni;
 import java.util.List;
 
-/** Reads the streams of changes of all buckets. */
+/**
+ * Reads change streams. A bucket's stream is the feed of its writes. It is divided into <em>shards</em>, each an
+ * ordered sequence of batches called <em>pages</em>, and a <em>position</em> is a reader's offset in a shard. A stream
+ * ends when it is switched off, and a bucket may get a new one later.
+ */
 public interface Changes {
     Uni<ChangesOutcome> read(ChangeStreams.Query query);
 
-    /** Finds the position before the changes of the last day. */
+    /**
+     * Finds the position from which a reader gets the changes of the last day.
+     *
+     * @param memory accounts for the heap that the request uses
+     */
     Uni<ChangesOutcome> start(Shard shard, Reservation memory);
 
-    /** Finds the position behind all acknowledged writes: see {@link ChangeStreams#end}. */
+    /** Finds the position after all writes acknowledged so far; see {@link ChangeStreams#end}. */
     Uni<ChangesOutcome> end(Shard shard);
 
     /** Finds the {@link #end} of each shard of a stream, in their order. */
@@ -27,8 +35,8 @@ public interface Changes {
     }
 
     /**
-     * Waits a moment for the last pages of the stream that has ended last, and says whether they are there. The next
-     * stream must not begin before, because a key keeps the unsent changes of only one.
+     * Whether the bucket's previous stream, if it has ended, has published its last pages. Waits a moment for them. A
+     * new stream must not begin before that, because a key can hold unpublished changes for only one stream.
      */
     default Uni<Boolean> isReadyForNextStream(BucketProperties bucket) {
         if (bucket.stream() != null || !(bucket.latestStream() instanceof ChangeStream ended)) {

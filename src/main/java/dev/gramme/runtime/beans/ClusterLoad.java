@@ -6,7 +6,7 @@ import io.smallrye.mutiny.Uni;
 import java.util.Optional;
 import java.util.SortedMap;
 
-/** Tells what the nodes of the cluster have to do. */
+/** Gathers the load of every member: its request latencies, hints, repair progress and disk space. */
 public interface ClusterLoad {
     /** Asks all members. Those that do not answer within a second have no report. */
     Uni<SortedMap<NodeId, Optional<NodeLoad>>> ask();

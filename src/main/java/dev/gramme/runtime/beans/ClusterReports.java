@@ -6,7 +6,11 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Supplier;
 
-/** Gathers a report from every member of the cluster. */
+/**
+ * Gathers a report from every member, for commands such as {@code gramme top} and {@code gramme doctor}. Each kind of
+ * report is a named {@link Topic}. Every node registers how to make its own with {@link #provide}, and any node can
+ * then {@link #ask} for all of them.
+ */
 public interface ClusterReports {
     /** @param type of the report, which travels as JSON. Fields that a node does not know are ignored */
     record Topic<T extends Record>(String name, Class<T> type) {}

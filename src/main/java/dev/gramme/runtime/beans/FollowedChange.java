@@ -3,10 +3,11 @@ package dev.gramme.runtime.beans;
 import java.util.List;
 
 /**
- * The CDI event of a ring change that this node has committed because of {@code --follow}.
+ * The CDI event, for the audit log, of a ring change that this node has committed by itself. With {@code --follow},
+ * nodes join and leave automatically to match a wanted number of nodes.
  *
- * @param source what the node follows
- * @param plan the id of the plan
+ * @param source where that number was read: a file, or {@code statefulset/NAME}
+ * @param plan the id of the committed set of changes
  * @param changes such as "join gramme-3"
  */
 public record FollowedChange(String source, String plan, List<String> changes) {}

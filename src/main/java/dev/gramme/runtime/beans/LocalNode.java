@@ -4,13 +4,13 @@ import dev.gramme.model.ring.NodeId;
 import java.util.List;
 import java.util.SortedMap;
 
-/** The node of this process: its name, and how it is. */
+/** Describes the node of this process, for health checks and status pages. */
 public interface LocalNode {
     NodeId id();
 
     String clusterName();
 
-    /** The state of the node for health checks. Unlike all else, it is known while the node starts. */
+    /** The state of the node for health checks. It is available even while the node starts. */
     NodeState state();
 
     /** For how long the node has taken requests; 0 while it starts. */
@@ -25,14 +25,18 @@ public interface LocalNode {
     /** The number of hints that this node keeps, by owner. */
     SortedMap<NodeId, Long> hints();
 
-    /** How long the oldest change that this node has stored has waited for its stream; 0 if none waits. */
+    /**
+     * The age of the oldest write that this node has stored but that is not yet in its bucket's change stream; 0 if
+     * none waits.
+     */
     long changesLagMillis();
 
     /**
      * The state of a node for health checks.
      *
-     * @param recovered whether the node has replayed its log, runs its loops, and knows whether clients need keys
-     * @param live whether no loop is stuck
+     * @param recovered whether the node has replayed its commit log, handles requests, and knows whether clients need
+     *     access keys
+     * @param live false if one of the loops that handle requests and gossip is stuck
      * @param draining whether the node is about to stop; it still serves requests
      * @param writable whether the disk takes writes
      * @param detail one line for people; empty if all is well

@@ -15,7 +15,8 @@ import java.util.List;
 /**
  * Carries out clients' requests on keys. This node coordinates them, or finds the node that does.
  *
- * <p>All failures are part of an outcome, but for {@link NotReadyException}.
+ * <p>Each method returns an asynchronous result ({@link Uni}). A failure such as a missed quorum is an ordinary
+ * outcome. The {@code Uni} itself fails only with {@link NotReadyException}, while the node starts or stops.
  */
 public interface RequestCoordinator {
     Uni<GetOutcome> get(GetCommand command);
@@ -23,7 +24,10 @@ public interface RequestCoordinator {
     /** Writes a value, or deletes what the command's context covers: a delete is a put of a tombstone. */
     Uni<PutOutcome> put(PutCommand command);
 
-    /** Writes records beneath one key, so that each owner stores them together. The outcomes are in the same order. */
+    /**
+     * Writes several sorted records of one key, which differ in their sort keys, so that each replica stores them as
+     * one batch. The outcomes are in the order of the commands.
+     */
     Uni<List<PutOutcome>> putTogether(List<PutCommand> commands);
 
     /**

@@ -14,9 +14,11 @@ import org.jspecify.annotations.Nullable;
  * {@code gramme doctor}.
  *
  * @param status as the asked node sees it
- * @param askingMillis how long it took to get the loads. The members read their clocks at some time in between
- * @param facts by node, of those that sent any
- * @param top null if it is unknown
+ * @param loads each member's clock, disk space and rebuild progress, among other figures
+ * @param askingMillis how long it took to get the loads. Each member read its clock at some moment of that time, so
+ *     even exact clocks may seem to differ by this much
+ * @param facts by node, what it reports about its disk, its delays and its problems; silent nodes are absent
+ * @param top the hottest keys and those with the most siblings, as in {@code gramme top}; null if unknown
  */
 public record Evidence(
         ClusterStatus status,

@@ -5,7 +5,10 @@ import java.util.Collection;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Collects the findings of one rule. */
+/**
+ * Collects the findings of one rule of {@code gramme doctor}. A finding names a problem in its title, lists the nodes
+ * concerned, and gives advice. It is added to the list that all rules share, with this rule's id and severity.
+ */
 final class Findings {
     private static final int MAX_NAMES = 5;
 

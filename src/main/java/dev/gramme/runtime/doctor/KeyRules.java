@@ -8,6 +8,9 @@ import java.util.Set;
 /**
  * The checks of {@code gramme doctor} for how clients use keys: hot keys, and keys with many siblings. Each check
  * implements one {@link Rule}.
+ *
+ * <p>A check reads the cluster's traffic, as {@code gramme top} shows it, from the {@link Evidence}, and adds findings
+ * with advice.
  */
 final class KeyRules {
     /** Well above the share of the first key in a Zipf distribution over a thousand keys, 13%. */

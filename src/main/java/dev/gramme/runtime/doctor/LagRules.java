@@ -18,9 +18,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The checks of {@code gramme doctor} for background work that has fallen behind: change streams, backups, replication
  * to other sites, and tombstone purges. Each check implements one {@link Rule}.
+ *
+ * <p>A check reads the members' reports ({@link Evidence}), and adds a finding with advice if a delay exceeds its
+ * limit. A <em>site</em> is a zone that is a separate data centre. A <em>purge</em> removes old tombstones, and needs
+ * all members.
  */
 final class LagRules {
-    /** Longer than another node needs to take over from a publisher that has died. */
+    /** Longer than another node needs to take over if the one that appends to a stream has died. */
     private static final long MAX_STREAM_LAG_MILLIS = 15_000;
 
     private static final long MAX_SITE_LAG_MILLIS = TimeUnit.MINUTES.toMillis(1);
@@ -49,7 +53,10 @@ final class LagRules {
                 "Its changes are waiting on " + Findings.names(lag.nodes()) + ". " + remedy);
     }
 
-    /** A member that was down has missed reports, so the latest one counts. */
+    /**
+     * Each backup tells the members when it is complete. One that was down has missed that, so the youngest backup that
+     * any member knows of counts.
+     */
     static void backups(Evidence evidence, Findings findings) {
         evidence.knownFacts().values().stream()
                 .flatMap(facts -> Stream.ofNullable(facts.lastBackup()))

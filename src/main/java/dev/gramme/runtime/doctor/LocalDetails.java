@@ -13,8 +13,12 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Makes this node's part of the bundle for a bug report. */
+/**
+ * Makes this node's part of the bundle that an operator attaches to a bug report: its platform, settings, metrics and
+ * latest log entries.
+ */
 public final class LocalDetails {
+    /** The name under which other members ask for this report. */
     public static final ClusterReports.Topic<NodeDetails> TOPIC =
             new ClusterReports.Topic<>("details", NodeDetails.class);
 

@@ -14,12 +14,16 @@ import java.util.concurrent.TimeUnit;
 /**
  * The checks of {@code gramme doctor} for members: whether they answer, and whether their clocks and versions agree.
  * Each check implements one {@link Rule}.
+ *
+ * <p>A check reads the cluster's status from the {@link Evidence}, and adds findings with advice. The status is that of
+ * the node that was asked. A member is {@code suspect} there if it has missed a ping but is not yet considered down,
+ * and {@code leaving-for-restart} if it has announced a clean shutdown.
  */
 final class MemberRules {
     private static final long MAX_RESTART_MILLIS = TimeUnit.MINUTES.toMillis(5);
     /** A busy machine is suspected for a moment now and then. */
     private static final long MAX_SILENCE_MILLIS = 10_000;
-    /** Well below the five seconds that retried writes allow for. */
+    /** Well below the five seconds that the deduplication of retried writes leaves for network delay and clock skew. */
     private static final long MAX_SKEW_MILLIS = 2_000;
 
     private MemberRules() {}

@@ -18,13 +18,16 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member's report for the rules. It travels as JSON, so a new field is 0 or null in the reports of older versions.
+ * A member's report about itself, from which the rules of {@code gramme doctor} diagnose the cluster. It travels as
+ * JSON, so a new field is 0 or null in the reports of older versions.
  *
- * @param mergeThrottle the share of the time for which writes are held back
- * @param changesLagMillis the age of its oldest change that is not yet in its change stream
- * @param siteLagMillis by zone, how long it has continuously held hints for a member there
- * @param purgesBlockedMillis how long its purges of some partition have been failing
- * @param purgesWaitFor the members that did not take part in them
+ * @param mergeThrottle the share of the time for which writes are held back because compaction has fallen behind
+ * @param changesLagMillis the age of its oldest write that is not yet in its bucket's change stream
+ * @param siteLagMillis for each site (a zone that is a separate data centre), how long it has continuously held hints
+ *     for a member there
+ * @param purgesBlockedMillis how long its attempts to remove the old tombstones of some partition have been failing
+ * @param purgesWaitFor the members that did not take part in those attempts, which need all of them
+ * @param lastBackup null if the member has not heard of any
  */
 @RegisterForReflection
 public record NodeFacts(
@@ -65,7 +68,9 @@ public record NodeFacts(
                 lastBackup);
     }
 
-    /** Returns the facts that the status of any version shows about its own node. */
+    /**
+     * Derives what it can from a node's status, for a node that has sent no report, such as one of an older version.
+     */
     static NodeFacts of(ClusterStatus status) {
         return new NodeFacts(
                 new DiskSpeed(0, 0),

@@ -11,9 +11,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Makes one finding of all problems that nodes have reported for a rule.
+ * A check of {@code gramme doctor} for problems that nodes recognise themselves, such as an expiring certificate. Each
+ * node reports them as lines of text, labelled with the id of a {@link Rule}. This check combines all lines for its
+ * rule into one finding, whose advice is those lines.
  *
- * @param title in which {@code %s} stands for these nodes
+ * @param title of the finding; {@code %s} stands for the nodes that have reported a problem
  */
 record ReportedProblems(String title) implements Rule.Check {
     /** The texts of many nodes often differ only in an address. */

@@ -6,10 +6,15 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * All rules, in the order of their findings: the worst first, and causes before their effects.
+ * The rules of {@code gramme doctor}, which diagnoses a cluster for its operator. Each rule looks at the status and the
+ * members' reports ({@link Evidence}), and adds a <em>finding</em>, a title with advice, for each problem that it sees.
+ * The rules are in the order in which findings are shown: the worst first, and causes before their effects.
  *
- * <p>To add one, declare it here, and give it a section in docs/alerts.md and a case in {@code RulesTest}. If it needs
- * more from the members, add a field to {@link NodeFacts}.
+ * <p>A {@link ReportedProblems} rule checks nothing itself, but shows the problems that nodes have reported under its
+ * id.
+ *
+ * <p>To add a rule, declare it here, and give it a section in docs/alerts.md and a case in {@code RulesTest}. If it
+ * needs more from the members, add a field to {@link NodeFacts}.
  */
 @SuppressWarnings("ImmutableEnumChecker") // The checks are functions without state.
 public enum Rule {
@@ -76,6 +81,7 @@ public enum Rule {
         return level.name().toLowerCase(Locale.ROOT);
     }
 
+    /** Labels a problem that this node has recognised itself, so that the doctor shows it under this rule. */
     public NodeProblem problem(String text) {
         return new NodeProblem(id(), text);
     }

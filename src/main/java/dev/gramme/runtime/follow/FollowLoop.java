@@ -25,8 +25,10 @@ import org.jboss.logging.Logger;
  * five, for example, the two new nodes join without an operator.
  *
  * <p>A thread of its own polls the wanted number of nodes from the {@link SizeSource}, and hands it to the control
- * plane. The control plane answers with a {@link FollowDecision}, which this class carries out: it commits the ring
- * change, if there is one, and tells a node that has received SIGTERM when it {@link #mayStop}.
+ * plane, the state machine for membership that runs on the {@link ControlLoop}. That answers with a
+ * {@link FollowDecision}, which this class carries out: it commits the ring change, if there is one, and tells a node
+ * that has received SIGTERM when it {@link #mayStop}. A node that is no longer wanted, for example, must first hand off
+ * its data.
  */
 public final class FollowLoop implements AutoCloseable {
     private static final Logger LOG = Logger.getLogger("gramme");
@@ -64,7 +66,8 @@ public final class FollowLoop implements AutoCloseable {
 
     private void observe(Consumer<Throwable> onFailure) {
         try {
-            // In this order, because a size from before SIGTERM would make a leave look like a restart.
+            // The flag is read before the size. Scaling down lowers the size and then sends SIGTERM, so SIGTERM
+            // together with an older size would look like a mere restart.
             boolean wasTerminating = isTerminating;
             WantedSize read = source.read();
             size = read.pods();

@@ -13,9 +13,10 @@ import java.nio.file.Path;
 import org.jboss.logging.Logger;
 
 /**
- * Collects the facts about this node that automatic scaling needs and the control plane does not have: whether the node
- * has all of its data, whether it has handed everything off, and how much disk space is free. {@link FollowLoop} asks
- * for them each time that it has read the wanted size.
+ * Collects facts about this node for automatic scaling ({@code --follow}), in which nodes join and leave the ring to
+ * match a wanted number of Kubernetes pods. The membership logic that decides those steps can't see the storage. So it
+ * is told whether the node has all of its data, whether it has handed everything off, and how much disk space is free.
+ * {@link FollowLoop} asks for these facts each time that it has read the wanted number.
  */
 public final class PodObserver {
     private static final Logger LOG = Logger.getLogger("gramme");
@@ -45,6 +46,7 @@ public final class PodObserver {
     PodObservation observe(WantedSize size, boolean isTerminating) {
         boolean isComplete =
                 ring.view().takesRequests(self) && antiEntropy.rebuild().isDone();
+        // Nothing is left to hand off: no keys, no hints, and no writes that a change stream still lacks.
         boolean isEmpty =
                 storage.storedBytes() == 0 && storage.hints().counts().isEmpty() && loops.changesLagMillis() == 0;
         return new PodObservation(size, isTerminating, isComplete, isEmpty, freeBytes());

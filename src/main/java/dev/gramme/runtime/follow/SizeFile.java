@@ -7,7 +7,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Reads the size from a file that holds one number. */
+/**
+ * Reads the wanted number of nodes for {@code --follow FILE}. An operator or a script writes that number into the file,
+ * and nodes then join or leave the ring to match it. The file is polled, so a failure is only reported in the result.
+ */
 final class SizeFile implements SizeSource {
     private static final int MAX_BYTES = 64;
 

@@ -7,7 +7,11 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.Map;
 
-/** Where a node reads the wanted size of its cluster. Its string form names it in messages. */
+/**
+ * Tells a node started with {@code --follow} how many nodes its cluster should have, so that nodes can join and leave
+ * the ring without further commands. An operator sets that number by scaling a Kubernetes StatefulSet, or by writing it
+ * into a file. {@code toString} names the source in messages.
+ */
 public interface SizeSource {
     String STATEFUL_SET = "statefulset/";
 
@@ -20,6 +24,7 @@ public interface SizeSource {
      * @throws IllegalArgumentException if this node can't follow that
      */
     static SizeSource of(String setting, NodeId self, Map<String, String> variables) {
+        // Also for a file: this throws unless the node is named like a pod, such as gramme-0.
         PodSet pods = PodSet.of(self);
         if (!setting.startsWith(STATEFUL_SET)) {
             return new SizeFile(Path.of(setting));

@@ -19,7 +19,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the {@code scale} subresource of a StatefulSet with the pod's service account. Not thread-safe. */
+/**
+ * Asks Kubernetes how many pods a StatefulSet should have, so that a node started with {@code --follow} can grow or
+ * shrink the ring to match. It reads the {@code scale} subresource with the pod's service account. A deleted
+ * StatefulSet has the size 0. Not thread-safe.
+ */
 final class StatefulSetScale implements SizeSource {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 

@@ -12,7 +12,12 @@ import java.util.Objects;
 import java.util.Set;
 import org.jboss.logging.Logger;
 
-/** Logs each change of the ring, and of another member's state, once. Not thread-safe. */
+/**
+ * Logs each change of the ring, and of another member's state, once. Not thread-safe.
+ *
+ * <p>The <em>settled</em> ring is the one in force. During a membership change there is also a <em>target</em> ring,
+ * which becomes the settled one when the data has moved.
+ */
 public final class ClusterLog {
     private static final Logger LOG = Logger.getLogger("gramme");
 
@@ -25,7 +30,10 @@ public final class ClusterLog {
     }
 
     private final NodeId self;
-    /** The members that have been up since this node started. Until then, all others count as down. */
+    /**
+     * The last logged state of each member that has been up since this node started. A starting node considers all
+     * others down, and that is not worth logging.
+     */
     private final Map<NodeId, State> logged = new HashMap<>();
 
     private Topology topology;

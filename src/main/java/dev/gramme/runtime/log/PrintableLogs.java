@@ -19,14 +19,14 @@ import org.jboss.logmanager.formatters.JsonFormatter;
  */
 @Singleton
 final class PrintableLogs {
-    /** Runs before the node listens at any port. */
+    /** Observes the HTTP router only for its timing: Quarkus announces it before the node listens at any port. */
     void escape(@Observes Router router) {
         install(LogContext.getLogContext());
     }
 
     /** Makes all current handlers escape what they write: consoles, files, and those of single categories. */
     static void install(LogContext logs) {
-        // The names may lack that of the root.
+        // The root logger may be missing from getLoggerNames().
         install(logs.getLogger("").getHandlers());
         for (String name : Collections.list(logs.getLoggerNames())) {
             install(logs.getLogger(name).getHandlers());

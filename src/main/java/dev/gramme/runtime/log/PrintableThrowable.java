@@ -4,7 +4,10 @@ import dev.gramme.model.text.Printable;
 import java.util.IdentityHashMap;
 import java.util.Map;
 
-/** Stands for another exception in a log, with its causes and stack traces. Its text has no control characters. */
+/**
+ * A copy of an exception, with its causes and stack traces, in whose messages control characters are escaped. It is
+ * logged in place of the original, so that a message that quotes a client's input can't forge a log line.
+ */
 final class PrintableThrowable extends Throwable {
     private final String text;
 

@@ -5,7 +5,10 @@ import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.node.Effect;
 import dev.gramme.transport.PeerTransport;
 
-/** Port: carries the messages of the loops to other nodes. No method blocks. */
+/**
+ * Carries this node's messages to other nodes. It is named after the <em>bridge</em>, the port on which nodes listen
+ * for each other. No method blocks, because the callers are the loops that handle requests and gossip.
+ */
 public interface Bridge {
     PeerTransport transport();
 

@@ -13,8 +13,9 @@ import io.vertx.core.Vertx;
 import java.util.function.Consumer;
 
 /**
- * The {@link BulkDeletes} bean, which deletes whole ranges of keys in the background. The logic is in the pure {@link
- * BackgroundDeletes}; this class runs it on a {@link LoopClient}, and brings the answers back to the callers.
+ * The {@link BulkDeletes} bean, which deletes whole ranges of keys in the background. The logic is in
+ * {@link BackgroundDeletes}, a state machine without threads or I/O. This class runs all calls to it one at a time on a
+ * {@link LoopClient}, and brings the answers back to the callers.
  */
 public final class BulkDeleteLoop implements BulkDeletes {
     private final LoopClient loop;
@@ -32,7 +33,10 @@ public final class BulkDeleteLoop implements BulkDeletes {
         this.deletes = new BackgroundDeletes(self, partitions, DeletionSettings.DEFAULT, loop, budget);
     }
 
-    /** Returns the work for tables. It shares this loop, because it begins background deletes. */
+    /**
+     * Creates the part that manages DynamoDB tables. It shares this loop, because it removes the items of a deleted
+     * table by a background delete.
+     */
     public TableLoop tables(NodeId self, ControlLoop control, LoopEnvironment environment) {
         return new TableLoop(self, loop, deletes, control, environment);
     }

@@ -18,8 +18,9 @@ import java.util.UUID;
 import java.util.function.Consumer;
 
 /**
- * The {@link Changes} bean, which publishes and reads the change streams of buckets. The logic is in the pure {@link
- * ChangeStreams}; this class runs it on a {@link LoopClient}, and gives it the clock and the network.
+ * The {@link Changes} bean, which publishes and reads change streams: the feeds of a bucket's writes, each divided into
+ * ordered parts called shards. The logic is in {@link ChangeStreams}, a state machine without threads or I/O. This
+ * class gives it the clock and the network, and runs all calls to it one at a time on a {@link LoopClient}.
  */
 public final class ChangesLoop implements Changes {
     private final LoopClient loop;
@@ -62,7 +63,10 @@ public final class ChangesLoop implements Changes {
             return environment.buckets();
         }
 
-        /** Compares the access keys, which covers the buckets too, because both share one digest. */
+        /**
+         * Catches up with the other members' bucket properties, and tells whether a majority has confirmed them. It
+         * does so by comparing the access keys, because one digest covers both.
+         */
         @Override
         public void compareBuckets(Consumer<Boolean> then) {
             control.compareAccessKeys(false, compared -> loop.run(() -> then.accept(compared.isMajority())));

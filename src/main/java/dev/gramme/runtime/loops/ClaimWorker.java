@@ -10,8 +10,8 @@ import java.util.function.Consumer;
 
 /**
  * Runs the claim algorithm, which assigns the partitions of a new ring to members. For a large ring that takes seconds,
- * and other members would take a silent {@link ControlLoop} for a failed node, so it gets a thread of its own. The
- * thread ends when it has nothing to do.
+ * so it gets a thread of its own. On the {@link ControlLoop}, which also answers pings, it would make this node look
+ * dead. The thread ends when it has nothing to do.
  */
 final class ClaimWorker implements AutoCloseable {
     /** Requests that may wait for the thread. */

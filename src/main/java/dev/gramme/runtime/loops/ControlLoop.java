@@ -27,9 +27,10 @@ import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
 /**
- * Runs the {@link ControlPlane} on a {@link SerialLoop}. The control plane is the pure state machine for membership,
- * the ring, bucket properties and access keys. This class feeds it gossip, ticks and operators' commands, and carries
- * out its effects. It is also the {@link RingAdmin} bean.
+ * Runs the {@link ControlPlane} on a {@link SerialLoop}, a queue that runs one task at a time. The control plane is the
+ * state machine, without threads or I/O, for membership, the ring, bucket properties and access keys. This class feeds
+ * it gossip, timer ticks and operators' commands as events, and carries out the effects that it returns, such as
+ * sending a message. It is also the {@link RingAdmin} bean.
  *
  * <p>Other threads never touch the plane, but read a snapshot of the cluster. The loop makes a new one after each
  * operator's command, several times a second while members change, and less often otherwise.
@@ -149,7 +150,11 @@ public final class ControlLoop implements RingAdmin, AutoCloseable {
         loop.execute(() -> ask(request -> new Event.ChangeAccessKeys(request, change), afterWrites(done)));
     }
 
-    /** Compares the keys of clients with those of the other members: {@link Event.CompareAccessKeys}. */
+    /**
+     * Compares the access keys with those of the other members, and takes up what this node has missed.
+     *
+     * @param toAll whether to wait for all members that are up, not only for a majority
+     */
     public void compareAccessKeys(boolean toAll, Consumer<KeyComparison> done) {
         if (!loop.hasRoom()) {
             done.accept(new KeyComparison(/* isMajority= */ false, List.of()));
@@ -178,7 +183,9 @@ public final class ControlLoop implements RingAdmin, AutoCloseable {
         return answer -> environment.afterWrites(() -> done.accept(answer));
     }
 
-    /** @param listener runs on this loop */
+    /**
+     * Registers the receiver of the plane's decisions about automatic scaling ({@code --follow}). It runs on this loop.
+     */
     public void onFollowed(Consumer<FollowDecision> listener) {
         onFollowed = listener;
     }

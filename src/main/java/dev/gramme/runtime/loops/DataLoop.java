@@ -37,9 +37,10 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs one {@link DataPlane} on a {@link SerialLoop}. The plane is a pure state machine for the keys of some
- * partitions: it takes an event and returns effects. This class queues the events, and carries out the effects: it
- * sends messages, writes to the commit log, starts disk reads, and answers clients ({@link PendingAnswers}).
+ * Runs one {@link DataPlane} on a {@link SerialLoop}. The plane is the state machine, without threads or I/O, that
+ * coordinates and stores the keys of some partitions: it takes an event and returns effects. The loop is a queue that
+ * runs one task at a time. This class queues the events, and carries out the effects: it sends messages, writes to the
+ * commit log, starts disk reads, and answers clients ({@link PendingAnswers}).
  *
  * <p>Any thread may add an event, in one of three ways, which differ in what happens when the queue is full. {@link
  * #ask} is for a client's request, which is then refused as overloaded. {@link #offer} is for a message from another
@@ -234,7 +235,10 @@ public final class DataLoop implements AutoCloseable {
         }
     }
 
-    /** Pages of transfers and exchanges do not count: this node asks for only a few at a time. */
+    /**
+     * Returns the size that counts against the limit for queued messages. The data of partition transfers and of
+     * anti-entropy does not count, because this node asks for only a few pieces at a time.
+     */
     private static int valueBytes(Event event) {
         return switch (event) {
             case Event.Received(NodeId from, Message.StatesPage page) -> 0;
@@ -259,7 +263,10 @@ public final class DataLoop implements AutoCloseable {
         });
     }
 
-    /** The latest topology epoch for which this loop has finished all requests that it began under earlier ones. */
+    /**
+     * Each step of a ring change raises a number, the <em>epoch</em>. Returns the latest epoch for which this loop has
+     * finished all requests that it began under earlier ones.
+     */
     long caughtUpEpoch() {
         return caughtUpEpoch;
     }
@@ -316,6 +323,7 @@ public final class DataLoop implements AutoCloseable {
                 caughtUpEpoch = caught.epoch();
                 environment.notifyControl(new Event.LoopCaughtUp(number, caught.epoch()));
             }
+            // A transaction has held a lock for too long, and may have been abandoned.
             case Effect.Overdue overdue -> environment.transactions().settle(overdue);
             case Effect.TellControl told -> environment.notifyControl(told.event());
             case Effect.ExchangeEnded ended -> environment.reports().exchangeEnded(ended);
@@ -327,7 +335,8 @@ public final class DataLoop implements AutoCloseable {
     }
 
     /**
-     * Runs the read on a reader thread. It keeps its lane's permit until the loop has the result, which bounds memory.
+     * Runs the read on a reader thread. Each kind of read (its <em>lane</em>) has a fixed number of permits, and the
+     * read keeps one until the loop has the result, which bounds memory.
      */
     private void read(DiskRead read) {
         DiskReaders readers = environment.readers();

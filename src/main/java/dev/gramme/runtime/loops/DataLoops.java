@@ -18,9 +18,9 @@ import io.smallrye.mutiny.Uni;
 import java.util.List;
 
 /**
- * All data loops of this node, and the {@link RequestCoordinator} bean. Each partition belongs to one {@link DataLoop},
- * and this class hands each request to the loop of its key's partition. So all work on a key is serial, and needs no
- * locks.
+ * All data loops of this node, and the {@link RequestCoordinator} bean. A {@link DataLoop} is a queue that handles the
+ * requests for some partitions one at a time. Each partition belongs to one loop, and this class hands each request to
+ * the loop of its key's partition. So all work on a key is serial, and needs no locks.
  */
 public final class DataLoops implements RequestCoordinator {
     private final List<DataLoop> loops;
@@ -42,7 +42,10 @@ public final class DataLoops implements RequestCoordinator {
         return ofKey(command.key()).ask(request -> new Event.Put(request, command), PutOutcome.Failed::new);
     }
 
-    /** Writes on behalf of an HTTP request, from another context than its own. */
+    /**
+     * For a put that a transaction sends on behalf of an HTTP request. It does not run on that request's Vert.x
+     * context, so the trace that measures the request is passed explicitly.
+     */
     Uni<PutOutcome> put(PutCommand command, RequestTrace trace) {
         return ofKey(command.key())
                 .ask(request -> new Event.Put(request, command), PutOutcome.Failed::new, context -> trace);
@@ -82,7 +85,7 @@ public final class DataLoops implements RequestCoordinator {
         return DataPlane.loopOf(partition, loops.size());
     }
 
-    /** The loop that gave this id to a request. */
+    /** The loop that sent a request to another node. Its number is encoded in the request's id. */
     DataLoop ofRequestId(long id) {
         return loops.get(RequestIds.loopOf(id, loops.size()));
     }
@@ -101,12 +104,15 @@ public final class DataLoops implements RequestCoordinator {
         loops.forEach(loop -> loop.execute(event));
     }
 
-    /** The number of loops that still have requests from before this epoch of the topology. */
+    /**
+     * The number of loops that still have requests from before this <em>epoch</em>, a number that each step of a ring
+     * change raises.
+     */
     public long behind(long epoch) {
         return loops.stream().filter(loop -> loop.caughtUpEpoch() < epoch).count();
     }
 
-    /** How long the oldest change of this node has waited for its stream; 0 if none waits. */
+    /** The age of the oldest write on this node that is not yet in its bucket's change stream; 0 if none waits. */
     public long changesLagMillis() {
         return loops.stream().mapToLong(DataLoop::changesLagMillis).max().orElse(0);
     }

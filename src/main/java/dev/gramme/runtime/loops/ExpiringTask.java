@@ -1,8 +1,9 @@
 package dev.gramme.runtime.loops;
 
 /**
- * A client's request that waits for a loop. The loop refuses it if the client's time is over, because the client may
- * have written something newer since.
+ * A client's request that waits in the queue of a {@link SerialLoop}. If its timeout has passed when its turn comes, it
+ * is refused instead of run: the client has given up, and a late write could overwrite what it has written since.
+ * {@link #mayWait} tells the loop whether the task may block on the disk, which a refusal never does.
  */
 final class ExpiringTask implements SerialLoop.Task {
     private final SerialLoop.Task request;

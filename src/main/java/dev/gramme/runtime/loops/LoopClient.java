@@ -20,9 +20,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Hosts a state machine that uses the store as a client does, such as transactions, change streams or background
- * deletes. It gives the machine a Vert.x event-loop context, on which all of its tasks, timers and callbacks run one at
- * a time.
+ * Hosts a state machine that works by sending gets and puts to the cluster, like a client, such as transactions, change
+ * streams or background deletes. It gives the machine a Vert.x event-loop context, on which all of its tasks, timers
+ * and callbacks run one at a time.
  *
  * <p>The machine's gets and puts go through the {@link RequestCoordinator} like those of clients, so they fail when the
  * node stops. If a task throws, no later one runs, because the machine's state may be half changed.
@@ -70,6 +70,7 @@ final class LoopClient implements LocalClient {
         await(coordinator.put(command), then);
     }
 
+    /** Like {@link #put}, for a put that the caller has prepared itself. */
     void await(Uni<PutOutcome> put, BiConsumer<PutOutcome, Now> then) {
         send(put, then, why -> new PutOutcome.Failed(Failure.UNAVAILABLE, why));
     }

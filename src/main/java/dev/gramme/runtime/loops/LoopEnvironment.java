@@ -16,25 +16,38 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Port: what the loops need from the node around them. Any loop may call these methods, and none of them blocks. */
+/**
+ * The services that the loops need from the node around them. A <em>loop</em> feeds events, one at a time, to a state
+ * machine without I/O, called a <em>plane</em>. The control plane decides about membership, bucket properties and
+ * access keys, and <em>publishes</em> them here for all other threads. Each data plane serves the keys of some
+ * partitions.
+ *
+ * <p>Any loop may call these methods, and none of them blocks.
+ */
 public interface LoopEnvironment {
     TransactionLoop transactions();
 
-    /** The size of the large values that wait for the data loops. */
+    /** The total size of the large messages in the queues of all data loops, which share one limit. */
     AtomicLong waitingBytes();
 
+    /** The counts for {@code gramme top}. */
     NodeTraffic traffic();
 
     DiskReaders readers();
 
+    /** Sends messages to other nodes. */
     Bridge bridge();
 
     /** Runs something short on the event loop that carries the messages between nodes. */
     void runOnEventLoop(Runnable work);
 
-    /** Writes the topology to the disk. An {@link Event.TopologyPersisted} follows. */
+    /**
+     * Writes the topology, that is, the ring and any change in progress, to the disk. An
+     * {@link Event.TopologyPersisted} follows.
+     */
     void persistTopology(Effect.PersistTopology keep);
 
+    /** Hands a new <em>view</em>, the topology and which members are up, to all data loops. */
     void publishView(ClusterView published);
 
     /** Shows the latest view in the metrics and the log. Call this on the control loop. */
@@ -51,14 +64,16 @@ public interface LoopEnvironment {
     /** Passes an event from a data loop to the control plane. The event is never lost. */
     void notifyControl(Event.ForControl event);
 
-    /** The approximate size of all states that this node stores. */
+    /** The approximate size of all keys and values that this node stores. */
     long storedBytes();
 
     /** Brings {@link #sites} up to date. Call this on the control loop. */
     void updateSites(ClusterSnapshot cluster, long nowNanos);
 
+    /** The status of each zone that is a separate data centre; empty in a cluster within one. */
     List<SiteStatus> sites();
 
+    /** Adds to the metric that counts this event. */
     void observed(MetricEvent metricEvent, long amount);
 
     /**
@@ -80,5 +95,6 @@ public interface LoopEnvironment {
     /** The properties of all buckets that have their own, by name. */
     Catalogue buckets();
 
+    /** Collects the results of repairs and tombstone purges. */
     OperatorReports reports();
 }

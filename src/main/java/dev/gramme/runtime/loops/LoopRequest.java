@@ -7,21 +7,27 @@ import io.vertx.core.Vertx;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Sends requests to loops, and brings the answers back to the callers. */
+/**
+ * Turns a callback-style request to a <em>loop</em> into an asynchronous result ({@link Uni}). A loop runs the tasks of
+ * one state machine one at a time, and may answer on any thread. The caller, usually an HTTP handler, must continue on
+ * its own Vert.x context (its event loop), so the answer is passed back there.
+ */
 public final class LoopRequest {
     private LoopRequest() {}
 
     /**
-     * Sends a request to a loop. The loop answers on any thread, and this method passes the answer to the caller's
-     * Vert.x context.
+     * Sends a request when the result is subscribed to.
      *
-     * @param request receives the consumer of the answer
+     * @param request queues the work on a loop, and is given the callback for the answer
      */
     public static <T> Uni<T> ask(Consumer<Consumer<T>> request) {
         return Uni.createFrom().emitter(emitter -> request.accept(answerTo(emitter)));
     }
 
-    /** Returns the consumer of the answer. It takes the answer on any thread, to this thread's Vert.x context. */
+    /**
+     * Returns a callback that any thread may call. It completes {@code caller} on the Vert.x context that is current
+     * now.
+     */
     static <T> Consumer<T> answerTo(UniEmitter<? super T> caller) {
         Context context = Vertx.currentContext();
         return answer -> runOn(context, () -> caller.complete(answer));

@@ -8,8 +8,13 @@ import dev.gramme.protocol.message.TransactionMessage;
 import dev.gramme.protocol.node.Event;
 
 /**
- * Picks the loop for each message between nodes. A message about a key or a partition goes to the loop that owns the
- * partition. An answer goes to the loop whose number is part of its id. All others go to the control loop.
+ * Hands each message from another node to the part of this node that handles it. Each part runs on a <em>loop</em>, a
+ * queue that handles one event at a time. The partitions are divided among several data loops, and one control loop
+ * handles membership and gossip.
+ *
+ * <p>A request about a key or a partition goes to the data loop of that partition. A reply goes back to the data loop
+ * that sent the request, whose number is encoded in the request's id. Transactions, change streams
+ * ({@link ShardMessage}) and the members' reports ({@code Message.Load}) have receivers of their own.
  */
 public final class MessageRouter {
     private final DataLoops loops;
@@ -44,6 +49,8 @@ public final class MessageRouter {
             case IndexRequest request ->
                 request.byLoop(loops::numberOf)
                         .forEach((loop, part) -> loops.all().get(loop).offer(new Event.Received(from, part)));
+            // A stream has keys of all data loops, so all are told to slow its writers down (Pace), or to report its
+            // pending changes (Flush).
             case ShardMessage.Pace pace -> loops.all().forEach(loop -> loop.offer(new Event.Received(from, pace)));
             case ShardMessage.Flush flush -> loops.all().forEach(loop -> loop.offer(new Event.Received(from, flush)));
             case ShardMessage about -> changes.received(from, about);
@@ -54,6 +61,9 @@ public final class MessageRouter {
         }
     }
 
+    /**
+     * Tells the sender of a message that the transport could not deliver it, so that it need not wait for a timeout.
+     */
     public void undeliverable(NodeId to, Message message) {
         switch (message) {
             case Message.KeyRequest request ->
@@ -62,10 +72,10 @@ public final class MessageRouter {
                 loops.ofRequestId(request.id()).offer(new Event.Undeliverable(to, message));
             case IndexRequest request -> loops.ofRequestId(request.id()).offer(new Event.Undeliverable(to, message));
             case TransactionMessage ignored -> {
-                // Both kinds are repeated for as long as they apply.
+                // These only help to recover abandoned transactions, and are repeated for as long as they apply.
             }
             case ShardMessage ignored -> {
-                // Notices are sent again after their deadline, and readers also poll.
+                // Reports of changed keys are sent again after their deadline, and the readers of a stream also poll.
             }
             case Message.KeyReply ignored -> {
                 // The node that asked notices by its own deadline, and asks again if it needs to.

@@ -12,15 +12,14 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
- * Runs tasks one after the other, and ticks when a tick is due. A plane on such a loop needs no locks.
+ * Runs the tasks of one of the node's state machines, a <em>plane</em>, one after the other, so that the plane needs no
+ * locks. It also runs a <em>tick</em>, which lets the plane handle its timeouts, whenever one is due.
  *
- * <p>The loop belongs to no thread. An event loop that adds a task to an idle loop runs it at once, together with the
- * tasks that other threads add meanwhile (Hendler et al. 2010, "Flat Combining"). So a request whose data is in memory
- * changes no threads. The loop's worker thread runs the ticks and the tasks that may wait for the disk.
- *
- * <p>At any time at most one thread <em>owns</em> the loop and runs its tasks: a Vert.x event loop, which must never
- * block, or the worker. A <em>plane</em> is one of the node's state machines, and a <em>tick</em> lets it handle its
- * timeouts.
+ * <p>The loop has no fixed thread. At any time at most one thread <em>owns</em> it and runs its tasks: either a Vert.x
+ * event loop, which must never block, or the loop's worker thread. An event loop that adds a task to an idle loop runs
+ * it at once, together with the tasks that other threads add meanwhile (Hendler et al. 2010, "Flat Combining"). So a
+ * request whose data is in memory changes no threads. The worker runs the ticks and the tasks that may wait for the
+ * disk.
  */
 public final class SerialLoop implements AutoCloseable {
     /** A loop that spends longer than this on its current task counts as stuck, and the liveness check fails. */

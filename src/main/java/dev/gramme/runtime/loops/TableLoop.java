@@ -22,8 +22,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Creates, updates and deletes the tables of the DynamoDB API ({@link TableAgreement}), and runs their periodic
- * maintenance ({@link TableUpkeep}). Both are pure state machines, which share the {@link LoopClient} of the {@link
- * BulkDeleteLoop}.
+ * maintenance ({@link TableUpkeep}). Both are state machines without threads or I/O. They run on the
+ * {@link LoopClient}, a serial executor, of the {@link BulkDeleteLoop}, because the maintenance starts bulk deletes.
+ *
+ * <p>A table is stored in a bucket, so changing a table means changing that bucket's properties. Nodes agree on the
+ * change by compare-and-set on a strong key. Then it goes into the <em>catalogue</em> of all buckets' properties, which
+ * the {@link ControlLoop} holds and gossips.
  */
 public final class TableLoop {
     private static final int RETRY_MILLIS = 100;
@@ -51,7 +55,12 @@ public final class TableLoop {
         return LoopRequest.ask(done -> loop.run(() -> upkeep.runOnce(() -> done.accept(true))));
     }
 
-    /** A change refuses by throwing. That fails its own request and changes nothing, so the loop goes on. */
+    /**
+     * Creates, updates or deletes a table. If {@code change} throws, only this request fails and nothing is changed;
+     * any other exception on the loop would stop the node.
+     *
+     * @param prefix the beginning of the names of the table's buckets
+     */
     public Uni<TableAgreement.Outcome> change(String prefix, TableAgreement.Change change) {
         AtomicReference<@Nullable RuntimeException> refusal = new AtomicReference<>();
         TableAgreement.Change guarded = present -> {
@@ -78,11 +87,13 @@ public final class TableLoop {
             return environment.buckets();
         }
 
+        /** Checks the properties against the cluster's limits and timestamps them, without storing them. */
         @Override
         public void draft(BucketProperties bucket, BiConsumer<BucketProperties, String> then) {
             ask(request -> new Event.DraftBucket(request, bucket), set -> then.accept(set.properties(), set.error()));
         }
 
+        /** Merges properties on which the nodes have agreed into the catalogue. */
         @Override
         public void learn(List<BucketProperties> buckets, Runnable then) {
             ask(request -> new Event.LearnBuckets(request, buckets), set -> then.run());

@@ -15,9 +15,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The callback of one request to a {@link DataLoop}, wrapped so that the request is measured. While the request is in
- * flight, the {@link WaitObserver} tells it what it is waiting for, and it adds that to the {@link RequestTrace} of its
- * HTTP request. When the answer comes, it counts the operation for {@code gramme top}.
+ * The callback of one get, put or listing that a {@link DataLoop} carries out, wrapped so that the request is measured.
+ * While the request is in flight, the {@link WaitObserver} tells it what it is waiting for (a replica, the disk, a lock
+ * or the loop's queue), and it adds that to the {@link RequestTrace} of its HTTP request. When the answer comes, it
+ * counts the operation for {@code gramme top}.
  */
 final class TracedRequest<T> implements Consumer<T> {
     private final RequestTrace trace;
@@ -79,7 +80,10 @@ final class TracedRequest<T> implements Consumer<T> {
         }
     }
 
-    /** Returns false if the snapshot does not tell what this request waits for. */
+    /**
+     * Attributes the time since the previous call to what the request's key is waiting for now, according to
+     * {@code waits}. Returns false if that tells nothing about this request.
+     */
     boolean sample(KeyWaits waits, long untilNanos) {
         Wait wait = key == null ? null : waits.of(key);
         if (wait == null || (wait.kind() == Wait.Kind.LOCK && !mayWaitForLock())) {
@@ -90,6 +94,10 @@ final class TracedRequest<T> implements Consumer<T> {
         return true;
     }
 
+    /**
+     * Only writes wait for a transaction's lock. Two other actions on strong keys travel as puts, and never wait: a
+     * read that needs the owners to agree first, and the release of a lock.
+     */
     private boolean mayWaitForLock() {
         return request instanceof Event.Put put
                 && !(put.command().action() instanceof Action.Read

@@ -14,8 +14,9 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * The client through which one transaction sends its commands. It attaches the {@link RequestTrace} of the HTTP request
- * to each put, so that the slow log shows where the transaction has waited. Not thread-safe.
+ * Measures where one transaction waits, for the slow log of {@code gramme top}. A transaction locks and writes its keys
+ * by sending puts through a {@link LocalClient}. This one passes everything on to the real client, except for the puts,
+ * which it sends with the {@link RequestTrace} of the HTTP request attached. Not thread-safe.
  */
 final class TracedTransaction implements LocalClient {
     private final LoopClient client;
@@ -31,7 +32,10 @@ final class TracedTransaction implements LocalClient {
         this.askedNanos = askedNanos;
     }
 
-    /** The transaction has been started or refused. */
+    /**
+     * Charges the time so far to the queue of transactions that wait for their turn. Only the first call counts: at the
+     * first put, or at the outcome if there was none.
+     */
     void leftQueue() {
         if (isQueued) {
             isQueued = false;

@@ -20,9 +20,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@link TransactionCoordinator} bean. The protocol is in the pure {@link Transactions}; this class runs it on a
- * {@link LoopClient}, and gives it the clock and the network. The data loops also report overdue locks here, so that
- * abandoned transactions are committed or aborted.
+ * The {@link TransactionCoordinator} bean. The protocol is in {@link Transactions}, a state machine without threads or
+ * I/O. This class gives it the clock and the network, and runs all calls to it one at a time on a {@link LoopClient}.
+ *
+ * <p>A transaction locks its keys, commits by writing its outcome to a hidden key, and then writes each value as it
+ * releases the lock. If its coordinator dies, locks stay behind. The keys' owners search for them (the <em>sweep</em>)
+ * and report them here as <em>overdue</em>, so that the transaction is finished or aborted.
  */
 public final class TransactionLoop implements TransactionCoordinator {
     private final LoopEnvironment environment;
@@ -62,20 +65,27 @@ public final class TransactionLoop implements TransactionCoordinator {
         }));
     }
 
-    /** This node stores a transaction that may have written only some of its values. */
+    /** Notes that this node has just seen a transaction that may have written only some of its values. */
     public void noteUnfinished() {
         unfinishedNanos = System.nanoTime();
     }
 
-    /** See {@link dev.gramme.runtime.beans.Backups#millisSinceTransaction}. */
+    /**
+     * Returns a lower bound on the time since a transaction was last only partly written here; null if none ever was. A
+     * backup uses it to warn that it may hold a part of one.
+     */
     public @Nullable Long millisSinceUnfinished() {
         Long nanos = unfinishedNanos;
-        // If it is not finished, the sweep reports it within this time.
+        // The transaction may have stayed unfinished for this long after the note. Any longer, and the sweep would have
+        // reported it again.
         long reportedMillis = Sweep.patienceMillis(environment.view().sites()) * 3 / 2;
         return nanos == null ? null : Math.max(0, (System.nanoTime() - nanos) / 1_000_000 - reportedMillis);
     }
 
-    /** See {@link SnapshotStep#applyTo}. */
+    /**
+     * Pauses or resumes writing transactions, as this step of a consistent backup's snapshot requires. Returns whether
+     * one is still running.
+     */
     public Uni<Boolean> apply(SnapshotStep step, long snapshot) {
         return LoopRequest.ask(done -> client.run(() -> done.accept(step.applyTo(transactions, snapshot))));
     }

@@ -11,12 +11,16 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out where the requests of one loop wait, without any work in the plane for those that are quick. Not
- * thread-safe.
+ * Finds out why requests are slow, for the slow log of {@code gramme top}: it charges each part of a request's time to
+ * a replica, the disk, a lock or the queue. Not thread-safe.
  *
- * <p>The event that answers a request shows what it has waited for last: a replica's reply, or the disk. That alone
- * would blame a fallback for the silent owner that it replaces. So once requests take longer, the plane is also asked
- * at intervals what they are waiting for, as a sampling profiler would.
+ * <p>It watches one <em>loop</em>, a queue of events that a state machine, the data <em>plane</em>, handles one at a
+ * time. A <em>tick</em> is the event by which the plane handles its timeouts.
+ *
+ * <p>The event that answers a request shows what it has waited for last: a replica's reply, or the disk. That costs the
+ * plane nothing, but is not enough. If an owner is silent and a fallback answers in its place, the fallback would be
+ * blamed. So for requests that take longer, the plane is also asked at intervals what they are waiting for, as a
+ * sampling profiler would.
  */
 final class WaitObserver {
     private static final long INTERVAL_NANOS = 10_000_000;
@@ -81,6 +85,7 @@ final class WaitObserver {
         }
         hasBacklog = now - queuedNanos > LATE_TICK_NANOS;
         backlogNanos = queuedNanos;
+        // A request that was put aside to wait for the disk continues now.
         if (event instanceof Event.Resumed && clientOf(plane.unwrap(event)) instanceof TracedRequest<?> resumed) {
             attribute(resumed, Wait.DISK);
         }

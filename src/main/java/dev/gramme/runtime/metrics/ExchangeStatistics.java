@@ -44,8 +44,14 @@ public final class ExchangeStatistics {
     private final SortedMap<Place, ExchangeReport> last =
             new TreeMap<>(Comparator.comparingInt(Place::partition).thenComparing(Place::peer));
     private final Map<ExchangeStatus, Long> outcomes = new EnumMap<>(ExchangeStatus.class);
+
+    /** By loop, the exchanges still to come of the last repair that an operator has asked for. */
     private final int[] left;
-    /** By loop, whether it has begun the last repair. Exchanges that end before say nothing about what is left. */
+
+    /**
+     * By loop, whether it has begun that repair. Exchanges that end earlier are not part of it, and must not change
+     * {@link #left}.
+     */
     private final boolean[] hasBegun;
 
     private long compared;
@@ -53,7 +59,7 @@ public final class ExchangeStatistics {
     private long repairedThere;
     private long bytes;
 
-    /** @param loops K */
+    /** @param loops the number of data loops. The partitions are divided among them, and each runs its own exchanges */
     public ExchangeStatistics(int loops) {
         this.left = new int[loops];
         this.hasBegun = new boolean[loops];

@@ -54,6 +54,7 @@ public final class LoadMeters {
                 number("gramme.hints"),
                 number("gramme.hints.bytes"),
                 number("gramme.repair.left"),
+                // The partitions that may have lost data, and are being rebuilt.
                 number("gramme.partitions.lacking"),
                 number("gramme.background.bytes.per.second"),
                 number("gramme.background.bytes"),

@@ -7,7 +7,11 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.util.Set;
 import java.util.stream.IntStream;
 
-/** Shows which members are missing, and how many partitions that affects. A member that has left has no series. */
+/**
+ * Registers a gauge for each member that tells whether it is up, and one for the number of partitions that have fewer
+ * than N writable owners. The gauges read the latest {@link ClusterView}, this node's picture of the ring and of who is
+ * up. The gauge of a member that has left is removed.
+ */
 public final class MemberMetrics {
     private static final String AVAILABLE = "gramme.member.available";
 
@@ -25,7 +29,7 @@ public final class MemberMetrics {
                 () -> underReplicated(view));
     }
 
-    /** Call this from one loop only. */
+    /** Calls must not overlap. */
     public void update(ClusterView now) {
         Set<NodeId> members = now.topology().requiredMembers();
         registered.stream().filter(member -> !members.contains(member)).forEach(this::remove);

@@ -18,8 +18,9 @@ import java.util.function.LongConsumer;
 import java.util.stream.LongStream;
 
 /**
- * Registers the node's counters and gauges, which {@code /q/metrics} shows as {@code gramme_…}. To count an event costs
- * a loop one addition.
+ * Registers the node's counters and gauges, which {@code /q/metrics} shows as {@code gramme_…}. Each
+ * {@link MetricEvent} gets a counter that is named after it, and {@link #observed} raises that with a single addition,
+ * so it is cheap enough for every request.
  */
 @Singleton
 public final class NodeMetrics {

@@ -7,7 +7,11 @@ import dev.gramme.transport.RateLimitedLog;
 import java.util.HexFormat;
 import org.jboss.logging.Logger;
 
-/** Records for operators what the data planes report about repairs, purges and damage. From any loop. */
+/**
+ * Collects the results of background work for operators, as statistics or in the log: anti-entropy <em>exchanges</em>,
+ * in which two owners compare a partition, <em>purge rounds</em>, which try to remove a partition's old tombstones, and
+ * corruption that was found. Thread-safe.
+ */
 public final class OperatorReports {
     private static final Logger LOG = Logger.getLogger("gramme");
 
@@ -18,7 +22,7 @@ public final class OperatorReports {
 
     /**
      * @param partitions Q
-     * @param loops K
+     * @param loops the number of data loops, among which the partitions and their exchanges are divided
      */
     public OperatorReports(int partitions, int loops) {
         this.partitions = partitions;

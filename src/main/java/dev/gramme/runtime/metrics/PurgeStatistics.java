@@ -8,7 +8,11 @@ import java.util.function.IntPredicate;
 
 /**
  * Adds up the tombstone purges that this node has led since it started, and remembers the partitions in which they
- * fail. A purge needs the agreement of all members, so one that is down holds it up. Thread-safe.
+ * fail. Thread-safe.
+ *
+ * <p>A purge removes old tombstones of one partition from all its replicas. One owner leads each attempt, which is
+ * called a <em>round</em>. A round needs the agreement of all members, so while one is down the rounds are given up,
+ * and the partition is <em>held up</em>.
  */
 public final class PurgeStatistics {
     private final SortedMap<Integer, PurgeReport> last = new TreeMap<>();

@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.ToDoubleFunction;
 
-/** Holds the latest status of the sites, and shows it in gauges for each zone. */
+/**
+ * Holds the latest status of each site, and shows it in gauges. A <em>site</em> is a zone (a failure domain) that is a
+ * separate data centre, so sites are named by their zones. A cluster within one data centre has none of these gauges.
+ */
 public final class SiteMetrics {
     private static final double NANOS_PER_SECOND = 1e9;
 
@@ -22,7 +25,7 @@ public final class SiteMetrics {
         return sites;
     }
 
-    /** Call this from one loop only. */
+    /** Calls must not overlap. */
     public void update(List<SiteStatus> now) {
         sites = now;
         for (SiteStatus site : now) {

@@ -15,7 +15,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jboss.logging.Logger;
 
-/** Reads the secrets that all nodes of a cluster share. There are several only while an operator replaces one. */
+/**
+ * Reads the <em>cluster key</em>, the secret that all nodes share to authenticate their messages and to sign the
+ * contexts that clients carry. There are several only while an operator replaces one.
+ */
 public final class ClusterKeyReader {
     static final int MIN_BYTES = 16;
     static final int MAX_BYTES = 4_096;
@@ -28,9 +31,9 @@ public final class ClusterKeyReader {
     private ClusterKeyReader() {}
 
     /**
-     * Returns the keys, with the one that seals messages first. Without a file this is a key derived from the cluster's
-     * name, which protects against damage but not against forgery. So a node with TLS refuses it, unless it only
-     * accepts it in addition to another one, or still talks to nodes without TLS.
+     * Returns the keys, of which the first is used for signing and all are accepted. The name {@code derived} stands
+     * for a key computed from the cluster's name, which detects damage but not forgery. So a node that requires TLS
+     * refuses to sign with it.
      *
      * @throws StartRefusedException if there is no key that can be used; the message says how to make one
      */
@@ -55,7 +58,10 @@ public final class ClusterKeyReader {
         return keys;
     }
 
-    /** The keys if no file is given. Nodes without TLS have only the derived one. */
+    /**
+     * The keys if no file is given. Nodes without TLS have only the derived one, so it comes first as long as
+     * {@code --plain-bridge accept} lets this node talk to them.
+     */
     private static List<String> usual(NodeConfig config) {
         Optional<String> withTls = config.get(Settings.TLS).map(tls -> tls + "/" + CertificateFiles.CLUSTER_KEY);
         return config.get(Settings.PLAIN_BRIDGE) == PlainBridge.REFUSE

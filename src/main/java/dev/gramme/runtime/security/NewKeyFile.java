@@ -27,9 +27,15 @@ import java.util.stream.Collectors;
  * The file in a data directory that hands an access key to a node: {@code gramme key init} writes it, and the node
  * takes the key from it, at its start or while it runs. So only somebody who may write to the node's disk makes the
  * first key of a cluster. The file holds the hash of the secret, not the secret.
+ *
+ * <p>The file is encoded as an {@link AccessKeyTable} with one key. The node deletes it when it has installed the key,
+ * and leaves a second file, the <em>answer</em>, that lists the members which have not heard of the key yet.
  */
 public final class NewKeyFile {
-    /** Belongs to no key. A file that has seen this dot says that most members are permanently lost. */
+    /**
+     * Encodes the flag {@code areMembersLost}, for which a table has no field. A table keeps the ids (<em>dots</em>) of
+     * all keys that it has ever seen, and the flag is set if this id, which belongs to no key, is among them.
+     */
     private static final Dot MEMBERS_LOST = new Dot(0, 1);
 
     private final Path file;
@@ -54,7 +60,8 @@ public final class NewKeyFile {
      * Writes the file. If root does so for a node of another user, the file stays root's, and that user may read and
      * delete it: changing the owner of a name in somebody else's directory could give away another file.
      *
-     * @param areMembersLost whether most members of the cluster are permanently lost
+     * @param areMembersLost whether most members of the cluster are permanently lost. The key then replaces all others
+     *     with the {@code admin} permission
      * @throws IOException if the node's user could not read the file; then there is none
      */
     public void write(AccessKey key, boolean areMembersLost) throws IOException {

@@ -8,7 +8,12 @@ import java.io.UncheckedIOException;
 import java.util.concurrent.Executors;
 import org.jboss.logging.Logger;
 
-/** Polls the data directory of a running node for a new access key, and installs it ({@link NewKeyFile}). */
+/**
+ * Installs the access key that {@code gramme key init} leaves in the data directory of a running node. It polls for
+ * that {@link NewKeyFile}, hands the key to the {@link ControlLoop}, which saves the access keys, and compares them
+ * with all members that are up. Then it deletes the file, and leaves the command a list of the members that still lack
+ * the key.
+ */
 public final class NewKeyWatch implements AutoCloseable {
     private static final Logger LOG = Logger.getLogger("gramme");
     private static final long INTERVAL_MILLIS = 1_000;

@@ -10,7 +10,7 @@ public final class PlainTraffic {
     private final List<HostAndPort> addresses;
     private final NodeCertificates certificates;
 
-    /** @param addresses of the REST API and of the bridge */
+    /** @param addresses those on which the node listens for clients and for other nodes */
     public PlainTraffic(List<HostAndPort> addresses, NodeCertificates certificates) {
         this.addresses = addresses;
         this.certificates = certificates;

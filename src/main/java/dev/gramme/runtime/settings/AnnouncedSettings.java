@@ -11,10 +11,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings of one node that should agree with the ring or with the other nodes.
+ * The settings of one node that should agree with the ring or with the other nodes. Nodes send these to each other, so
+ * that they can warn the operator of differences.
  *
- * @param weight null unless it was given
- * @param replicas likewise
+ * @param weight the node's relative capacity; null unless {@code --weight} was given
+ * @param replicas N; null unless {@code --replicas} was given
  * @param shared the settings that should be the same on all nodes, by flag. Equal values have equal texts
  */
 @RegisterForReflection

@@ -4,9 +4,10 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.RingMember;
 
 /**
- * A member of the first ring, from the configuration.
+ * A member of a new cluster, as {@code --members} or this node's own flags describe it.
  *
- * @param bridge the address of its bridge, host:port
+ * @param claim its id, zone and weight, from which its share of the partitions is computed
+ * @param bridge the address at which it listens for other nodes, host:port
  */
 record ConfiguredMember(RingMember claim, String bridge) {
     NodeId id() {

@@ -17,11 +17,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node and the other members, as configured. It holds until the node has a ring on its disk or
- * hears from another member.
+ * This node and the other members, as the flags describe them. It is used until the node has a ring on its disk or
+ * hears from another member. A node's <em>bridge</em> is the port on which it listens for other nodes, and a member's
+ * {@code claim()} is its entry in the ring: id, zone and weight.
  *
  * @param zone the failure domain of this node
- * @param weight the capacity of this node
+ * @param weight the capacity of this node relative to the others, which decides its share of the partitions
  * @param bridge the address at which the other nodes reach this node's bridge, host:port
  * @param firstRing the first ring of a new cluster; null if this node joins an existing one
  * @param bridges the addresses of the other listed members' bridges, host:port; unmodifiable
@@ -132,6 +133,7 @@ public record InitialMembership(
         }
     }
 
+    /** For a node that founds a cluster: computes the first ring by assigning the partitions to the listed members. */
     private static InitialMembership firstMember(
             NodeConfig config,
             ConfiguredMember self,

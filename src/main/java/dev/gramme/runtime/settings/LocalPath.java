@@ -17,7 +17,7 @@ public final class LocalPath {
     /**
      * Returns the text unchanged.
      *
-     * @throws IllegalArgumentException if it is a URL; the message goes on after the name of the argument
+     * @throws IllegalArgumentException if it is a URL; the message is meant to follow the name of the argument
      */
     public static String require(String text) {
         if (isUrl(text)) {

@@ -16,7 +16,7 @@ public final class NodeConfig {
     /**
      * A value that somebody gave a setting.
      *
-     * @param from where it stands, for people: a variable, a file, the command line
+     * @param from where the value was found, for messages: a variable, a file or the command line
      */
     public record Given(String text, String from) {
         /** @return nothing if the text is null or blank, which leaves the default */

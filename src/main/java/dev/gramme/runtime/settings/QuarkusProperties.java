@@ -15,7 +15,11 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.regex.Pattern;
 
-/** The system properties by which Quarkus runs a node: all settings, and what follows from them for Quarkus. */
+/**
+ * Translates a node's settings into the system properties that configure Quarkus, the framework that serves its HTTP
+ * API. They must be set before Quarkus starts. They consist of the settings themselves, and of what follows from them
+ * for Quarkus, such as ports, TLS and size limits.
+ */
 public final class QuarkusProperties {
     /** The name of the REST API's certificate in Quarkus's TLS registry. */
     public static final String TLS_CONFIGURATION = "gramme";
@@ -88,7 +92,7 @@ public final class QuarkusProperties {
                 eventLoops > 0 ? eventLoops : Math.max(2, Runtime.getRuntime().availableProcessors()));
         // Gramme's own limits come first, and say what is wrong. Percent-encoding makes three bytes of one.
         makeRoom("quarkus.http.limits.max-header-size", Settings.LIMITS_METADATA_BYTES, 1, LEAST_HEADER_BYTES);
-        // A page of records names a key, and two sort keys.
+        // The URL of a range query holds a key and two sort keys.
         makeRoom("quarkus.http.limits.max-initial-line-length", Settings.LIMITS_KEY_BYTES, 3, LEAST_LINE_BYTES);
         // A stopping node at first still takes requests, but closes each connection after its response. Then it waits
         // for the requests in flight.
@@ -112,7 +116,12 @@ public final class QuarkusProperties {
         properties.put("otel.logs.exporter", "none");
     }
 
-    /** Sets a limit of the HTTP server, unless the user has. */
+    /**
+     * Sets a limit of the HTTP server high enough for Gramme's own {@code limit}, unless the user has set it.
+     *
+     * @param times how many values of that size a request may hold
+     * @param least the lowest limit to set, in bytes
+     */
     private void makeRoom(String property, Setting<MemorySize> limit, int times, int least) {
         if (!isSet(property) && !properties.containsKey(property)) {
             long bytes = 3L * times * config.get(limit).asLongValue() + least / 2;
@@ -128,7 +137,8 @@ public final class QuarkusProperties {
         properties.put("quarkus.http.insecure-requests", plain.isPresent() ? "enabled" : "disabled");
         plain.ifPresent(other -> properties.put("quarkus.http.port", String.valueOf(other)));
         if (config.isGiven(Settings.CLIENT_CA)) {
-            // ClientCertificateRequest explains who checks them.
+            // TLS accepts any client certificate. Whether it counts is decided for each request; see
+            // ClientCertificateRequest.
             properties.put("quarkus.tls." + TLS_CONFIGURATION + ".trust-all", "true");
         }
     }

@@ -9,7 +9,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Describes the settings on which a member and the ring, or two nodes, disagree. */
+/**
+ * Describes the settings on which a member and the ring, or two nodes, disagree.
+ *
+ * <p>The ring records N, and each member's zone (its failure domain) and weight (its relative capacity). Once there is
+ * a ring, changing those flags has no effect, so operators are warned if the two differ. Other settings must simply be
+ * equal on all nodes.
+ */
 public final class SettingDisagreements {
     /** Each line begins with this. */
     public static final String PREFIX = "settings differ: ";
@@ -48,7 +54,10 @@ public final class SettingDisagreements {
         return lines;
     }
 
-    /** Pods without a label form a zone of their own, although their hosts are in those of the others. */
+    /**
+     * The Helm chart puts all pods whose hosts have no zone label into one placeholder zone. The ring treats that as a
+     * separate failure domain, although those hosts may be in the same zones as the others.
+     */
     private static List<String> unlabelledPods(Ring ring) {
         List<NodeId> unlabelled = ring.memberIds().stream()
                 .filter(id -> ring.zoneOf(id).equals(RingMember.UNLABELLED_ZONE))

@@ -171,7 +171,10 @@ public record SettingType<T>(String label, String form, String unit, Function<St
         return text.matches("[0-9]+") ? text + unit : text;
     }
 
-    /** @throws IllegalArgumentException if the text is not valid; the message goes on after the setting's name */
+    /**
+     * @throws IllegalArgumentException if the text is not valid; the message is meant to follow the setting's name, as
+     *     in "must be a number from 1 to 9"
+     */
     T parse(String text) {
         try {
             return parser.apply(withUnit(text));

@@ -10,7 +10,8 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Counts the traffic of the busiest buckets under their names, and that of all others together. Not thread-safe.
+ * Exports reads and writes by bucket as Prometheus counters. Only the busiest buckets get a label with their own name,
+ * and all others share one. Not thread-safe.
  *
  * <p>Every name that has ever appeared is a series in Prometheus. So once all labels are taken, only one changes hands
  * each minute, and only to a bucket with more than twice the traffic.

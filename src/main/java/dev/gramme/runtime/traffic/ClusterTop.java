@@ -19,7 +19,11 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Adds up the traffic of all members. Each counts only its own clients, so no operation counts twice. */
+/**
+ * Builds the result of {@code gramme top}: the busiest buckets and keys, the largest keys, those with the most
+ * siblings, and the slow requests. It asks every member for its own report and merges them. Rates are added, because
+ * each member counts only its own clients. For sizes and siblings, which several replicas report, the highest counts.
+ */
 public final class ClusterTop implements ClusterTraffic {
     public static final ClusterReports.Topic<Top> TOPIC = new ClusterReports.Topic<>("top", Top.class);
 

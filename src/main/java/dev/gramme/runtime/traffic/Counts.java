@@ -4,7 +4,10 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Operations and the bytes of their values. Not thread-safe. */
+/**
+ * Counts reads and writes, and the bytes of their values, for one key, one bucket or all traffic. {@code gramme top}
+ * and the bucket metrics are made of these. Not thread-safe.
+ */
 final class Counts {
     long reads;
     long writes;

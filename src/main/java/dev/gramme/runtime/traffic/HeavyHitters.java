@@ -5,12 +5,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the most frequent names of a stream in fixed memory (Misra and Gries 1982, "Finding Repeated Elements"). Not
- * thread-safe.
+ * Finds the busiest keys or buckets for {@code gramme top} in fixed memory (Misra and Gries 1982, "Finding Repeated
+ * Elements"). Not thread-safe.
  *
- * <p>A name's hash picks one of 32 independent summaries with 8 slots each, so an operation looks at 8 numbers. A count
- * is never too high, and is too low by at most a ninth of its summary's operations: with evenly spread others, by 0.4%
- * of all operations.
+ * <p>A <em>name</em> is a bucket with a key, which is empty if buckets are counted. Its hash picks one of 32
+ * independent summaries with 8 slots each. If the name has a slot there, it gains a vote. Otherwise it takes a slot
+ * without votes, or if there is none, all 8 lose a vote. So only frequent names keep their slots. A count is never too
+ * high, and is too low by at most a ninth of its summary's operations: with evenly spread others, by 0.4% of all
+ * operations.
  */
 final class HeavyHitters {
     private static final int SUMMARY_BITS = 5;

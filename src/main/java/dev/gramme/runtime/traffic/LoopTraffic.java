@@ -22,8 +22,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the operations on the keys of one data loop, in fixed memory: the hottest keys and buckets, the largest
- * values, and the keys with the most siblings. {@link NodeTraffic} collects the counts once a second.
+ * Counts, for {@code gramme top}, the operations of one data loop, which serves the keys of some partitions. It finds
+ * in fixed memory the hottest keys and buckets, the largest values, and the keys with the most siblings.
+ * {@link NodeTraffic} collects the counts once a second.
  *
  * <p>Thread-safe, so that a report needs no help from a loop that is stuck. The lock is hardly ever contended: other
  * threads take it only to collect the counts, and for requests that the loop refuses.
@@ -65,7 +66,11 @@ public final class LoopTraffic {
         }
     }
 
-    /** A transaction reads a key with its lock, and writes it with the release. */
+    /**
+     * Counts a put by its action, because internal steps on strong keys are sent as puts too. A transaction's
+     * {@code Lock} returns the value, so it counts as a read, and its {@code Release} counts as a write if it carries a
+     * new value. Other {@code Repeatable} actions do not count, and all the rest are writes.
+     */
     private void count(Target target, Action action) {
         if (action instanceof Action.Lock) {
             add(target, false, 0);
@@ -86,7 +91,10 @@ public final class LoopTraffic {
         }
     }
 
-    /** Only the owners see the whole result of a write: a small patch may grow a large document. */
+    /**
+     * Ranks the keys that this node stores. The request alone would not tell the size, because a small patch may grow a
+     * large document.
+     */
     public synchronized void stored(List<Mutation> mutations) {
         for (int i = 0; i < mutations.size(); i++) {
             if (mutations.get(i) instanceof Mutation.SetState set) {
@@ -95,7 +103,7 @@ public final class LoopTraffic {
         }
     }
 
-    /** Returns the size of the state's values. */
+    /** Enters a client's key in the rankings by size and by siblings, and returns the size of its values. */
     private long note(Key key, VersionSet state) {
         long bytes = valueBytes(state);
         if (BackupContents.isOfClient(key)) {

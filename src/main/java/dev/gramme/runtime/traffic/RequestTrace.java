@@ -11,7 +11,10 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds up where one HTTP request has waited. It travels with the request's own Vert.x context. Thread-safe.
+ * Adds up the time that one HTTP request has waited for replicas, the disk, locks and queues. If the request turns out
+ * to be slow, the result goes to the slow log that {@code gramme top} shows. The trace is stored in the Vert.x context
+ * that each HTTP request has for itself (a <em>duplicate</em>). Its <em>target</em> is the key or bucket that the
+ * request uses. Thread-safe.
  *
  * <p>The operations of a batch wait at the same time. Each moment counts only for the first wait that claims it, so the
  * waits never add up to more than the request took.
@@ -84,7 +87,10 @@ public final class RequestTrace {
         }
     }
 
-    /** The client has disconnected. A loop that runs reports waits continually, so the rest was spent in a queue. */
+    /**
+     * The client has disconnected. Waits are reported continually while the node works on a request, so the time that
+     * is not accounted for was spent in a queue.
+     */
     public synchronized void abandoned(long nowNanos) {
         if (target != null) {
             waited(Wait.QUEUE, beganNanos, nowNanos);

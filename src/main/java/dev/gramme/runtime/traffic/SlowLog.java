@@ -15,7 +15,11 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The latest slow requests of this node's clients. Thread-safe without a lock, because all requests may be slow. */
+/**
+ * Keeps the latest slow requests of this node's clients in a ring buffer, for {@code gramme top}. Each entry has its
+ * <em>waits</em>: how long the request waited for replicas, the disk, locks or a queue. Thread-safe without a lock,
+ * which would be contended when all requests are slow.
+ */
 final class SlowLog {
     static final int ENTRIES = 50;
     static final long KEPT_MILLIS = TimeUnit.MINUTES.toMillis(15);

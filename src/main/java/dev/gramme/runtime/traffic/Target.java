@@ -18,16 +18,17 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bucket, key or record that an operation is about.
+ * The bucket, key or sorted record that an operation is about, under which {@code gramme top} counts and shows it. A
+ * DynamoDB table is stored in a bucket with a generated name, and is shown under the table's name.
  *
  * @param key empty for a whole bucket
- * @param sort empty unless it is a record
+ * @param sort the sort key; empty unless the target is a sorted record
  */
 public record Target(String bucket, Bytes key, Bytes sort) {
     /** Longer names are cut, which bounds a report. */
     private static final int MAX_NAME_BYTES = 1_024;
 
-    /** More than that of any number in a table. */
+    /** Exceeds the decimal scale of any DynamoDB number. A sort key with a larger one is not shown as a number. */
     private static final int MAX_SCALE = 200;
 
     /** Returns null for an internal key. */

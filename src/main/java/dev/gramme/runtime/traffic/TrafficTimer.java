@@ -4,7 +4,10 @@ import io.vertx.core.Vertx;
 import java.util.concurrent.Executors;
 import org.jboss.logging.Logger;
 
-/** Has a worker thread collect the node's traffic once a second. */
+/**
+ * Once a second, lets a worker thread add up the reads and writes that this node has counted for {@code gramme top}.
+ * The work is too slow for the Vert.x event loop on which the timer fires.
+ */
 public final class TrafficTimer implements AutoCloseable {
     private final NodeTraffic traffic;
     private final Vertx vertx;
