@@ -17,12 +17,20 @@ import java.util.stream.LongStream;
 /**
  * Encodes a {@link Message.BucketTable}, the properties of buckets as members gossip them. Each bucket has a set of
  * flags, most of which say whether an optional part follows.
+ *
+ * <p>A bucket is encoded as its name, conflict policy, R, W, time to live and flags; then, as far as it has them, its
+ * secondary indexes, DynamoDB table definition, change stream and earlier streams; and last the time of its latest
+ * change, followed by a time for each property if these differ. The message ends with the hashes by which large tables
+ * are compared in <i>segments</i>. {@code format} is the revision of the wire protocol; older ones lack some fields.
  */
 final class BucketTableCodec {
     /** An empty name, policy, r, w and time. */
     private static final int MIN_BUCKET_BYTES = 12;
 
-    /** The bits of a bucket's flags. */
+    /**
+     * The bits of a bucket's flags. Three are settings by themselves: reads resolve siblings to the latest, keys may
+     * have records (values with a sort key), and quorums are local to a data centre by default.
+     */
     private static final int RESOLVES = 1;
 
     private static final int RECORDS = 2;

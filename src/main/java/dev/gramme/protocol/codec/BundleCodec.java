@@ -9,8 +9,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes {@link Message.Requests} and {@link Message.Replies}, which bundle the writes to one key's records, or the
- * replies to them. Each inner message is encoded as it would be alone, with its length before it. Bundles do not nest.
+ * Encodes {@link Message.Requests} and {@link Message.Replies}, which bundle the writes to one key's records (values
+ * with a sort key), or the replies to them. Each inner message is encoded as it would be alone, with its length before
+ * it. Bundles do not nest.
  */
 final class BundleCodec {
     /** A length, a format and a type. */
@@ -41,7 +42,10 @@ final class BundleCodec {
         return messages;
     }
 
-    /** The loop of the first request handles all of them. */
+    /**
+     * Whether {@code other} may be in a bundle that begins with {@code first}. Requests must be for records beneath the
+     * same key, because the receiver routes the whole bundle by the first one. Any replies may be bundled.
+     */
     private static boolean belongsTo(Message first, @Nullable Message other) {
         return !(first instanceof Message.KeyRequest one && other instanceof Message.KeyRequest next)
                 || one.key().isBeside(next.key());

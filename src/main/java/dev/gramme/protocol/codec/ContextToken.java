@@ -18,9 +18,13 @@ import java.util.List;
 import javax.crypto.Mac;
 
 /**
- * Encodes a client's context as an authenticated token in base64url. The token carries an HMAC-SHA256 under the cluster
- * key over the key and the context. It is bound to its key because counters run over all keys of a node, so the context
- * of one key would hide unseen writes of another.
+ * Encodes the context that a client gets with a read and sends back with its next write, as an opaque token in
+ * base64url. The context says which versions the client has seen: a version vector, and possibly single writes
+ * (<i>dots</i>) beyond it. It also has the time of those versions, and the replica that answered fastest.
+ *
+ * <p>The token carries an HMAC-SHA256, under the cluster's secret, over the data key and the context. It is bound to
+ * its data key because a node's counters run over all keys, so the context of one key would hide unseen writes of
+ * another.
  *
  * <p>Before base64url without padding, a token consists of
  *
@@ -46,8 +50,8 @@ public final class ContextToken {
     private static final int FORMAT_OF_VECTORS = 1;
     private static final int FORMAT_OF_DOTS = 2;
     /**
-     * Longer tokens are refused unread. A context has an entry of about 12 bytes for each actor that has ever written
-     * the key.
+     * Longer tokens are refused unread. A context has an entry of about 12 bytes for each actor (an identity of a
+     * coordinating node) that has ever written the key.
      */
     public static final int MAX_CHARACTERS = 65_536;
 

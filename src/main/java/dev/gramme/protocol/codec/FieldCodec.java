@@ -32,6 +32,7 @@ public final class FieldCodec {
         return constants[ordinal];
     }
 
+    /** Writes a key as two fields. For a record (a value with a sort key), the sort key is encoded into them. */
     public static ByteWriter writeKey(ByteWriter out, Key key) {
         return out.text(key.encodedBucket()).bytes(key.encodedName());
     }
@@ -125,7 +126,10 @@ public final class FieldCodec {
         return in.varint("request id");
     }
 
-    /** Reads a purge fence. Messages in older formats have none, which counts as 0. */
+    /**
+     * Reads a fence, the number that tells how recent data is compared with the purges of tombstones. Messages in older
+     * revisions of the wire format have none, which counts as 0.
+     */
     static long readFence(ByteReader in, int format) {
         return format >= Formats.FENCES ? in.varint("a fence") : 0;
     }

@@ -18,6 +18,10 @@ import java.util.function.UnaryOperator;
  * learns that, and a node that does not know when a put was requested uses the time at which it arrives. A node that
  * does not know of access keys asks its clients for none, until it is upgraded. One that does not know of their
  * prefixes and certificates refuses the clients with such keys.
+ *
+ * <p>A <i>format</i> is a numbered revision of the wire protocol. Three things can be left out: access keys; what
+ * format 7 ({@link Formats#DOTS}) has added, above all the single writes (<i>dots</i>) that a causal context covers
+ * beyond its version vector; and long ranges of such dots.
  */
 public final class FormatDowngrade {
     private FormatDowngrade() {}
@@ -102,6 +106,9 @@ public final class FormatDowngrade {
                 command.options());
     }
 
+    /**
+     * Called only for outcomes that need format 7 or later, so a failure here is one that the receiver can't decode.
+     */
     private static PutOutcome withoutFormatSeven(PutOutcome outcome) {
         return switch (outcome) {
             case PutOutcome.Written w -> w.withContext(w.context().vector());

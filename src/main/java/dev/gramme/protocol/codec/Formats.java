@@ -1,23 +1,40 @@
 package dev.gramme.protocol.codec;
 
 /**
- * The message format with which each feature came. During a rolling upgrade, code compares these numbers with the
- * newest format that a member understands, before it sends that member a message or allows the feature. The codecs use
- * them to tell which fields a message has. The package description says what each format adds.
+ * The <i>format</i>, a numbered revision of the wire protocol, with which each feature came. A feature that adds a
+ * message, a field or an enum constant needs a constant here, with a format that no release has yet. During a rolling
+ * upgrade, code compares these numbers with the newest format that a member understands, before it sends that member a
+ * message or allows the feature. The codecs use them to tell which fields a message has. The package description says
+ * what each format adds.
  */
 public final class Formats {
     static final int EXPIRY = 2;
+
+    /** The messages of anti-entropy. */
     static final int EXCHANGES = 2;
+
+    /** The hash of a cluster's first ring, which tells it from other clusters. */
     static final int LINEAGES = 2;
+
+    /** Answers of replicas that may have lost data. */
     static final int INCOMPLETE_PARTITIONS = 3;
+
+    /** Purges of tombstones, and the numbers by which nodes refuse data from before a purge. */
     static final int FENCES = 4;
+
+    /** A forwarded put names the process for which it is meant, so that a restarted node can refuse it. */
     static final int RUN_IDS = 5;
+
+    /** A request with a strict quorum names the ring whose owners it counts. */
     public static final int STRICT_RINGS = 6;
 
-    /** Older versions mistake two expiries of one version for damage. */
+    /** Extending the expiry of a value. Older versions mistake two expiries of one version for damage. */
     public static final int RENEWALS = 6;
 
-    /** Single dots in contexts, digests of replaced values, and the time at which a put was requested. */
+    /**
+     * Single dots (ids of writes) beyond the version vector of a context; digests of replaced values; and the time at
+     * which a put was requested.
+     */
     public static final int DOTS = 7;
 
     /** The bucket property {@code resolve}. */
@@ -25,7 +42,11 @@ public final class Formats {
 
     public static final int ACCESS_KEYS = 9;
     public static final int LISTINGS = 10;
+
+    /** Asking a node for the ids of its latest writes, before a background delete. */
     public static final int LAST_DOTS = 11;
+
+    /** Fetching all keys of some Merkle leaves with their values. */
     public static final int LEAF_STATES = 12;
 
     /** Long ranges of dots in contexts. */
@@ -45,19 +66,21 @@ public final class Formats {
     /** Changes that append to lists, and documents with appended elements. */
     public static final int LISTS = 14;
 
-    /** Writes of items that their proposers apply. */
+    /** Conditional writes of DynamoDB items, which the owner that orders the key's writes evaluates. */
     public static final int ITEM_CHANGES = 14;
 
     /** The command that restores a strong key. */
     public static final int RESTORES = 14;
 
-    /** A time for each property of a bucket, and segments of the catalogue. */
+    /** A time for each property of a bucket, and hashes by which large tables of buckets are compared in parts. */
     public static final int CATALOGUES = 14;
 
     static final int ARRAY_INDEXES = 14;
     public static final int TRANSACTIONS = 14;
     public static final int CHANGES = 14;
     public static final int SITES = 14;
+
+    /** Authentication tags on the frames of the transport. */
     public static final int GMAC = 14;
 
     public static final int GMAC_SUBKEYS = 15;
@@ -71,16 +94,19 @@ public final class Formats {
     /** Changes of N and of members' zones, staged or proposed. */
     public static final int PLACEMENT = 15;
 
-    /** The messages by which nodes take turns at transactions. */
+    /** The messages that decide which node recovers an abandoned transaction. */
     public static final int HEARTBEATS = 15;
 
     /** No new message, but a lock shows a small value without being asked, and the size of a large one. */
     public static final int LOCKED_SIZES = 15;
 
-    /** The stamps of a stream's pages. Older versions refuse the positions that have them. */
+    /**
+     * The stamps that tell a page of a change stream from a lost one with the same number. Older versions refuse the
+     * positions that have them.
+     */
     public static final int PAGE_STAMPS = 15;
 
-    /** The messages by which a node waits for the notices of a stream. */
+    /** The messages by which a node waits until all writes so far are in a change stream. */
     public static final int FLUSHES = 15;
 
     /** The messages by which nodes ask each other for reports on a topic. */
@@ -88,10 +114,13 @@ public final class Formats {
 
     public static final int ENDED_STREAMS = 15;
 
-    /** An Accept that has only the difference from the previous state. */
+    /** A Paxos Accept that has only the difference from the previous state. */
     public static final int DELTAS = 15;
 
-    /** Reads of unsent changes with a limit in bytes, and the message by which a publisher slows writers down. */
+    /**
+     * Reads of a strong key's unpublished changes with a limit in bytes, and the message by which the publisher of a
+     * change stream slows writers down.
+     */
     public static final int PACED_HISTORIES = 15;
 
     /** The polls of nodes that follow the size of a StatefulSet. */

@@ -10,7 +10,14 @@ import dev.gramme.protocol.message.RingSnapshot;
 import dev.gramme.protocol.message.Rumour;
 import java.util.List;
 
-/** Encodes gossip, the messages that carry it, and the refusal of a node that does not belong to the cluster. */
+/**
+ * Encodes gossip, the messages that carry it, and the refusal of a node that does not belong to the cluster.
+ *
+ * <p>Gossip has hashes of the sender's tables, and <i>rumours</i> as in SWIM: a member's own record, or an accusation
+ * that it does not answer. A member raises its <i>incarnation</i> number to override earlier rumours. If the hashes
+ * differ, nodes send each other an {@code Exchange} with the tables themselves: ring, buckets and access keys. Each
+ * {@code read} method must mirror its {@code write} method.
+ */
 public final class GossipCodec {
     /** A rumour's kind, a node of one letter, an incarnation, a flag, a node. */
     private static final int MIN_RUMOUR_BYTES = 7;

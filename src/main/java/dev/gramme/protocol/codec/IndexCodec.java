@@ -9,7 +9,15 @@ import dev.gramme.protocol.message.IndexRequest;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Encodes the definitions of indexes, and the messages about their entries. */
+/**
+ * Encodes the definitions of a bucket's secondary indexes, and the messages that keep the indexes up to date. An index
+ * consists of <i>entries</i>, hidden keys that each point to one value. An {@link IndexRequest} carries numbered
+ * updates of entries to their owners, and an {@link IndexReply} answers each by its number. The records describe the
+ * fields.
+ *
+ * <p>Each {@code write} method has a {@code read} method that must mirror it. The {@code MIN_} constants are the sizes
+ * of the shortest list items, by which the reader rejects impossible counts.
+ */
 final class IndexCodec {
     /** An empty name, no fields, a time and a flag. */
     private static final int MIN_INDEX_BYTES = 11;
@@ -40,6 +48,7 @@ final class IndexCodec {
             List<String> fields = in.list("fields", 1, () -> in.text("a field"));
             all.add(new Index(name, fields, in.int64("time"), in.flag("built")));
         }
+        // true is wereAny: indexes are encoded only for a bucket that has ever had one.
         return new Indexes(all, true);
     }
 

@@ -16,7 +16,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes the messages of listings. */
+/**
+ * Encodes the requests and replies of listings: pages of a bucket's keys, pages of bucket names, and a node's <i>last
+ * dots</i> (the ids of its latest writes). Each {@code write} method has a {@code read} method that must mirror it. The
+ * caller handles the message's type and id.
+ *
+ * <p>Since wire format {@link Formats#RECORDS}, a listing can include <i>records</i>, values with a sort key. Names
+ * then have two parts, and a page has the digest and possibly the state of each record.
+ */
 public final class ListCodec {
     /** An empty name, and a flag. */
     private static final int MIN_KEY_BYTES = 2;
@@ -65,7 +72,10 @@ public final class ListCodec {
                 hasRecords && in.flag("states"));
     }
 
-    /** Writes all but {@link KeyRange#hasRecords}. Without records, released versions read these bytes. */
+    /**
+     * Writes a range, except for {@link KeyRange#hasRecords}, which the reader must know by other means. A range
+     * without records keeps the layout that older versions read.
+     */
     public static ByteWriter writeRange(ByteWriter out, KeyRange range) {
         writeName(out.text(range.bucket()).bytes(range.prefix()), range.from(), range.hasRecords());
         return range.hasRecords() ? writeNameOrNone(out, range.to(), true).flag(range.backwards()) : out;

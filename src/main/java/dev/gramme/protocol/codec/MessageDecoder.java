@@ -12,6 +12,9 @@ import dev.gramme.protocol.message.ReplicaStatus;
  *
  * <p>Many cases read their fields in the arguments of a constructor. This relies on Java evaluating arguments from left
  * to right, so their order is the order on the wire.
+ *
+ * <p>A <i>format</i> is a numbered revision of the wire protocol. Later formats add fields, which are read only if the
+ * message's format has them. The strings passed to the reader name the field in error messages.
  */
 final class MessageDecoder {
     /**

@@ -21,6 +21,11 @@ import dev.gramme.protocol.message.VoteRequest;
 /**
  * Writes a message for {@link MessageCodec}: its format, its {@link MessageType}, and its fields. Each case has its
  * mirror image in {@link MessageDecoder}, and the two must be changed together.
+ *
+ * <p>A <i>format</i> is a numbered revision of the wire protocol. Each message is written in the oldest one that can
+ * express it, without the fields that later ones have added. Two such fields recur: <i>fences</i>, which tell how
+ * recent data is compared with the purges of tombstones, and the version of the ring whose owners a strict quorum
+ * counts.
  */
 final class MessageEncoder {
     private MessageEncoder() {}

@@ -37,9 +37,10 @@ import dev.gramme.protocol.message.VoteRequest;
 import java.util.List;
 
 /**
- * Determines the format in which a message is sent: the oldest one that can express its contents, so that members with
- * an older version understand as many messages as possible. For example, a {@link Message.ReplicaPut} needs format 2
- * only if a value in it expires. The package description explains formats.
+ * Determines the format (the numbered revision of the wire protocol) in which a message is sent: the oldest one that
+ * can express its contents, so that members with an older version understand as many messages as possible. For example,
+ * a {@link Message.ReplicaPut} needs format 2 only if a value in it expires. {@link Formats} has a constant for each
+ * feature, and each {@code of} method here returns the highest one that a part of the message uses.
  */
 final class MessageFormats {
     private static final int FIRST = 1;
@@ -48,7 +49,7 @@ final class MessageFormats {
 
     /**
      * Returns the oldest format that can express {@code message}. Each type, field and enum constant that came with a
-     * later format is checked here. The messages of each request come first.
+     * later format is checked here. The most frequent messages, those of gets and puts, come first.
      */
     static int of(Message message) {
         return switch (message) {
@@ -149,7 +150,10 @@ final class MessageFormats {
         return when(strictRing != 0, Formats.STRICT_RINGS);
     }
 
-    /** @param fences a purge fence, or several combined with a bitwise or. Only fences of 0 can be left out */
+    /**
+     * @param fences a fence (the number of a purge of tombstones), or several combined with a bitwise or. Only fences
+     *     of 0 can be left out
+     */
     private static int ofFences(long fences) {
         return when(fences != 0, Formats.FENCES);
     }

@@ -5,7 +5,11 @@ import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.PodStatus;
 
-/** Encodes a {@link Message.PodPoll}, which nodes exchange when they follow the size of a Kubernetes StatefulSet. */
+/**
+ * Encodes a {@link Message.PodPoll}. With {@code --follow}, a cluster scales itself to the number of nodes (the
+ * <i>size</i>) in a Kubernetes StatefulSet or a file, and its nodes poll each other for their status to coordinate
+ * that. The <i>round</i> is the number of a poll, which its answer repeats.
+ */
 final class PodCodec {
     private static final PodStatus.Stage[] STAGES = PodStatus.Stage.values();
 
@@ -14,6 +18,7 @@ final class PodCodec {
     static void write(ByteWriter out, Message.PodPoll poll) {
         PodStatus status = poll.sender();
         out.int64(poll.round()).flag(poll.isAnswer());
+        // An unknown size is -1, and a count can't be negative, so sizes are shifted by one.
         out.count(status.size() - PodStatus.UNKNOWN_SIZE).u8(status.stage().ordinal());
         out.flag(status.hasRing()).flag(status.isComplete()).int64(status.freeBytes());
     }

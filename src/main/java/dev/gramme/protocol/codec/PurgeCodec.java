@@ -8,7 +8,15 @@ import dev.gramme.protocol.message.PurgeReply;
 import dev.gramme.protocol.message.PurgeRequest;
 import java.util.List;
 
-/** Encodes the messages of purge rounds. All of them came with format 4. */
+/**
+ * Encodes the messages of <i>purge rounds</i>, which remove old tombstones from a partition. The round's leader asks
+ * the owners to confirm some keys ({@code Ask}, answered by {@code Keys}), has all nodes adopt a new fence
+ * ({@code Raise}), and has the owners drop the keys ({@code Commit}); {@code Done} answers the last two. A <i>fence</i>
+ * is a number that grows with each purge, and {@code Outdated} refuses a write whose fence is too low.
+ *
+ * <p>All these messages came with wire format 4. The caller handles their type and id. Each {@code read} method must
+ * mirror its {@code write} method.
+ */
 final class PurgeCodec {
     /** An empty bucket and name, a digest. */
     private static final int MIN_ENTRY_BYTES = 10;

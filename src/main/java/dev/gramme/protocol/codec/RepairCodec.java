@@ -11,7 +11,16 @@ import dev.gramme.protocol.message.TreeReply;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Encodes the messages of anti-entropy. */
+/**
+ * Encodes the messages of anti-entropy (DeCandia et al. 2007, 4.7). One owner of a partition descends another's Merkle
+ * tree ({@code TreeNodes}, answered by {@code TreeHashes}), lists the keys in the leaves that differ ({@code LeafKeys},
+ * answered by {@code LeafDigests}), and fetches their versions ({@code RepairStates}, or {@code LeafStates} for whole
+ * leaves). A <i>node</i> here is a node of the tree, identified by its number.
+ *
+ * <p>{@code MessageEncoder} writes the type and id of each message. For {@code TreeNodes} and {@code TreeHashes} it
+ * also appends a <i>fence</i>, the number of the sender's last purge of tombstones, which is why only their
+ * {@code read} methods have that field.
+ */
 final class RepairCodec {
     /** Deeper than any tree. */
     private static final int MAX_LEVEL = 15;

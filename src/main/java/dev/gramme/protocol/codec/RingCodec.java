@@ -13,7 +13,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Encodes one ring. Owners are indexes in the list of members, so 256 partitions with three owners take little more
+ * Encodes one ring: its members, and the N owners of each of its Q partitions. Version 0 is the empty ring of a node
+ * that knows none yet. Owners are indexes in the list of members, so 256 partitions with three owners take little more
  * than 768 bytes.
  *
  * <p>Decoding checks the rules of a ring: the members are in order, and each partition has min(N, members) different

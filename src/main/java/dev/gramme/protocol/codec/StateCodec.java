@@ -22,9 +22,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Encodes the state of a key for messages, the commit log and the partitions' files. Equal states have equal bytes.
  *
- * <p>A state carries no format number; its container does. It needs format 1, format 2 if a sibling expires ({@link
- * #hasExpiry}), format 7 in the cases of {@link #needsFormatSeven}, and format 13 if its context has {@linkplain
- * CausalContext#hasLongRanges long ranges} or if it has a {@link Register}. It consists of
+ * <p>A <i>state</i> is all that a replica holds of a key: its siblings, and the causal context of the writes that it
+ * has seen. Each write is identified by a <i>dot</i>, an <i>actor</i> (an identity of a node) with a counter, and the
+ * context is a version vector with possibly further dots beyond it. The <i>replaced writes</i> let a replica recognise
+ * a late retry. A strong key also has a <i>register</i>, its Paxos state.
+ *
+ * <p>A state carries no format number (the revision of the encoding); its container does. It needs format 1, format 2
+ * if a sibling expires ({@link #hasExpiry}), format 7 in the cases of {@link #needsFormatSeven}, and format 13 if its
+ * context has {@linkplain CausalContext#hasLongRanges long ranges} or if it has a {@link Register}. It consists of
  *
  * <ul>
  *   <li>the vector of the context: the number of entries, then each actor (8 bytes, ascending unsigned) and its

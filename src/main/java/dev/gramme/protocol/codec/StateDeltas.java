@@ -14,6 +14,10 @@ import org.jspecify.annotations.Nullable;
  * Makes, applies and encodes {@linkplain StateDelta deltas}. A write to a strong key often changes a few bytes of a
  * large state. Messages and the commit log then carry only the difference from the previous state, with digests of
  * both, so that a delta is never applied to the wrong one.
+ *
+ * <p>The <i>base</i> is the previous state, and a <i>digest</i> is a hash of a state. Only strong keys have a
+ * <i>register</i>, their Paxos state. A delta repeats the register's two ballots (proposal numbers) outside its edits,
+ * so that they can be read without the base.
  */
 public final class StateDeltas {
     /** Smaller states are always sent and logged whole, because an fsync writes a block anyway. */
@@ -39,7 +43,7 @@ public final class StateDeltas {
         return edits == null ? null : delta(base, state, edits);
     }
 
-    /** Returns the delta from a state to itself, which only names the state. */
+    /** Returns a delta without edits, which stands for a state that the receiver should already have. */
     public static StateDelta naming(VersionSet state) {
         return delta(state, state, Bytes.EMPTY);
     }

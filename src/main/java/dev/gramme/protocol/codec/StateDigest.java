@@ -19,13 +19,14 @@ import java.util.Map;
  * Computes a 64-bit digest of the whole state of a key. Nodes compare digests to find out whether they hold the same
  * state without sending it: in gets, transfers, anti-entropy and purges.
  *
- * <p>Dots name versions uniquely, so the context and the dots would be enough if memory never failed. But a version
- * that was damaged before its record's checksum was computed still has the right dot, and only its content shows the
- * damage.
+ * <p>A state has the key's siblings and their causal context, and for a strong key its Paxos state (the
+ * <i>register</i>). Each version has a unique id, its <i>dot</i>, so the context and the dots would be enough if memory
+ * never failed. But a version that was damaged before its record's checksum was computed still has the right dot, and
+ * only its content shows the damage.
  *
- * <p>The list of replaced writes is included, because replicas with different lists would resolve the same siblings
- * differently. The digests of their values are not: members with an older version do not store them, and would differ
- * forever.
+ * <p>The list of replaced writes, by which a replica recognises a late retry, is included, because replicas with
+ * different lists would resolve the same siblings differently. The digests of their values are not: members with an
+ * older version do not store them, and would differ forever.
  */
 public final class StateDigest {
     private static final int TOMBSTONE = 1;

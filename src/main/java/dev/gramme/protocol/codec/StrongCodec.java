@@ -12,7 +12,14 @@ import dev.gramme.protocol.message.Vote;
 import dev.gramme.protocol.message.VoteRequest;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes the messages of strong buckets, and the parts that these add to states and commands. */
+/**
+ * Encodes the messages of strong buckets, and the parts that these add to states and commands.
+ *
+ * <p>Strong keys use Paxos. A {@link VoteRequest} asks an owner to show its state of a key ({@code Look}), to promise a
+ * <i>ballot</i>, the number of a proposal ({@code Prepare}), or to accept a new state, and a {@link Vote} answers it.
+ * The <i>register</i> is the Paxos state that is stored with the key. <i>Tags</i> are the ETags of a write's
+ * {@code If-Match} or {@code If-None-Match}, each as the <i>dot</i> (unique id) of a version.
+ */
 final class StrongCodec {
     private static final int LOOK = 0;
     private static final int PREPARE = 1;
@@ -74,6 +81,11 @@ final class StrongCodec {
         }
     }
 
+    /**
+     * Reads a register from the middle of a state. Its lock and its unpublished changes are optional, and each begins
+     * with a marker byte. The next field of the state, the number of replaced writes, is always lower than the markers,
+     * so a peek at one byte tells what follows.
+     */
     static Register readRegister(ByteReader in) {
         Ballot accepted = readBallot(in);
         Ballot promised = readBallot(in);

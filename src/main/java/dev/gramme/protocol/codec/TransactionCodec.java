@@ -5,7 +5,14 @@ import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.version.KeyLock;
 import dev.gramme.protocol.message.TransactionMessage;
 
-/** Encodes the messages about the recovery of transactions. */
+/**
+ * Encodes the two messages for the recovery of abandoned transactions: {@code Working}, with the transactions that the
+ * sender is still busy with, and {@code Overdue}, with locks that have been held for too long. The first byte tells
+ * them apart.
+ *
+ * <p>A transaction is identified by a name. Each try at it (an <i>attempt</i>) and each lock is identified by a
+ * <i>dot</i>, the unique id of a write. A lock is encoded as its key, the name, the attempt's dot and its own dot.
+ */
 final class TransactionCodec {
     private static final int WORKING = 0;
     private static final int OVERDUE = 1;

@@ -12,7 +12,15 @@ import dev.gramme.protocol.message.ReplicaStatus;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Encodes the messages that transfer partitions. */
+/**
+ * Encodes the messages by which a node fetches a partition from an owner. {@code PullPartition} and {@code PullKeys}
+ * ask for keys, which arrive in a {@code StatesPage}. A {@link BulkRequest} asks for a {@link BulkPiece} of a large
+ * partition in the store's own encoding. A <i>proposal</i> is the ring change for which the partition moves.
+ *
+ * <p>Each {@code read} method reads its fields in the order of the constructor's arguments. {@code MessageEncoder}
+ * writes the type and id before them. It also appends the last fields of {@code PullPartition} and {@code StatesPage},
+ * which later wire formats have added, so the {@code write} methods here lack them.
+ */
 final class TransferCodec {
     /** An empty bucket and name, a digest, an empty state. */
     private static final int MIN_ENTRY_BYTES = 10;

@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * The checks with which every request begins: whether this node is overloaded, whether R or W is possible, and whether
  * the ring and the local disk allow the request. They run before any node is asked and anything is written, so a
  * refused request has certainly had no effect. This class also words the refusals for too few replicas.
+ *
+ * <p>A <i>sloppy</i> quorum counts any nodes, a <i>strict</i> one only the key's owners, and a <i>local</i> one only
+ * the owners in this node's site (data centre).
  */
 public final class Admission {
     private static final String FULL = "too many requests are in flight at this node";
@@ -109,7 +112,10 @@ public final class Admission {
                 : failed(Failure.IMPOSSIBLE_QUORUM, impossible("w", w, replicas));
     }
 
-    /** A node that has not heard of a table's deletion would add the deletes of its items to the table's stream. */
+    /**
+     * Whether the put is part of clearing out a deleted DynamoDB table, which this node still takes for live. It must
+     * refuse the put, or it would add the delete to the table's change stream.
+     */
     private static boolean emptiesLiveTable(PutRequest request, ClusterState cluster) {
         if (!(request.write() instanceof PutCommand put && TableBuckets.isOfEmptying(put.action()))) {
             return false;

@@ -48,6 +48,7 @@ public final class BundleSizes {
         return bytesByKey.isEmpty() || !key.isRecord() || bytesByKey.getOrDefault(parentOf(key), 0L) < MAX_BYTES;
     }
 
+    /** Counts the new state of a record towards its key's total, less the value that the client has sent. */
     public void written(ClientWrite write, VersionSet state) {
         if (isCounting && write instanceof PutCommand put && put.key().isRecord()) {
             long sentBytes = StateCodec.sizeHint(CommandCodec.contentOf(put.action()));

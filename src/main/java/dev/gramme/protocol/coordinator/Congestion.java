@@ -7,7 +7,7 @@ import dev.gramme.protocol.core.EventContext;
  * puts still gave up on a replica after the usual timeout, the hints and second coordinators that follow would only add
  * to the load. So their timeouts grow with this average ({@link #patienceMillis}).
  *
- * <p>{@link PeerLatency} keeps one average for each peer, and one for the whole loop.
+ * <p>{@link PeerLatency} keeps one average for each peer, and one for all puts of an event loop.
  */
 public final class Congestion {
     /** The moving average covers about so many puts. */
@@ -22,7 +22,7 @@ public final class Congestion {
     private long averageNanos;
     private long measuredNanos;
 
-    /** Notes how long a put has waited for a reply, without the distance between sites. */
+    /** Notes how long a put has waited for a reply, without the round trip to another data centre. */
     public void measured(long waitedNanos, long nowNanos) {
         long before = averageAt(nowNanos);
         averageNanos = before + (Math.max(0, waitedNanos) - before) / AVERAGED_PUTS;

@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>It {@linkplain #isAnswered answers} its client. It may go on after that, to repair replicas or store hints.
  *   <li>Once it {@linkplain #isFinished is finished}, it is removed and {@linkplain #release released}.
  * </ol>
+ *
+ * <p>All calls come from one <i>loop</i>, the event queue that handles the operation's partition.
  */
 public abstract class Operation {
     public static final long NEVER = Long.MAX_VALUE;
@@ -28,8 +30,8 @@ public abstract class Operation {
     public final long id;
     public final int partition;
     /**
-     * The {@linkplain dev.gramme.protocol.core.PurgeFences purge fence} under which the request began. No state that it
-     * reads or writes is older.
+     * The partition's <i>fence</i>, a number that grows with each purge of tombstones, when the request began. No state
+     * that it reads or writes is older, and the next purge waits until it has ended.
      */
     public final long fence;
 
@@ -37,7 +39,7 @@ public abstract class Operation {
     long armedNanos = NEVER;
     /** For {@link OperationTable}: whether this operation counts as unanswered. */
     boolean counted;
-    /** For {@link OperationTable}: the epoch of the topology under which the request began. */
+    /** For {@link OperationTable}: the version of this node's knowledge of the ring when the request began. */
     long epoch;
     /** For {@link OperationTable}: the ids that messages of this operation bear besides {@link #id}. */
     List<Long> furtherIds = List.of();

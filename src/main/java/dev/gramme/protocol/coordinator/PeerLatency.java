@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The mean is an exponentially weighted one. The 95th percentile is approached in steps: up by 0.95 of a step for
  * each reply that took longer, down by 0.05 of a step for each other one. So it rests where 5% of the replies take
  * longer, and no samples need to be kept.
+ *
+ * <p>Each event loop of a node has its own instance. For puts it also keeps {@link Congestion} averages, by which their
+ * timeouts grow under load.
  */
 public final class PeerLatency {
     private static final double MEAN_WEIGHT = 0.1;

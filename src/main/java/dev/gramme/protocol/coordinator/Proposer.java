@@ -13,9 +13,10 @@ import org.jspecify.annotations.Nullable;
  */
 public interface Proposer {
     /**
-     * For this long a node may send a strong write to further proposers, and a proposer may apply one without checking
-     * whether the key could have forgotten an earlier copy. Twice this time must be well below the time for which a
-     * busy key remembers its requests, or a write could be applied twice.
+     * A key remembers its recent requests, so that one which reaches two proposers is applied once, but a busy key
+     * forgets them soon. For this long a node may send a strong write to further proposers, and a proposer may apply
+     * one without checking whether the key could have forgotten an earlier copy. Twice this time must be well below the
+     * time for which a busy key remembers its requests, or a write could be applied twice.
      */
     int FRESH_MILLIS = 5_000;
 
@@ -23,7 +24,8 @@ public interface Proposer {
     void get(GetRequest.Requester requester, GetCommand command, EventContext event, CoordinatorContext context);
 
     /**
-     * Tries to answer a forwarded read without a round, by comparing the owners' states.
+     * Tries to answer a forwarded read without a round, by comparing the owners' states. The read is a
+     * {@link PutRequest} because it was forwarded as a write that changes nothing.
      *
      * @return false if the read must be {@linkplain #propose proposed}
      */

@@ -22,8 +22,11 @@ import java.util.List;
 
 /**
  * A write that a client or a peer asks of this node, with its partition, quorum and deadline worked out. It is a put or
- * delete, a renewal of an expiry, or several changes of a document that {@linkplain SharedVersions share a version}. In
- * a strong bucket it can be any command for the key's proposer, even a {@linkplain #isRead read}.
+ * delete, a renewal of an expiry, or several changes of a document that are combined into one put and so {@linkplain
+ * SharedVersions share a version}.
+ *
+ * <p>In a strong bucket, one owner of the key (its <i>proposer</i>) orders all commands. They all reach it as puts,
+ * even a {@linkplain #isRead read} on which the replicas disagree.
  *
  * @param replyTarget receives the outcome
  * @param needed W in the newest ring, as error messages report it. {@code WritePlan} works out the W of each ring
@@ -99,7 +102,7 @@ public record PutRequest(ReplyTarget replyTarget, ClientWrite write, int partiti
         return write instanceof PutCommand put && put.action() instanceof Action.Read;
     }
 
-    /** A strong key needs the owners of all sites, whatever the request says. */
+    /** Returns the kind of quorum. A local one counts only this data centre, which is never enough for a strong key. */
     public Quorum quorum() {
         Quorum asked = write.options().quorum();
         return asked == Quorum.LOCAL && isStrong() ? Quorum.STRICT : asked;

@@ -11,6 +11,9 @@ import dev.gramme.model.ring.Ring;
  * Works out the R or W of a request (DeCandia et al. 2007, 4.5): the request's own choice, or else the bucket's. In
  * {@link RequestOptions}, 0 means that the request has made no choice. Each result holds for one ring only, because the
  * next ring may have another N.
+ *
+ * <p>A <i>sloppy</i> quorum counts any nodes, a <i>strict</i> one only the key's owners, and a <i>local</i> one is a
+ * majority of the owners in this node's site (data centre).
  */
 public final class QuorumRules {
     private QuorumRules() {}
@@ -48,7 +51,10 @@ public final class QuorumRules {
                 : Math.min(options.w(), ring.replicas());
     }
 
-    /** Strict requests default to majorities, so that they overlap at any N. */
+    /**
+     * Returns a lower bound for the bucket's R or W. Unless an operator has chosen that number, a strict request needs
+     * a majority, so that reads and writes overlap at any N.
+     */
     private static int leastByDefault(RequestOptions options, BucketProperties bucket, Property quorum, Ring ring) {
         return options.strict() && !bucket.isChosen(quorum) ? ring.majority() : 1;
     }

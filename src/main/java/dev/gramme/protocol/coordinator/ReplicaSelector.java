@@ -20,6 +20,9 @@ import java.util.List;
  * <p>In a {@link PreferenceList}, the <i>entries</i> are the owners that are up ({@code isPrimary}) and the fallbacks
  * for the <i>missing</i> ones, and the <i>spare</i> nodes are all others that are up. A <i>suspect</i> is a node that
  * the failure detector doubts but has not declared down.
+ *
+ * <p>A <i>site</i> is a data centre. An owner is <i>incomplete</i> if it may have lost part of the partition. The
+ * <i>settled</i> ring is the one in force, without any change in progress.
  */
 public final class ReplicaSelector {
     private ReplicaSelector() {}
@@ -35,8 +38,8 @@ public final class ReplicaSelector {
      *   <li>suspected owners.
      * </ol>
      *
-     * A strict put is coordinated by owners only. The changes of a document all go to its first owner that is up,
-     * where they can share versions ({@link SharedVersions}) and seldom make siblings.
+     * A strict put is coordinated by owners only. The changes of a document all go to its first owner that is up, where
+     * concurrent ones can be combined into one put ({@link SharedVersions}) and seldom make siblings.
      *
      * <p>Owners in this site come before those of other sites, so each site has its own first owner of a document.
      */
@@ -97,7 +100,10 @@ public final class ReplicaSelector {
         return counting(withSuspects(up, partition, onlyOwners, cluster.view(), context.latency()), quorum, cluster);
     }
 
-    /** Returns the owners that may propose, best first. All nodes that see the same members up pick the same one. */
+    /**
+     * Returns the owners that may run Paxos for a strong key, best first. All nodes that see the same members up pick
+     * the same one.
+     */
     private static List<NodeId> proposers(ClusterView view, int partition) {
         List<NodeId> owners = new ArrayList<>(view.topology().settled().owners(partition));
         owners.removeIf(owner -> !view.mayAnswer(owner));

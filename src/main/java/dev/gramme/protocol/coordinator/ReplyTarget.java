@@ -18,7 +18,10 @@ public sealed interface ReplyTarget {
     /** Says that the put is advancing, to a peer that would otherwise turn to another coordinator. */
     default void progressed(EventContext event) {}
 
-    /** Whether the answer may make this loop get other keys: see {@link Operation#onlyKey}. */
+    /**
+     * Whether the receiver may read other keys as soon as it has the answer, as a listing does. The event loop asks
+     * this to predict whether handling a reply may block on the disk.
+     */
     default boolean getsOthersNext() {
         return false;
     }
@@ -31,7 +34,7 @@ public sealed interface ReplyTarget {
         }
     }
 
-    /** Another part of this loop. */
+    /** An internal caller on the same event loop. */
     record Local(Consumer<PutOutcome> then) implements ReplyTarget {
         @Override
         public void answer(PutOutcome outcome, EventContext event) {
@@ -54,7 +57,10 @@ public sealed interface ReplyTarget {
         }
     }
 
-    /** The receivers of several changes that {@linkplain SharedVersions share a version}. All get the same outcome. */
+    /**
+     * The receivers of several changes of one document that were combined into one put ({@link SharedVersions}). All
+     * get the same outcome.
+     */
     record All(List<ReplyTarget> targets) implements ReplyTarget {
         @Override
         public void answer(PutOutcome outcome, EventContext event) {
@@ -67,7 +73,10 @@ public sealed interface ReplyTarget {
         }
     }
 
-    /** A get of a strong key that was sent to the key's proposer like a put. Its outcome is converted back. */
+    /**
+     * A get of a strong key on which the replicas disagree. Only the key's proposer, the owner that orders its writes,
+     * can settle that, so the get was sent there as a put that changes nothing. Its outcome is converted back.
+     */
     record Reader(GetRequest.Requester requester) implements ReplyTarget {
         @Override
         public void answer(PutOutcome outcome, EventContext event) {

@@ -21,10 +21,10 @@ public interface SharedVersions {
      */
     PutOutcome.@Nullable Failed start(PutRequest request, EventContext event, CoordinatorContext context);
 
-    /** A put has written a version, and waits for W replicas. */
+    /** Notes that a put has written its version here and waits for W replicas. Later changes now wait for it. */
     void written(PutRequest request);
 
-    /** Whether {@link #beginWaiting} begins another put. */
+    /** Whether any change waits for this put, so that {@link #beginWaiting} would begin another one. */
     boolean isAnyWaitingFor(PutRequest request);
 
     /** Carries out the changes that wait for this put, because it has its outcome or takes too long. */

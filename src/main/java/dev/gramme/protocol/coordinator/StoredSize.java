@@ -7,8 +7,8 @@ import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.ReadResult;
 
 /**
- * Measures the values that this node stores for a key, so that a request can {@linkplain Reservation reserve} memory
- * for them before it begins.
+ * Measures the values that this node stores for a key. A request holds them in memory, so it charges their size to its
+ * {@link Reservation} before it begins, and is refused if the node's memory limit has no room.
  */
 public final class StoredSize {
     private StoredSize() {}

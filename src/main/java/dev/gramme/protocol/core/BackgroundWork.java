@@ -1,8 +1,8 @@
 package dev.gramme.protocol.core;
 
 /**
- * The kinds of work that a node does besides serving clients. Each asks for a {@link BackgroundBudget} under its kind,
- * which names it in the metrics. The kind is no priority: each loop and thread with work gets a slice in turn.
+ * The kinds of work that a node does besides serving clients. Such work is throttled by a {@link BackgroundBudget}. The
+ * kind only names it in the metrics and is no priority: all tasks with work to do take turns.
  */
 public enum BackgroundWork {
     /** Reads pages of partitions for their new owners. */
@@ -17,7 +17,7 @@ public enum BackgroundWork {
     HINTS,
     /** Reads everything on the disk to find damage. */
     SCRUB,
-    /** Writes states from memory into the partitions' files, and merges the runs in them. */
+    /** Writes states from memory into the partitions' files, and compacts these. */
     CHECKPOINTS,
     /** Reads pages for a backup. */
     BACKUP,

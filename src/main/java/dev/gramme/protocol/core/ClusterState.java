@@ -13,11 +13,13 @@ import dev.gramme.protocol.codec.Formats;
 import java.util.SortedMap;
 
 /**
- * The cluster as one loop knows it while it handles an event. Every decision gets it as an argument, so none looks up a
- * hidden "current ring".
+ * The cluster as one of the node's event loops knows it while it handles an event. Every decision gets it as an
+ * argument, so none looks up a hidden "current ring".
  *
- * @param buckets the properties of the buckets that have any
- * @param purgeFences of the loop's partitions; not a snapshot, but always up to date
+ * @param view the ring, any change of it that is in progress, and which members are up
+ * @param buckets the properties of the buckets that differ from the defaults
+ * @param purgeFences for each of the loop's partitions, how old data may be without undoing a purge of tombstones; not
+ *     a snapshot, but always up to date
  */
 public record ClusterState(ClusterView view, Catalogue buckets, PurgeFences purgeFences) {
     public ClusterState withView(ClusterView next) {
@@ -38,7 +40,8 @@ public record ClusterState(ClusterView view, Catalogue buckets, PurgeFences purg
     }
 
     /**
-     * The version of the ring whose owners a strict request counts, as a message to {@code node} names it.
+     * Returns the ring version to put into a strict request (one that counts only owners) for {@code node}, which
+     * refuses the request if that ring does not fit its own.
      *
      * @return {@code ring}, or 0 if {@code node} runs an older version, which knows no such messages
      */
@@ -51,6 +54,7 @@ public record ClusterState(ClusterView view, Catalogue buckets, PurgeFences purg
         return set != null ? set : BucketProperties.defaults(bucket, view.ring().replicas());
     }
 
+    /** Returns how concurrent writes of the key are resolved. Three hidden system buckets are always strong. */
     public ConflictPolicy policy(Key key) {
         return key.bucket().equals(Catalogue.AGREEMENTS)
                         || key.bucket().equals(ChangeStream.PAGES)
@@ -64,8 +68,9 @@ public record ClusterState(ClusterView view, Catalogue buckets, PurgeFences purg
     }
 
     /**
-     * Whether an incomplete partition must stay so until the ring is settled here. The new owners may have decided
-     * strong keys alone, and the old owners, from which this node would fill its copy, know nothing of that.
+     * Whether a partition of which this node may have lost data must stay marked as incomplete until the ring change
+     * has ended here. The new owners may have decided strong keys alone, and the old owners, from which this node would
+     * fill its copy, know nothing of that.
      */
     public boolean mustStayIncomplete(int partition) {
         return view.topology().mayHaveMoved(partition) && hasStrongBuckets();

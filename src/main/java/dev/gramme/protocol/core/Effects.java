@@ -15,6 +15,10 @@ import java.util.List;
  * The only way in which a state machine acts on the world: it asks here for messages to be sent, {@linkplain Mutation
  * mutations} to be written, and clients to be answered. The effects are collected, and carried out after the event has
  * been handled: by the runtime in production, and by the simulator in tests.
+ *
+ * <p>Each of a node's <i>loops</i>, the event queues among which it divides its partitions, runs one such state
+ * machine. In the methods that answer clients, {@code request} is the number under which the client's request came in.
+ * The reports at the end tell the rest of the node about background work.
  */
 public interface Effects {
     long NO_DEADLINE = Long.MAX_VALUE;
@@ -30,7 +34,7 @@ public interface Effects {
     /**
      * Makes the mutations visible at once, and durable soon.
      *
-     * @return a token, under which the log will report that they are durable, or never will be
+     * @return a token, under which the commit log will report that they are durable, or never will be
      */
     long persist(List<Mutation> mutations);
 
@@ -60,7 +64,10 @@ public interface Effects {
     /** Answers a client of this node. */
     void listDone(long request, ListOutcome outcome);
 
-    /** Reports that {@code bytes} more of the partition have arrived. */
+    /**
+     * Reports that {@code bytes} more have arrived of a partition that this node gains by the ring change
+     * {@code proposal}.
+     */
     void transferProgressed(Proposal.Id proposal, int partition, long bytes);
 
     /**
@@ -74,12 +81,12 @@ public interface Effects {
     void partitionReceived(Proposal.Id proposal, int partition, long keys, long bytes);
 
     /**
-     * Reports the end of an exchange.
+     * Reports the end of an exchange, one anti-entropy session with another owner of a partition.
      *
      * @param left how many exchanges that an operator asked for have not ended yet
      */
     void exchangeEnded(ExchangeReport exchangeReport, int left);
 
-    /** Reports the end of a purge round that this node leads. */
+    /** Reports the end of a purge round, one attempt to remove old tombstones, that this node has led. */
     void purgeRoundEnded(PurgeReport purgeReport);
 }

@@ -6,9 +6,13 @@ import dev.gramme.model.version.Now;
  * The argument that a state machine gets with every event, in place of a clock, a network and global state. It is valid
  * for that event only.
  *
+ * <p>The protocol is written as deterministic state machines, so that a simulator can run it. An <i>event</i> is a
+ * message, a client's request, the end of a disk write or a timer tick. A <i>loop</i> is an event queue that handles a
+ * share of the node's partitions, one event at a time.
+ *
  * @param cluster the ring, the members and the buckets, as this loop knows them
  * @param now the time of the event
- * @param out collects the effects
+ * @param out collects what the state machine wants done: messages, writes and answers
  */
 public record EventContext(ClusterState cluster, Now now, Effects out) {
     public static final long NANOS_PER_MILLI = 1_000_000;

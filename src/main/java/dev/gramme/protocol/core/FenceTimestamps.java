@@ -3,16 +3,17 @@ package dev.gramme.protocol.core;
 import dev.gramme.model.version.HybridLogicalClock;
 
 /**
- * Builds {@linkplain PurgeFences purge fences} that begin with a time, and reads that time. The time lets a restore
- * tell whether a backup is recent enough not to bring back values whose tombstones were purged.
+ * Builds {@linkplain PurgeFences purge fences} that begin with a time, and reads that time. A <i>fence</i> is a number
+ * that orders the purges of a partition's tombstones; nodes refuse data whose fence is lower than that of their last
+ * purge. The time lets a restore tell whether a backup is recent enough not to bring back deleted values.
  *
  * <p>The upper bits of a fence are seconds since 1970. A purge forgets only tombstones that were written before the
- * time of its fence, and its fence is higher than any that its leader has heard of. So every tombstone that was ever
- * purged up to a fence is older than the time of that fence. If a partition has more than one purge a second, the times
- * of its fences run ahead of the clock, which does no harm.
+ * time of its fence, and its fence is higher than any that the node which leads the purge has heard of. So every
+ * tombstone that was ever purged up to a fence is older than the time of that fence. If a partition has more than one
+ * purge a second, the times of its fences run ahead of the clock, which does no harm.
  *
- * <p>A backup that holds everything written before some time is therefore as good as its fence of that time: {@link
- * #ofBackup}.
+ * <p>A backup that holds everything written before some time therefore has every tombstone that a purge up to that time
+ * can remove. So it may carry the fence of that time, even if no purge has used it yet: {@link #ofBackup}.
  */
 public final class FenceTimestamps {
     /**

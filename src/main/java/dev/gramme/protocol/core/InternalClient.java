@@ -14,8 +14,9 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * Sends the requests of a node's own work: transactions, streams, background deletes and the upkeep of tables. It calls
- * back as a {@link LocalClient} does, and adds the rules that keep such work from feeding itself:
+ * Sends the requests of a node's own work: transactions, streams, background deletes and the upkeep of DynamoDB tables.
+ * It wraps a {@link LocalClient}, whose callbacks run one at a time and after the call has returned. It adds rules that
+ * keep the retries of such work from overloading a slow cluster further:
  *
  * <ul>
  *   <li>The timeout of a write grows with its size, so a slow transfer is finished and not begun again.

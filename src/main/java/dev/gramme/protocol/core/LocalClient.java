@@ -11,8 +11,9 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * Port: sends requests as a client of this node would. It calls back once for each request, with the time: after the
- * method has returned, and one call at a time. When the node stops, requests fail.
+ * Lets a node's own work, such as transactions and change streams, read and write keys as a client of this node would.
+ * The runtime and the simulator implement it. It calls back once for each request, with the outcome and the current
+ * time. Callbacks run one at a time, and never before the method has returned. When the node stops, requests fail.
  */
 public interface LocalClient {
     void get(GetCommand command, BiConsumer<GetOutcome, Now> then);

@@ -16,8 +16,10 @@ import org.jspecify.annotations.Nullable;
  * Port through which the coordinator reads and writes this node's own copies of keys, without a message: those that it
  * holds as an owner, and the hints that it keeps for other owners. {@code Replica} implements it.
  *
- * <p>A write is visible at once and durable later. It returns a <i>token</i>, with which the caller can
- * {@linkplain Effects#await wait} for that. A <i>fence</i> tells how old a state may be: see {@link PurgeFences}.
+ * <p>A write is visible at once and durable later. It returns a <i>token</i>, with which the caller can {@linkplain
+ * Effects#await wait} for that. A <i>state</i> is a key's siblings with their causal context. Its <i>fence</i>, a
+ * number that grows with each purge of tombstones, tells how recent it is. A state from before a purge is not stored,
+ * because it could bring a deleted value back.
  */
 public interface LocalReplica {
     /** Whether the disk takes writes. */
@@ -33,7 +35,10 @@ public interface LocalReplica {
     /** Passes a page of a listing to {@code then}, as another node would get it: at once, or in a later event. */
     void list(ListRequest request, EventContext event, BiConsumer<ListReply, EventContext> then);
 
-    /** Answers the client's command: at once, or in a later event. */
+    /**
+     * Answers {@code client} with this node's items of a DynamoDB table that may have expired: at once, or in a later
+     * event.
+     */
     void listExpired(long client, ListCommand.ExpiredItems command, EventContext event);
 
     /**

@@ -5,6 +5,9 @@ package dev.gramme.protocol.core;
  * metrics are named after them, so they keep some words of the first release: a <em>collection</em> is a purge
  * of tombstones, a <em>range</em> a partition in transfer, a <em>former life</em> an earlier run, and <em>lacking</em>
  * means incomplete.
+ *
+ * <p>An <i>exchange</i> is one anti-entropy session between two owners of a partition. A partition is <i>incomplete</i>
+ * at a node that may have lost some of it. A <i>fallback</i> stands in for an owner that is down.
  */
 public enum MetricEvent {
     PUT_FORWARDED,
@@ -55,7 +58,7 @@ public enum MetricEvent {
     REQUEST_WAITED_FOR_DISK,
     REPLICA_WRITE,
     REPLICA_WRITE_CHANGED_NOTHING,
-    /** Found two different versions under one dot: a fault that no checksum detects has altered one of them. */
+    /** Found two different versions with the same id: a fault that no checksum detects has altered one of them. */
     VERSION_ALTERED,
     ACTOR_RENEWED,
     MEMBER_DOWN,
@@ -93,7 +96,7 @@ public enum MetricEvent {
     PARTITION_MENDED,
     /** Adopted a ring that lists this node as a member and that it does not know: all its partitions are incomplete. */
     RING_FORGOTTEN,
-    /** Refused a state or a put that is older than a purge or a promised fence. */
+    /** Refused a state or a put that is older than a purge or one that this node has agreed to. */
     OUTDATED_REFUSED,
     /** Did not count the answer to a read, because it is older than a purge. */
     OUTDATED_ANSWER_PASSED_OVER,
@@ -104,7 +107,10 @@ public enum MetricEvent {
     KEY_COLLECTED,
     /** Heard of a purge that this node has not promised: its disk is another one, or an older one. */
     COLLECTION_UNKNOWN_HERE,
-    /** The owners of an entry have stored an update from the outbox. Metric names call such updates debts. */
+    /**
+     * The owners of a secondary index's entry have stored an update that this node had queued for them. Metric names
+     * call such updates debts.
+     */
     INDEX_DEBT_PAID,
     /** A pending update has to wait, because owners of its entry did not store it. */
     INDEX_DEBT_PUT_OFF,

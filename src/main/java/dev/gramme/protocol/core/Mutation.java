@@ -11,6 +11,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * One change to what a node stores; the unit of the commit log. Each holds a whole state, so the last one of a kind
  * wins.
+ *
+ * <p>A <i>state</i> is a key's siblings with their causal context. A <i>purge</i> removes old tombstones from a
+ * partition, and has a <i>fence</i>, a number higher than that of all earlier purges. Every node first promises the
+ * fence ({@link PromiseFence}), and then the owners carry the purge out ({@link Purge}). An owner refuses data from
+ * before the fence of its last purge, its <i>purged fence</i>.
  */
 public sealed interface Mutation {
     int partition();
@@ -45,7 +50,8 @@ public sealed interface Mutation {
     record DropHint(int partition, Key key, NodeId owner) implements KeyMutation {}
 
     /**
-     * Adds an update of an index entry to the outbox, in place of an earlier one.
+     * Adds an update of an index entry to the outbox, the durable queue of updates that this node has yet to deliver,
+     * in place of an earlier one.
      *
      * @param partition of the value, not of the entry
      */
@@ -92,8 +98,9 @@ public sealed interface Mutation {
     }
 
     /**
-     * Whether the log must be fsynced before this record is reported as durable, whatever durability clients chose.
-     * That is so for promises, purges and votes on strong keys, because other nodes rely on them permanently.
+     * Whether the log must be fsynced before this record, a list of mutations that is written atomically, is reported
+     * as durable, whatever durability clients chose. That is so for promises, purges and Paxos votes on strong keys
+     * (states with a register), because other nodes rely on them permanently.
      */
     static boolean mustBeForced(List<Mutation> record) {
         for (Mutation mutation : record) {

@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Port through which background work reads and merges the states that this node holds as an owner, mostly a page of
  * keys at a time. A null result means that the partition's store can't be read now. Any thread may read pages.
+ *
+ * <p>A <i>state</i> is a key's siblings with their causal context, and an <i>owner</i> is one of the key's N replicas.
  */
 public interface OwnedStates {
     /** @param complete whether no wanted key follows the last one */
@@ -20,7 +22,8 @@ public interface OwnedStates {
         /**
          * Returns this page as the answer to a request.
          *
-         * @param fence of this node when it began to read the page
+         * @param fence this node's fence, a number that grows with each purge of tombstones, when it began to read the
+         *     page. It tells the receiver how recent the page is
          */
         public Message.StatesPage answering(Message.PartitionRequest request, long fence, PurgeFences fences) {
             long purgedFence = fences.purgedFence(request.partition());
@@ -68,8 +71,8 @@ public interface OwnedStates {
     }
 
     /**
-     * Merges these states into those of this node. Returns the tokens of the writes to wait for; none if all states are
-     * durable already.
+     * Merges these states into those of this node. Returns the tokens that identify the writes to the commit log, for
+     * the caller to wait for; none if all states are durable already.
      */
     @Nullable
     List<Long> merge(int partition, List<Message.KeyState> entries, EventContext event);

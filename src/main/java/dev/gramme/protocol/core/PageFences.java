@@ -1,12 +1,13 @@
 package dev.gramme.protocol.core;
 
 /**
- * Sums up the {@linkplain PurgeFences purge fences} that nodes report with the pages of a backup, to work out the
- * fence of the backup. A restore compares that with the purges since, because a backup from before a purge could bring
- * deleted values back. If a node does not report a fence, the pages may be older than any purge.
+ * Works out how recent a backup is, from what the nodes report with its pages (batches of keys). The measure is the
+ * <i>fence</i>, a number that grows with each purge of a partition's tombstones and begins with a time. A restore
+ * compares that with the purges since, because a backup from before a purge could bring deleted values back. If a node
+ * does not report a fence, the pages may be older than any purge.
  *
- * @param fence nothing on the pages is older
- * @param purgedFence the highest purged fence that a node reported with its pages
+ * @param fence the lowest fence under which a page was read
+ * @param purgedFence the fence of the latest purge that any of the nodes had carried out
  * @param dateFence the fence that follows from the date of the pages; it holds only if all members delivered all they
  *     had ({@link FenceTimestamps#ofBackup})
  */

@@ -8,6 +8,10 @@ package dev.gramme.protocol.core;
  *
  * <p>This interface tells, for each partition, which fence this node sends and which ones it accepts. Higher fences are
  * newer, and begin with a time ({@link FenceTimestamps}); 0 is older than any purge.
+ *
+ * <p>A purge has two steps that matter here. First every node <i>promises</i> the new fence: it has finished its older
+ * requests and delivered its hints, and takes no older ones. Then the partition's owners drop the tombstones, and the
+ * fence becomes their <i>purged</i> one.
  */
 public interface PurgeFences {
     /** Higher than any fence. As a minimum it refuses every state; as the fence of a state it passes every minimum. */
@@ -28,7 +32,10 @@ public interface PurgeFences {
      */
     long restoreFence(int partition);
 
-    /** Returns the fence under which the states of a backup travel: internal purges have not made them outdated. */
+    /**
+     * Returns the fence that the states of a backup carry when they are restored. If there were only internal purges
+     * since the backup, its fence is raised to the promised one, so that other nodes accept the states.
+     */
     default long fenceOfRestored(int partition, long backupFence) {
         return backupFence < restoreFence(partition) ? backupFence : Math.max(backupFence, promisedFence(partition));
     }

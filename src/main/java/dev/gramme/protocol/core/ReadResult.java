@@ -3,10 +3,11 @@ package dev.gramme.protocol.core;
 import dev.gramme.model.version.VersionSet;
 
 /**
- * The answer of one node to a read: its state of the key.
+ * The answer of one node to a read: its state of the key, that is, the siblings and their causal context.
  *
  * @param hinted whether part of the state comes from hints for others
- * @param incomplete whether the partition is incomplete here, so that the state does not count for a read
- * @param fence the state is not older than this {@linkplain PurgeFences purge fence}
+ * @param incomplete whether the node may have lost part of the partition, so that the answer does not count towards R
+ * @param fence how recent the state is, by a number that grows with each purge of tombstones. A state from before a
+ *     purge may hold a value that was deleted
  */
 public record ReadResult(VersionSet state, boolean hinted, boolean incomplete, long fence) {}

@@ -1,12 +1,12 @@
 package dev.gramme.protocol.core;
 
 /**
- * The part of a loop that has sent a request to another node. It is encoded in the request's id
- * ({@link Effects#nextId}), so that the reply can be routed back to it.
+ * The component that has sent a request to another node. It is encoded in the request's id ({@link Effects#nextId}),
+ * together with the number of its event loop. The reply repeats the id, and so is routed back to it.
  */
 public enum RequestOrigin {
     /** The operations of clients. */
     COORDINATOR,
-    /** Everything else: {@code PendingRequests}, and the purge. */
+    /** Background work, such as hinted handoff, anti-entropy, transfers and the purge of tombstones. */
     BACKGROUND
 }

@@ -5,7 +5,8 @@ import dev.gramme.model.request.PutOutcome;
 import java.util.function.Predicate;
 
 /**
- * When {@link InternalClient} repeats a write. The pause doubles with each retry.
+ * Says when {@link InternalClient} repeats a write of the node's own work, such as a step of a transaction. The pause
+ * doubles with each retry.
  *
  * @param isRetried whether an outcome calls for another attempt
  */

@@ -4,9 +4,11 @@ import dev.gramme.model.ring.Key;
 import java.util.List;
 
 /**
- * How the states of this node compare with those that another node offers.
+ * The result of comparing this node's keys with hashes that another node has offered, in order to fetch only the keys
+ * that differ.
  *
- * @param keys keys that this node does not hold in the offered state
- * @param pendingTokens writes to wait for: they hold the other offered states and are not durable yet
+ * @param keys those to fetch: this node holds something else of them, or could not write them
+ * @param pendingTokens identify writes to the commit log. Some of the other keys are equal only in memory so far, and
+ *     count as stored when these writes are durable
  */
 public record StateComparison(List<Key> keys, List<Long> pendingTokens) {}

@@ -12,8 +12,9 @@ import dev.gramme.protocol.codec.StateCodec;
  * One write to a strong key with its old and new version, as the bucket's history (its stream of all changes) shows
  * it. The key keeps it among its {@link UnsentChanges} until it is published.
  *
- * @param id names this change and no other. The dot of the new version would not, because a renewal keeps it
- * @param wallMillis by the proposer's clock
+ * @param id names this change and no other. The id of the new version would not, because a write that only extends the
+ *     expiry keeps it
+ * @param wallMillis when the write was applied, by the clock of the node that applied it
  * @param isExpiry whether the store has deleted the value because it had expired
  * @param before a tombstone if the key had no value
  * @param after a tombstone if the value was deleted
@@ -33,7 +34,10 @@ public record ValueChange(Dot id, long wallMillis, boolean isExpiry, Version bef
         return readWithoutAfter(in).leadingTo(readVersion(in));
     }
 
-    /** The result has its old version as the new one too. */
+    /**
+     * Reads a change that was stored without its new version, which is the old version of the key's next change. Until
+     * {@link #leadingTo} supplies it, {@code after} is the same as {@code before}.
+     */
     static ValueChange readWithoutAfter(ByteReader in) {
         Dot id = CommandCodec.readDot(in);
         long wallMillis = in.int64("the time of a change");

@@ -14,12 +14,14 @@ public sealed interface WriteResult {
     /**
      * The version is visible at this node, and will soon be durable.
      *
-     * @param token names the write when the log reports that it is durable, or never will be
+     * @param token names the write when the commit log reports that it is durable, or never will be
      * @param state what this node holds of the key now
+     * @param dot the unique id of the version
+     * @param time its timestamp, by the hybrid logical clock
      * @param context what the client has seen now, for its next write
      * @param siblings how many values a reader would see now, with the new version if it is a tombstone
      * @param expiresMillis wall-clock time at which the version expires; 0 for never, or if no node knows it any more
-     * @param fence {@code state} is not older than this {@linkplain PurgeFences purge fence}
+     * @param fence how recent {@code state} is, by a number that grows with each purge of tombstones
      */
     record Written(
             long token,

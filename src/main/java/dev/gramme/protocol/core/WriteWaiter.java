@@ -2,7 +2,10 @@ package dev.gramme.protocol.core;
 
 import dev.gramme.protocol.message.ReplicaStatus;
 
-/** Waits until a write of this node is durable: see {@link Effects#await}. */
+/**
+ * A callback for the moment at which a write to this node's commit log is durable, or has failed.
+ * {@link Effects#persist} returns a token for the write, and {@link Effects#await} registers a waiter for that token.
+ */
 public interface WriteWaiter {
     /**
      * The write has ended.
@@ -11,7 +14,10 @@ public interface WriteWaiter {
      */
     void writeEnded(long token, ReplicaStatus status, EventContext event);
 
-    /** Whether {@link #writeEnded} may wait for the disk although the write is durable. */
+    /**
+     * Whether {@link #writeEnded} may itself block on the disk, for example by reading a key. If so, it must not run on
+     * an event loop thread.
+     */
     default boolean mayWaitForDisk() {
         return true;
     }

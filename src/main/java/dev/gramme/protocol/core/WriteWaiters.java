@@ -7,10 +7,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Tells those who wait for a write of one loop when it has ended.
+ * The callbacks that wait for writes to the commit log, by the <i>token</i> that identifies each write. A write has
+ * ended when it is durable or has failed. Each event loop of a node has its own instance.
  *
- * <p>Mostly only the part that asked for the write waits for it. But a merge may find its state written and not durable
- * yet, and then waits for that write too. Not thread-safe.
+ * <p>Mostly only the part that asked for the write waits for it. But if the same data arrives again before it is
+ * durable, it is not written twice, and the second request waits for the first one's write. Not thread-safe.
  */
 public final class WriteWaiters {
     /** The waiters for one write, in the order in which they came. While a disk stalls there may be thousands. */
@@ -45,7 +46,7 @@ public final class WriteWaiters {
         return two;
     }
 
-    /** Whether {@link #ended} may wait for the disk although the write is durable. */
+    /** Whether a callback that {@link #ended} would run may itself block on the disk. */
     public boolean mayWaitForDisk(long token) {
         WriteWaiter waiter = byToken.get(token);
         return waiter != null && waiter.mayWaitForDisk();

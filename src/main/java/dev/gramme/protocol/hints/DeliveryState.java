@@ -5,8 +5,10 @@ import dev.gramme.protocol.core.pending.PendingRequests;
 import dev.gramme.protocol.core.reads.PolledLoad;
 
 /**
- * The progress of {@link HintDelivery} for one owner: the batch in flight, the pause after a failure, and the partition
- * with which to go on. {@link HintReassignment} keeps its position here too.
+ * The progress of hinted handoff ({@link HintDelivery}) to one owner. Hints are sent in batches, partition by
+ * partition. This class has the batch in flight, the pause after a failure, and the partition with which to go on.
+ * {@link HintReassignment}, which redirects hints for partitions that this owner no longer owns, keeps its position
+ * here too.
  */
 final class DeliveryState {
     /** The hints of the last batch, even if it has timed out: a late reply still confirms its hint. */
@@ -14,17 +16,20 @@ final class DeliveryState {
 
     final Backoff backoff = new Backoff(HintDelivery.FIRST_BACKOFF_MILLIS, HintDelivery.MAX_BACKOFF_MILLIS);
 
-    /** Loads this node's own states for those hints of a batch that only point to them. */
+    /**
+     * Loads this node's own states from the disk, for those hints of a batch that are empty and mean "send my own
+     * copy".
+     */
     final PolledLoad load = new PolledLoad();
     /** Whether a hint of the current batch could not be read or delivered. */
     boolean failed;
     /**
-     * The partition with which the next batch begins. After a failure, that is the one behind the failed batch, so that
+     * The partition with which the next batch begins. After a failure, that is the one after the failed batch, so that
      * a hint that can't be delivered does not delay the others.
      */
     int partition;
 
-    /** The partition behind the current batch. */
+    /** The partition after the current batch. */
     int nextPartition;
     /** The partition with which {@link HintReassignment} goes on. */
     int reassignPartition;

@@ -33,9 +33,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A hint with an empty state is a <i>pointer</i>: the owner is sent this node's own copy of the key. Not
  * thread-safe: one per loop.
  *
- * <p>A node has {@code loops} loops, and this one handles the partitions {@code loop}, {@code loop + loops}, and so on.
- * The budget may allow only one batch in a tick, which is called a <i>turn</i>. So turns rotate among the owners, and
- * alternate between delivery and reassignment.
+ * <p>A node has {@code loops} event loops, and this one handles the partitions {@code loop}, {@code loop + loops}, and
+ * so on. The budget may allow only one batch in a tick, which is called a <i>turn</i>. So turns rotate among the
+ * owners, and alternate between delivery and reassignment.
  */
 public final class HintDelivery {
     static final int FIRST_BACKOFF_MILLIS = 200;
@@ -51,7 +51,7 @@ public final class HintDelivery {
      */
     static final int MAX_BATCH_BYTES = 256 << 10;
 
-    /** Each batch for another site takes a long round trip, so it may have this many times as many hints. */
+    /** Each batch for another data centre takes a long round trip, so it may have this many times as many hints. */
     private static final int FAR_BATCHES = 16;
 
     /** Port: the node that holds the hints. */
@@ -66,7 +66,10 @@ public final class HintDelivery {
          */
         boolean isIncomplete(int partition);
 
-        /** The current actor for fallback writes. */
+        /**
+         * The current <i>actor</i>, the identity in version vectors, for the writes that this node coordinates as a
+         * fallback, without owning the key.
+         */
         long hintActor();
 
         /** Switches to a new actor for fallback writes, because hints with versions of the current one were dropped. */
@@ -81,8 +84,8 @@ public final class HintDelivery {
         boolean drop(Hints.Hint hint, EventContext event);
 
         /**
-         * Replaces the hint with hints for {@code recipients}, in one record. If this node is a recipient, it merges
-         * the state.
+         * Replaces the hint with hints for {@code recipients}, in one atomic write. If this node is a recipient, it
+         * merges the state.
          *
          * @return false if nothing was done: a store can't be read, the disk accepts no writes, or as for {@link #drop}
          */
@@ -239,7 +242,8 @@ public final class HintDelivery {
         // A node that has left the ring must name the owner. Members accept no other writes from it.
         NodeId hintFor = event.cluster().view().serves(context.self()) ? null : id;
         long messageId = event.out().nextId(RequestOrigin.BACKGROUND);
-        // This node has promised that none of its hints is older than this purge fence, so the owner can accept it.
+        // A fence is a number that grows with each purge of tombstones, and owners refuse writes from before a purge.
+        // This node has promised that none of its hints is older than this fence, so the owner can accept it.
         long promised = event.cluster().purgeFences().promisedFence(hint.partition());
         Message put = new Message.ReplicaPut(messageId, hint.key(), state, hintFor, promised);
         owner.requests.send(id, messageId, put, timeoutMillis, new SentHint(hint, StateDigest.of(state)), event);

@@ -14,14 +14,16 @@ import java.util.TreeMap;
  *
  * <p>The owner will receive these writes anyway: when it is back, it compares its Merkle trees with those of all other
  * owners. But a hint may be one of the W copies that an acknowledgement counted, and another owner may not have the
- * state. So the hint is dropped in the same record that creates hints for all other owners of the key, and only while
- * these are all up. Each of them then has the state soon. A hint that points to this node's own state is no copy, and
- * is just dropped.
+ * state. So the hint is dropped in the same atomic write that creates hints for all other owners of the key, and only
+ * while these are all up. Each of them then has the state soon. An empty hint, which only points to this node's own
+ * copy of the key, holds no data, and is just dropped.
  *
  * <p>No hint expires while its owner is up or the ring changes. The hint is then about to be delivered, or the node
  * that takes the owner's place needs it.
  *
- * <p>Not thread-safe: one per loop.
+ * <p>Not thread-safe. A node has {@code loops} event loops, each with its own instance for every {@code loops}-th
+ * partition. Background work is throttled, so hints expire in <i>turns</i>, each with a <i>slice</i> of bytes that the
+ * budget sets.
  */
 final class HintExpiry {
     /** The most hints that expire in one turn. The turn ends earlier after a slice of background work. */

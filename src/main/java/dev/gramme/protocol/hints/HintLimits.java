@@ -5,8 +5,8 @@ package dev.gramme.protocol.hints;
  * instead: see {@link HintExpiry}.
  *
  * @param bytesPerOwner approximate size of the hints for one owner
- * @param ageMillis how long hints wait for an owner that is away all the time. The count is reset when the node that
- *     keeps them restarts
+ * @param ageMillis how long hints wait for an owner that is away all the time. This time starts again when the node
+ *     that keeps them restarts
  */
 public record HintLimits(long bytesPerOwner, long ageMillis) {
     public static final long DEFAULT_BYTES_PER_OWNER = 1L << 30;

@@ -15,10 +15,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides what happens to a hint that its owner has received or no longer needs. Normally the hint is dropped. If the
  * owner is giving the partition away, the node that takes its place may have copied the key before the hint arrived, so
- * the hint goes on to that node. A hint for a node that owns the partition by neither ring goes to all nodes that do.
+ * the hint goes on to that node. A hint for a node that owns the partition in neither the current nor the proposed ring
+ * goes to all nodes that do.
  *
- * <p>A hint with an empty state is a <i>pointer</i> to this node's own copy of the key. A <i>turn</i> is one slice of
- * the budget for background work.
+ * <p>A hint with an empty state is a <i>pointer</i> to this node's own copy of the key. Background work is throttled,
+ * and one <i>turn</i> may handle only a <i>slice</i>, a number of bytes that its budget sets. A node has {@code loops}
+ * event loops, and this one handles the partitions {@code loop}, {@code loop + loops}, and so on.
  */
 final class HintReassignment {
     private final HintContext context;
@@ -145,8 +147,10 @@ final class HintReassignment {
     }
 
     /**
-     * Notes that a hint was dropped. An actor may create versions of a key only while this node holds all of its
-     * earlier ones. So if the current hint actor has created versions in this hint, the node switches to a new actor.
+     * Notes that a hint was dropped. An <i>actor</i> is an identity under which this node numbers its writes in version
+     * vectors, and the hint actor is the one for keys that it does not own. An actor may create versions of a key only
+     * while this node holds all of its earlier ones. So if the current hint actor has created versions in this hint,
+     * the node switches to a new actor.
      */
     void forget(VersionSet hint) {
         if (hint.context().counterOf(context.holder().hintActor()) > 0) {

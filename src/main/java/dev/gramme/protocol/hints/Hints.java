@@ -8,10 +8,12 @@ import java.util.List;
 import java.util.SortedMap;
 
 /**
- * Port: the hints that this node keeps, apart from its own data. Called from the loop that owns the hint's partition,
- * except for {@link #counts} and {@link #bytes}, which are safe from any thread.
+ * The store of the hints that this node keeps for other nodes (DeCandia et al. 2007, 4.6), apart from its own data. A
+ * node divides its partitions among {@code loops} event loops. Only the loop of a hint's partition calls this
+ * interface, except for {@link #counts} and {@link #bytes}, which are safe from any thread.
  *
- * <p>Writes become visible as described at {@code ReplicaStore}.
+ * <p>The interface only reads. Hints are stored and dropped through the commit log, and each such change is visible
+ * here before the loop's next event.
  */
 public interface Hints extends HintedStates {
     /**
@@ -44,7 +46,8 @@ public interface Hints extends HintedStates {
 
     /**
      * Whether a crash may bring back a hint of the partition that was dropped or replaced, because the disk does not
-     * have that change yet or has refused it. Until then, this node must not promise that it keeps no hint.
+     * have that change yet or has refused it. While that is so, this node must not tell a purge of tombstones that it
+     * keeps no hint.
      */
     boolean mayReappear(int partition);
 

@@ -8,20 +8,20 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A round robin over the owners for which this node keeps hints. The budget for background work may allow only one
- * batch in a tick; without this, the first owner would get every one.
+ * A round robin over the owners for which this node keeps hints. Background work is throttled, and may allow only one
+ * batch of hints in each tick of the timer. Without the rotation, the first owner would get every one.
  */
 final class OwnerTurns {
     private @Nullable NodeId last;
 
-    /** Returns the owners in the order in which they may work now: those behind the last one come first. */
+    /** Returns the owners in the order in which they are served now, beginning after the one that was served last. */
     List<NodeId> order(Collection<NodeId> owners) {
         List<NodeId> order = new ArrayList<>(owners);
         Collections.rotate(order, -(order.indexOf(last) + 1));
         return order;
     }
 
-    /** This owner has used up a slice. */
+    /** Notes that this owner was served, so that it comes last next time. */
     void took(NodeId owner) {
         last = owner;
     }

@@ -9,18 +9,21 @@ import dev.gramme.protocol.message.TransactionMessage;
 import dev.gramme.protocol.message.TreeReply;
 
 /**
- * The priority classes of a {@link SendQueue}, the most urgent first. Each lane is a queue of its own, so a small
- * message overtakes the large ones. Fragments name their lane by its ordinal, so the order of the constants is part of
- * the wire format.
+ * The priority classes of the messages that wait for the connection to one node ({@link SendQueue}), the most urgent
+ * first. The connection sends <i>frames</i>, which it fills from the lanes in this order. Each lane is a queue of its
+ * own, so a small message overtakes the large ones. The fragments of a large message name their lane by its ordinal, so
+ * the order of the constants is part of the wire format.
  */
 enum Lane {
-    /** Messages between members. A ping that waits behind data makes a busy node look dead. */
+    /**
+     * Gossip and other messages about the cluster itself. A ping that waits behind data makes a busy node look dead.
+     */
     MEMBERS(0),
     /** Requests and replies about keys, for which clients wait. */
     SMALL(0),
     MEDIUM(1),
     LARGE(3),
-    /** Transfers to new owners, and exchanges. No client waits for them. */
+    /** Transfers of partitions to new owners, anti-entropy and purges of tombstones. No client waits for them. */
     TRANSFERS(7);
 
     static final int MAX_SMALL_BYTES = 8 << 10;

@@ -7,7 +7,11 @@ import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ShardMessage;
 import java.util.Arrays;
 
-/** A message in a {@link SendQueue}, and how much of it has left. */
+/**
+ * A message that waits in a {@link SendQueue} for the connection to one node, and how much of it has left. It waits in
+ * a <i>lane</i>, the queue of its priority. A large message leaves in fragments, so that urgent ones can pass between
+ * them, and its requester gets reports of progress meanwhile, so that it does not time out.
+ */
 final class QueuedMessage {
     final Message message;
     final Bytes encoded;
@@ -19,7 +23,7 @@ final class QueuedMessage {
     /** Names the message in its fragments. */
     long number;
 
-    /** How often the queue has found it waiting. */
+    /** How often the queue's periodic check has found it waiting. Every second check reports progress. */
     int inspections;
 
     QueuedMessage(Message message, Bytes encoded, long deadlineNanos, Lane lane) {
@@ -57,7 +61,10 @@ final class QueuedMessage {
         };
     }
 
-    /** The puts of a bundle get their reports together, so that they stay in step. */
+    /**
+     * Returns a report that this message is still on its way. A bundle of puts gets one for each put, in one message,
+     * so that their timers restart together.
+     */
     Message.KeyReply progressReport() {
         return message instanceof Message.Requests bundle
                 ? new Message.Replies(bundle.all().stream()

@@ -20,9 +20,11 @@ import org.jspecify.annotations.Nullable;
  * The encoded messages that wait for the connection to one node. The transport {@linkplain #offer offers} each message,
  * and {@linkplain #take takes} the contents of the next frame whenever the connection has room.
  *
- * <p>Messages wait in {@linkplain Lane lanes} by urgency and size. Those in the <i>bulk</i> lanes, the larger ones and
- * those of transfers, may be cut into fragments, so that urgent messages can pass between them. Messages in one lane
- * keep their order, and so do the writes of one key. The package description has the other rules. Not thread-safe.
+ * <p>Messages wait in {@linkplain Lane lanes}, one queue for each priority: gossip first, then small, medium and large
+ * messages about keys, and last background transfers. Those in the <i>bulk</i> lanes, the larger ones and those of
+ * transfers, may be cut into fragments, so that urgent messages can pass between them. Messages in one lane keep their
+ * order, and so do the writes of one key. While a bulk message waits, the queue reports progress to its requester, so
+ * that it does not time out. Not thread-safe.
  */
 public final class SendQueue {
     /** The limit for messages between members, which are few and small. */
@@ -37,7 +39,7 @@ public final class SendQueue {
     private static final List<Lane> LANES = List.of(Lane.values());
 
     /**
-     * The result of one turn.
+     * The result of one call of {@link #take}.
      *
      * @param encoded the messages and fragments for one frame; may be empty
      * @param expired messages to return to their senders as undeliverable
@@ -111,7 +113,10 @@ public final class SendQueue {
         return earlier == null ? Lane.of(message, sizeBytes) : earlier.lane;
     }
 
-    /** The protocols tolerate any order, but a vote that overtakes the one before it wastes a round. */
+    /**
+     * Returns the key whose messages must stay in order; null if there is none. The protocols tolerate any order, but a
+     * Paxos request that overtakes the one before it wastes a round trip.
+     */
     private static @Nullable Key writtenKey(Message message) {
         return message instanceof Message.ReplicaPut || message instanceof VoteRequest
                 ? ((Message.KeyRequest) message).key()

@@ -4,13 +4,18 @@ import dev.gramme.model.version.Bytes;
 import java.util.List;
 
 /**
- * Answers a {@link BulkRequest} with a piece of a partition's file. Since format 15.
+ * One piece of a <i>bulk copy</i>, in which a node fetches a large partition from an owner in the store's own encoding,
+ * and not key by key. It answers a {@link BulkRequest}. Since wire format 15.
  *
- * @param status {@link ReplicaStatus#LACKING} if the answering node has nothing that is worth a copy
- * @param copy the same in all pieces of one copy
- * @param parts in the encoding of data directory format 15
+ * <p>A <i>fence</i> is a number that grows with each purge of a partition's tombstones. Data from before a purge could
+ * bring deleted values back, so each piece says how recent it is.
+ *
+ * @param status {@link ReplicaStatus#LACKING} if the answering node may have lost part of the partition, or has too
+ *     little of it for a bulk copy to pay off
+ * @param copy identifies the copy; the next request repeats it
+ * @param parts the data, opaque here, as version 15 of the on-disk format encodes it
  * @param next the position of the following piece; empty if this is the last one
- * @param fence the states are not older than this fence
+ * @param fence the fence under which the data was read
  * @param purgedFence the fence of the last purge of the answering node
  */
 public record BulkPiece(

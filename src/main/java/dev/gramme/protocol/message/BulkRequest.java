@@ -4,18 +4,22 @@ import dev.gramme.model.version.Bytes;
 
 /**
  * Asks an owner for the next piece of a <i>bulk copy</i>, in which a large partition is copied in the store's own
- * encoding and not key by key. The answer is a {@link BulkPiece}. Since format 15.
+ * encoding and not key by key. The answer is a {@link BulkPiece}. Since wire format 15.
  *
- * @param ring the hash of the sender's settled ring
- * @param copy as in the previous piece; {@link #NEW_COPY} for the first one
- * @param position as in the previous piece; empty for the first one
- * @param heldBytes how much of the partition the sender has already
+ * @param ring the hash of the sender's current ring, without any change in progress; the owner must have the same
+ * @param copy identifies the copy, as the previous piece has named it; {@link #NEW_COPY} for the first one
+ * @param position where to continue: {@code next} of the previous piece; empty for the first one
+ * @param heldBytes how much of the partition the sender has already. The owner declines a new copy unless it has much
+ *     more
  */
 public record BulkRequest(long id, int partition, long ring, long copy, Bytes position, int maxBytes, long heldBytes)
         implements Message.PartitionRequest {
     public static final long NEW_COPY = 0;
 
-    /** Returns a request that is sure to be declined. The answer names the owner's last purge. */
+    /**
+     * Returns a request that only asks for the owner's <i>fence</i>, the number of its last purge of tombstones. It
+     * claims to hold everything already, so the owner declines it, and even a refusal carries that number.
+     */
     public static BulkRequest forFence(long id, int partition, long ring) {
         return new BulkRequest(id, partition, ring, NEW_COPY, Bytes.EMPTY, 0, Long.MAX_VALUE);
     }

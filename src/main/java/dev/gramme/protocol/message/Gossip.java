@@ -3,11 +3,12 @@ package dev.gramme.protocol.message;
 import java.util.List;
 
 /**
- * The news about members and tables that every message between members carries.
+ * The news that nodes piggyback on pings and their other messages about membership. Rumours about single members travel
+ * in full. Larger tables travel only as hashes, and nodes exchange a table when its hashes differ.
  *
- * @param runId the run id of the sender
- * @param ringHash the hash of the sender's ring table; if it differs, the nodes exchange their tables
- * @param bucketsHash the same for its bucket table and its access keys
+ * @param runId a random number that identifies the sender's process, and is new at each start
+ * @param ringHash the hash of the sender's ring, with any proposed or staged changes
+ * @param bucketsHash the same for the properties of its buckets and its access keys
  * @param membersHash the same for its members, but checked only now and then
  * @param rumours in any order
  */

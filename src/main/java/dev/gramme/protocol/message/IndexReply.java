@@ -2,12 +2,19 @@ package dev.gramme.protocol.message;
 
 import java.util.List;
 
-/** Answers those items of an {@link IndexRequest} that belong to one loop of the receiver. */
+/**
+ * Answers an {@link IndexRequest}, which carries updates of secondary indexes. An index consists of <i>entries</i>,
+ * hidden keys that are present or absent, and of two updates the later one wins. Each event loop of the receiver
+ * answers the items in its own partitions, so one request may get several replies.
+ */
 public record IndexReply(long id, List<Answer> answers) implements Message.KeyReply {
     /**
+     * @param number of the item in the request
      * @param isDone false if the item must be sent again
-     * @param contradictedAt the time of a later state of the entry, if that says something else; otherwise 0
-     * @param fence of the last purge in the item's partition
+     * @param contradictedAt if the receiver holds a later update that says the opposite, its time; otherwise 0. The
+     *     sender then checks the indexed value, and repeats its update with a later time if it was right
+     * @param fence the number of the last purge of tombstones in the item's partition. An item from before that purge
+     *     is accepted only when it is sent again with this number
      */
     public record Answer(int number, boolean isDone, long contradictedAt, long fence) {}
 }

@@ -9,17 +9,24 @@ import java.util.TreeMap;
 import java.util.function.IntUnaryOperator;
 
 /**
- * Entries of secondary indexes, for a node that owns the partitions of all items. They may belong to several of its
- * loops. Each loop answers its items with an {@link IndexReply}. A node sends these requests to itself too.
+ * Carries updates of secondary indexes. An index consists of <i>entries</i>, hidden keys that each point to one value
+ * and usually lie in another partition than it. A node that stores a value sends the changed entries to their owners in
+ * these requests, even if it is one of them.
  *
- * @param rings names the sender's rings. A node with other rings refuses all items
+ * <p>The receiver owns the partitions of all items. It divides its partitions among several event loops, and each loop
+ * answers its items with an {@link IndexReply}.
+ *
+ * @param rings a hash of the sender's current and proposed ring. A node with other rings refuses all items
  */
 public record IndexRequest(long id, long rings, List<Item> items) implements Message {
     /**
+     * An update of one entry or, if {@code state} is empty, a request to check the entry against its value.
+     *
      * @param number by which the answer names the item
      * @param partition of the entry; if {@code state} is empty, of the entry's value
-     * @param state to merge into that of the entry; empty to ask whether the value still has this entry
-     * @param fence as the receiver has last named it for this partition; 0 if it has not
+     * @param state says whether the entry is present, and since when; the receiver merges it into its own
+     * @param fence the number of the last purge of tombstones in this partition, as the receiver has last named it; 0
+     *     if it has not. It shows that the item is no delayed copy from before that purge
      */
     public record Item(int number, int partition, Key entry, VersionSet state, long fence) {}
 

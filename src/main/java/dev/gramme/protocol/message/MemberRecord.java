@@ -4,21 +4,22 @@ import dev.gramme.model.ring.NodeId;
 import java.util.Collection;
 
 /**
- * The record that a member publishes about itself. Only the member changes its record. Of two records, the one with the
- * higher incarnation holds.
+ * The description that a member of the cluster publishes about itself by gossip. Only the member changes it. If a node
+ * hears two records of one member, it keeps the one with the higher incarnation.
  *
  * @param runId the run id: a random number that is new at each start
- * @param incarnation raised with each change, and to refute a suspicion. It begins with the wall clock's milliseconds,
- *     so that a restarted node is above its earlier run
+ * @param incarnation raised with each change, and to refute a rumour that the member has failed. It begins with the
+ *     wall clock's milliseconds, so that a restarted node is above its earlier run
  * @param standing whether the member takes requests
- * @param bridge the address of its bridge, host:port
+ * @param bridge the address at which it listens for other nodes, host:port
  * @param http the address of its HTTP API, host:port
- * @param weight the capacity with which it was started; the ring may have another one
+ * @param zone its failure domain, such as a rack or a data centre
+ * @param weight the relative capacity with which it was started; the ring may have another one
  * @param writable whether its disk accepts writes
  * @param wireFormat the newest message format that it understands
  * @param program its version of Gramme, for display
  * @param storedBytes the approximate size of the states that it holds as an owner
- * @param progress its progress with the ring
+ * @param progress which ring it uses, and how far it has come in a change of the ring
  */
 public record MemberRecord(
         NodeId id,
@@ -40,7 +41,10 @@ public record MemberRecord(
      */
     public static final long MAX_INCARNATION = 1L << 51;
 
-    /** Returns which of these members must be upgraded before a feature of this format can be used; empty if none. */
+    /**
+     * Returns an error message that names a member too old for {@code feature}, which needs the wire format
+     * {@code format}; empty if all members understand it.
+     */
     public static String objectionTo(String feature, int format, Collection<MemberRecord> members) {
         for (MemberRecord member : members) {
             if (member.wireFormat < format) {
@@ -75,8 +79,8 @@ public record MemberRecord(
         /** The member is starting, or is not in the ring. It must not be asked. */
         IDLE,
         /**
-         * The member stops in order to restart. It gets no requests at once, but it stays a member, and nobody suspects
-         * it.
+         * The member stops in order to restart. Requests to it cease at once, but it stays a member, and nobody
+         * suspects it.
          */
         LEAVING_FOR_RESTART
     }

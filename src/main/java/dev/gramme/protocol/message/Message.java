@@ -15,10 +15,27 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A message from one node to another. Messages travel one way; a reply carries the {@code id} of its request, which the
- * requesting node chose. The nested interfaces group the messages by the part of the receiver that handles them.
+ * requesting node chose. The nested interfaces group the messages by the part of the receiver that handles them: one of
+ * its <i>loops</i>, the event queues among which a node divides its partitions, or its <i>control plane</i>, which
+ * keeps track of members, ring, buckets and access keys.
  *
  * <p>A put is {@link CoordinatePut}, if it is forwarded, and then {@link ReplicaPut}; a get is {@link ReplicaGet}.
  * {@link Ping} and the records after it are the gossip protocol. Larger families of messages have files of their own.
+ *
+ * <p>Several messages share these terms:
+ *
+ * <ul>
+ *   <li>The <i>owners</i> of a key are the N nodes that the ring assigns to its partition. A <i>fallback</i> stands in
+ *       for one that is down, and keeps the write as a hint. A <i>strict</i> quorum counts owners only.
+ *   <li>A <i>state</i> is all that a replica holds of a key: its siblings and their causal context. A <i>digest</i> is
+ *       a hash of a state.
+ *   <li>A <i>fence</i> is a number that grows with each purge of a partition's tombstones. A message says under which
+ *       fence its data was read or written, and a node refuses data from before its last purge, which could bring a
+ *       deleted value back.
+ *   <li>A <i>run</i> is one lifetime of a node's process, identified by a random number.
+ *   <li>A <i>format</i> is a numbered revision of the wire protocol. A new message or field needs a new one, and code
+ *       in {@code MessageEncoder}, {@code MessageDecoder} and {@code MessageFormats}.
+ * </ul>
  */
 public sealed interface Message
         permits Message.KeyRequest,
@@ -38,7 +55,10 @@ public sealed interface Message
         Key key();
     }
 
-    /** A reply to a {@link KeyRequest} or {@link PartitionRequest}, handled by the loop that its id names. */
+    /**
+     * A reply to a request about keys or a partition. The requester has encoded the number of its loop in the id, so
+     * the reply finds its way back to that loop.
+     */
     sealed interface KeyReply extends Message
             permits CoordinatePutReply,
                     ReplicaPutReply,
@@ -70,7 +90,12 @@ public sealed interface Message
     /** A message between members, handled by the control plane. */
     sealed interface Control extends Message {}
 
-    /** A question of a node that follows the size of a StatefulSet, or the answer with the same {@code round}. */
+    /**
+     * Asks for a node's status, or answers that question. With {@code --follow}, a cluster scales itself to the number
+     * of nodes in a Kubernetes StatefulSet or a file, and its nodes poll each other to coordinate that.
+     *
+     * @param round numbers the asking node's polls; an answer repeats it
+     */
     record PodPoll(long round, boolean isAnswer, PodStatus sender) implements Control {}
 
     /** A message between members that carries news about them. */
@@ -85,14 +110,14 @@ public sealed interface Message
      * A part of a large encoded message. The transport joins the parts, so no loop sees one.
      *
      * @param number the same in all parts of one message
-     * @param lane of the sender's queue
+     * @param lane the priority class in which the sender queued the message. It splits one message per lane at a time
      */
     record Fragment(long number, int lane, int totalBytes, int offset, Bytes part) implements Message {}
 
     /** Says that a request is advancing, so repeating it would only add load. The real reply follows. */
     record Progress(long id) implements KeyReply {}
 
-    /** Writes of records beneath one key, which the receiver stores together. */
+    /** A bundle of writes to one key's records (values with a sort key), which the receiver stores together. */
     record Requests(List<KeyRequest> all) implements KeyRequest {
         @Override
         public long id() {
@@ -115,7 +140,7 @@ public sealed interface Message
         }
     }
 
-    /** Asks a node what it has to do. */
+    /** Asks a node for its request counts and its backlog of background work, for operators to see. */
     record LoadRequest(long id) implements Load {}
 
     record LoadReport(long id, NodeLoad load) implements Load {}
@@ -130,8 +155,9 @@ public sealed interface Message
      * Asks an owner to coordinate a put. {@code command.options().timeoutMillis()} is what is left of the deadline.
      *
      * @param fence the sender's fence when it began the request ({@link dev.gramme.protocol.core.PurgeFences})
-     * @param runId the run of the receiver for which the request is meant, as in {@link MemberRecord#runId}; 0 if
-     *     the sender does not know it. A later run would not know whether the put was answered before
+     * @param runId the run of the receiver for which the request is meant, as in {@link MemberRecord#runId}; 0 if the
+     *     sender does not know it. A node that has restarted since does not carry the put out, because it can't know
+     *     whether it has already done so
      */
     record CoordinatePut(long id, PutCommand command, long fence, long runId) implements KeyRequest {
         @Override
@@ -167,7 +193,7 @@ public sealed interface Message
 
     /**
      * Refuses a {@link ReplicaPut} or a {@link CoordinatePut} because of its fence: it is older than a purge, or than
-     * what the receiver has promised.
+     * the fence below which the receiver has promised to keep no hints.
      *
      * @param fence the current fence of the answering node
      * @param purgedFence the fence of the last purge that it has carried out
@@ -213,7 +239,7 @@ public sealed interface Message
     /**
      * Asks an owner for a page of a partition. The answer is a {@link StatesPage}.
      *
-     * @param proposal the proposal by which the sender gains the partition
+     * @param proposal the ring change that makes the sender an owner of the partition
      * @param after the last key that was received; null at the beginning
      * @param digestsOnly whether to send only digests. The sender has much of the partition already, and fetches
      *     differences with {@link PullKeys}
@@ -237,7 +263,7 @@ public sealed interface Message
         }
     }
 
-    /** Asks for these keys of the partition, which were offered before, in the same order. */
+    /** Asks for the states of keys that an earlier page has listed with their digests only, in that page's order. */
     record PullKeys(long id, int partition, Proposal.Id proposal, List<Key> keys) implements TransferRequest {
         public PullKeys {
             keys = List.copyOf(keys);
@@ -267,12 +293,16 @@ public sealed interface Message
     }
 
     /**
+     * One key of a page.
+     *
      * @param digest the {@link StateDigest} of the state
-     * @param state empty if the key is only offered
+     * @param state empty if only digests were requested
      */
     record KeyState(Key key, long digest, VersionSet state) {}
 
     /**
+     * The keys in one leaf of a Merkle tree, with the digests of their states.
+     *
      * @param entries in the order of keys, without duplicates; anything else is malformed
      * @param complete whether no key of the leaf follows the last one
      */
@@ -301,8 +331,9 @@ public sealed interface Message
     record PingRequest(long sequence, NodeId target, Gossip gossip) implements WithGossip {}
 
     /**
-     * Answers a {@link PingRequest}: the receiver is well and got the request in time, but the target has not answered
-     * it either (Lifeguard).
+     * Answers a {@link PingRequest}: the node that was asked is well and got the request in time, but the target has
+     * not answered it either. A prober that does not even get this suspects its own health, as in the Lifeguard
+     * extension of SWIM.
      */
     record Nack(long sequence, Gossip gossip) implements WithGossip {}
 
@@ -316,8 +347,8 @@ public sealed interface Message
      * @param cluster the name of the cluster
      * @param partitions Q
      * @param replicas N
-     * @param lineage of the sender's ring ({@link dev.gramme.model.ring.Ring#lineageIfFirst}); 0 if it is unknown or
-     *     withheld
+     * @param lineage the hash of the cluster's first ring, which tells it from another cluster of the same name; 0 if
+     *     it is unknown or withheld
      * @param answersToFollow how many messages of this kind follow, from each side in turn
      * @param ring null if it is left out
      * @param buckets null if they are left out
@@ -343,8 +374,9 @@ public sealed interface Message
     /**
      * Some or all of the bucket properties that the sender knows. The receiver merges them.
      *
-     * @param segments the hashes of all segments of the sender's catalogue, if it is too large to be sent whole and is
-     *     to be compared; otherwise empty
+     * @param segments empty, unless the sender has too many buckets to send them all. It then divides them into
+     *     segments by the hash of their names, and sends a hash of each segment, so that only those that differ are
+     *     exchanged
      */
     record BucketTable(List<BucketProperties> buckets, List<Long> segments) implements Control {
         public BucketTable(List<BucketProperties> buckets) {

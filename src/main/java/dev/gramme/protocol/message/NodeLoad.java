@@ -5,18 +5,19 @@ import dev.gramme.model.encoding.ByteWriter;
 import java.util.List;
 
 /**
- * The work of a node since its start, and what it has to do now, as it answers a {@link Message.LoadRequest}.
+ * Counters and backlogs of one node, for operators to see. A node sends them in answer to a
+ * {@link Message.LoadRequest}.
  *
  * @param atMillis the node's wall clock
- * @param requests the clients' requests for single keys since its start, by the time that they took
- * @param allRequests all of them
+ * @param requests a latency histogram of the clients' requests for single keys since its start
+ * @param allRequests the total number of these requests
  * @param hints the number of writes that it keeps for other nodes
  * @param hintBytes their size
  * @param repairsLeft partitions that it still compares with other owners
  * @param incompletePartitions partitions that may have lost data
  * @param backgroundBytesPerSecond the rate that background work may have now; 0 if it has no limit
  * @param backgroundBytes read and written by background work since its start
- * @param repairedKeys keys that its exchanges with other owners have repaired since its start
+ * @param repairedKeys keys that anti-entropy has repaired since its start
  * @param freeBytes what is left on the disk of its data directory
  * @param diskBytes the size of this disk; 0 if it is unknown
  */

@@ -1,10 +1,13 @@
 package dev.gramme.protocol.message;
 
 /**
- * The state that a node reports in a {@link Message.PodPoll}. On Kubernetes, nodes can follow the size of their
- * StatefulSet, joining and leaving the ring as it is scaled. They poll each other for this to coordinate that.
+ * The state that a node reports in a {@link Message.PodPoll}. With {@code --follow}, a cluster scales itself to a
+ * <i>size</i>, the number of nodes that an operator has set in a Kubernetes StatefulSet or in a file. The nodes poll
+ * each other to agree on that size, and on who may join, leave or restart next.
  *
  * @param size the size that it has just read; {@link #UNKNOWN_SIZE} if it can't read one, or follows none
+ * @param stage whether it is running, or how far it has come in shutting down
+ * @param hasRing whether it knows a ring yet
  * @param isComplete whether it is in the ring, and is not rebuilding a lost disk
  * @param freeBytes the free space on its disk
  */

@@ -2,9 +2,16 @@ package dev.gramme.protocol.message;
 
 import java.util.List;
 
-/** A reply to a {@link PurgeRequest}. */
+/**
+ * A reply to the leader of a <i>purge round</i>, which removes old tombstones from one partition in three steps: the
+ * owners confirm the keys ({@link PurgeRequest.Ask}), all nodes adopt a new fence ({@link PurgeRequest.Raise}), and the
+ * owners drop the keys ({@link PurgeRequest.Commit}). A <i>fence</i> is a number that grows with each purge. Data
+ * carries the fence under which it was read or written, so nodes can refuse copies from before a purge.
+ */
 public sealed interface PurgeReply extends Message.KeyReply {
     /**
+     * Answers the first step.
+     *
      * @param fence the current fence of the answering node
      * @param purgedFence the fence of its last purge
      * @param runId of the answering process; no two runs of a node have the same
@@ -18,7 +25,7 @@ public sealed interface PurgeReply extends Message.KeyReply {
     }
 
     /**
-     * Reports that a step of a purge round is done, or will not be.
+     * Reports that the second or third step is done, or will not be.
      *
      * @param fence the fence of the answering node. If it is not the requested one, the node already uses another, and
      *     the round is over

@@ -4,8 +4,12 @@ import java.util.List;
 
 /**
  * A request from the leader of a <i>purge round</i>, which removes old tombstones from one partition in three steps.
- * The description of the package {@code tombstone} explains the steps, and {@link dev.gramme.protocol.core.PurgeFences}
- * the fences.
+ * The leader is the partition's first owner.
+ *
+ * <p>Once a tombstone is gone, a delayed copy of the deleted value would look like a new write. So each round has a
+ * <i>fence</i>, a number higher than all before it. Requests and states carry the fence under which they began, and an
+ * owner refuses those below the fence of its last purge, its <i>purged fence</i>. The description of the package
+ * {@code tombstone} has the whole protocol.
  */
 public sealed interface PurgeRequest extends Message.PartitionRequest {
     /**
@@ -14,8 +18,8 @@ public sealed interface PurgeRequest extends Message.PartitionRequest {
      * receiver's fences.
      *
      * @param id of the whole round
-     * @param ring the hash of the settled ring in which the round takes place; without keys, the hash of the sender's
-     *     latest ring
+     * @param ring a hash of the current ring and of the known nodes outside it, so that a node that knows others can
+     *     refuse; without keys, the hash of the sender's latest ring
      */
     record Ask(long id, int partition, long ring, List<KeyDigest> keys) implements PurgeRequest {
         public Ask {
@@ -28,8 +32,10 @@ public sealed interface PurgeRequest extends Message.PartitionRequest {
      * answers with {@link PurgeReply.Done} once that is true and on its disk, and not before.
      *
      * @param purgedFence the highest purged fence of any owner
-     * @param runId to an owner, the run that has confirmed the keys; to others 0
-     * @param isInternal whether the round purges nothing that a client wrote
+     * @param runId to an owner, the id of its process that confirmed the keys, so that a restart is noticed; to others
+     *     0
+     * @param isInternal whether the round purges nothing that a client wrote, so that older backups can still be
+     *     restored
      */
     record Raise(long id, int partition, long ring, long fence, long purgedFence, long runId, boolean isInternal)
             implements PurgeRequest {

@@ -9,7 +9,10 @@ import org.jspecify.annotations.Nullable;
  * the Merkle tree where the hashes differ, and then fetches the keys and states of the leaves that it reaches.
  */
 public sealed interface RepairRequest extends Message.PartitionRequest {
-    /** The hash of the sender's settled ring. A node with another ring answers {@link ReplicaStatus#NOT_OWNER}. */
+    /**
+     * The hash of the sender's current ring, without any change in progress. A node with another ring answers
+     * {@link ReplicaStatus#NOT_OWNER}.
+     */
     long ring();
 
     /**
@@ -18,7 +21,8 @@ public sealed interface RepairRequest extends Message.PartitionRequest {
      * @param level the level of the nodes; 0 is the root
      * @param knownRoot the sender's hash of the root, if that is requested, so that an equal one ends the comparison;
      *     otherwise 0
-     * @param purgedFence the fence of the last purge of the sender
+     * @param purgedFence the number of the sender's last purge of tombstones, by which the receiver notices if one of
+     *     the two has missed a purge
      */
     record TreeNodes(
             long id, int partition, long ring, int level, List<Integer> nodes, long knownRoot, long purgedFence)

@@ -16,12 +16,15 @@ public enum ReplicaStatus {
     /** The node does not own the partition, as far as it knows. It wrote nothing, and has nothing to read. */
     NOT_OWNER,
     /**
-     * The partition is {@linkplain dev.gramme.protocol.core.IncompletePartitions incomplete} on this node. The answer
-     * is true but may lack something, so it does not count.
+     * The node may have lost part of the partition, for example with a disk. The answer is true but may lack something,
+     * so it does not count towards a quorum.
      */
     LACKING,
-    /** The request is older than a purge, or than the fence that the node has promised. Nothing was written. */
+    /**
+     * The request began before a purge of tombstones that the node has carried out or agreed to, so it could bring a
+     * deleted value back. Nothing was written.
+     */
     OUTDATED,
-    /** The node takes part in no purge round. */
+    /** The node is configured never to purge tombstones. */
     NOT_COLLECTING
 }

@@ -6,7 +6,7 @@ import dev.gramme.model.ring.NodeId;
 public sealed interface Rumour {
     NodeId member();
 
-    /** The incarnation of the member that this is about. */
+    /** The member's incarnation: a number that only the member raises, to override earlier rumours about it. */
     long incarnation();
 
     /** The member's own record (SWIM: "alive"). */

@@ -4,9 +4,15 @@ import dev.gramme.model.ring.Key;
 import java.util.List;
 
 /**
- * A message about one {@link Shard} of a bucket's change stream. Each shard has a <i>publisher</i>, the node that
- * appends its events in batches called <i>pages</i>. The loops' data planes handle only {@link Flush} and {@link Pace}.
- * A node sends these messages to itself too.
+ * A message about one {@link Shard}, an ordered part of a bucket's change stream. A node sends these messages to itself
+ * too.
+ *
+ * <p>Each shard has a <i>publisher</i>, the node that appends its events in numbered batches called <i>pages</i>. A
+ * node that stores a write keeps a <i>notice</i> of it until the publisher has confirmed it ({@link Changed}). Nodes
+ * with waiting readers {@link Watch} the shard.
+ *
+ * <p>Notices are kept by a node's <i>loops</i>, the event queues among which it divides its partitions. So
+ * {@link Flush} and {@link Pace} go to every loop of the receiver.
  */
 public sealed interface ShardMessage extends Message {
     Shard shard();
@@ -20,26 +26,27 @@ public sealed interface ShardMessage extends Message {
     /** Asks the shard's publisher for one {@link Published}, as soon as there is a page after this one. */
     record Watch(Shard shard, long page) implements ShardMessage {}
 
-    /** Tells a node with waiting readers to read the shard's head. */
+    /** Tells a node with waiting readers that there is a new page, which it then reads itself. */
     record Published(Shard shard) implements ShardMessage {}
 
     /**
-     * Asks each data plane of a node for a {@link Flushed}, once the changes that it still has to report to the shard's
-     * publisher (its <i>notices</i>) are in pages.
+     * Asks each loop of a node for a {@link Flushed}, once its notices for the shard are in pages. The sender uses this
+     * to wait until all writes so far are published.
      *
      * @param ring the latest version of the ring that the sender knows
      */
     record Flush(long id, Shard shard, long ring) implements ShardMessage {}
 
     /**
-     * The answer of one of a node's planes.
+     * The answer of loop number {@code loop}, of the {@code loops} that the node has.
      *
      * @param isComplete false if it may have lost notices, or knows of owners that were not asked
      */
     record Flushed(long id, Shard shard, int loop, int loops, boolean isComplete) implements ShardMessage {}
 
     /**
-     * Tells each data plane that the publisher of a history is behind.
+     * Slows down a bucket's writers, because the publisher of its <i>history</i> is behind. That is the kind of stream
+     * that has every write to a strong bucket, with old and new values.
      *
      * @param published how many changes its last page had
      * @param millis for how long writers are slowed down, unless another message follows; 0 to end that

@@ -4,15 +4,16 @@ import dev.gramme.model.ring.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change of the ring that an operator has requested and not yet committed. It is gossiped, so that it can be
- * planned and committed at any node. Of two changes for the same node, the one with the higher number holds, then the
- * one with the later kind. It counts only while the settled ring is still {@code base}.
+ * A change of the ring that an operator has requested and not yet committed. It is gossiped, so that it can be planned
+ * and committed at any node. Of two changes for the same node, the one with the higher number wins, or if the numbers
+ * are equal, the one whose {@link Kind} is declared later. A change lapses when the cluster has moved on from the ring
+ * {@code base}.
  *
  * @param node the node that joins, leaves or changes; {@link #CLUSTER} for a change of N
  * @param number higher than any that the staging node had seen
- * @param base the version of the settled ring when the change was staged
+ * @param base the version of the ring that was in force when the change was staged
  * @param weight the new weight for {@link Kind#WEIGHT}, otherwise 0
- * @param successor the node that takes all places for {@link Kind#REPLACE}, otherwise null
+ * @param successor the node that takes over all its partitions for {@link Kind#REPLACE}, otherwise null
  * @param zone the new zone for {@link Kind#ZONE}, otherwise empty
  * @param replicas the new N for {@link Kind#REPLICAS}, otherwise 0
  */
@@ -41,7 +42,7 @@ public record StagedChange(
     public enum Kind {
         /** No change: an earlier one was cancelled. */
         NONE,
-        /** The node joins, with the zone and weight in its record. */
+        /** The node joins, with the zone and weight that it gossips about itself. */
         JOIN,
         /** The node hands its partitions over and leaves. */
         LEAVE,

@@ -8,19 +8,27 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message for the recovery of transactions whose coordinator has stopped and left keys locked. These messages only
- * decide which node settles such a transaction, and when, so it is safe to lose, delay or repeat one.
+ * A message for the recovery of transactions whose coordinator has stopped and left keys locked.
+ *
+ * <p>A transaction creates a <i>transaction record</i>, a hidden strong key, then locks its keys, commits by writing
+ * its outcome into the record, and releases the locks. Each try at that is an <i>attempt</i>. If a lock stays for too
+ * long, an owner of the record <i>settles</i> the transaction: it finishes it if it has committed, and otherwise aborts
+ * it. These messages only decide which node does so, and when, so it is safe to lose, delay or repeat one.
  */
 public sealed interface TransactionMessage extends Message {
-    /** Lists all that the sender is working on, and replaces its previous list. */
+    /**
+     * A heartbeat: the sender is still working on these attempts, so no other node need settle them. It replaces the
+     * sender's previous list.
+     */
     record Working(List<Attempt> attempts) implements TransactionMessage {}
 
     /** Asks an owner of the transactions' records to settle these locks. */
     record Overdue(List<LockedKey> locks) implements TransactionMessage {}
 
     /**
-     * @param transaction the name of the record
-     * @param dot as in {@link KeyLock#attempt}; null for all attempts of the transaction
+     * @param transaction the name of the transaction record
+     * @param dot identifies the attempt, by the version of the record with which it began; null for all attempts of the
+     *     transaction
      */
     record Attempt(Bytes transaction, @Nullable Dot dot) {}
 

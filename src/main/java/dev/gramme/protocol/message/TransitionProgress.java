@@ -5,11 +5,13 @@ import dev.gramme.model.ring.Proposal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member's progress with the ring, as the member itself reports it. It contains only what the member has stored
- * durably and what all its loops use.
+ * A member's progress in a <i>transition</i>, the move from the ring in force (the <i>settled</i> one) to a proposed
+ * ring. All members go through its phases in step, and copy the partitions that they gain on the way. Each gossips this
+ * record, so that the others know when they may enter the next phase. So it contains only what the member has stored
+ * durably and what all its event loops already use.
  *
  * @param settled the version of its settled ring; 0 if it knows none
- * @param proposal the proposal that it uses; null outside a transition
+ * @param proposal identifies the proposed ring to which it is moving; null outside a transition
  * @param phase its phase in the transition; null before the first one
  * @param gained the number of partitions that it gains
  * @param received how many of these it holds already

@@ -2,7 +2,11 @@ package dev.gramme.protocol.message;
 
 import java.util.List;
 
-/** A reply to a {@link RepairRequest} about Merkle trees. */
+/**
+ * A reply in anti-entropy (DeCandia et al. 2007, 4.7). Another owner of a partition descends this node's Merkle tree
+ * with {@link RepairRequest}s: it gets the hashes of inner nodes, and then the keys of the leaves that differ, each
+ * with a hash of its versions.
+ */
 public sealed interface TreeReply extends Message.KeyReply {
     /** {@link ReplicaStatus#OVERLOADED} while the tree is being built; the request should be repeated later. */
     ReplicaStatus status();
@@ -10,7 +14,8 @@ public sealed interface TreeReply extends Message.KeyReply {
     /**
      * @param unchanged whether the root has the hash that was in the request; then there are no hashes
      * @param hashes of the children of each requested node, in the same order
-     * @param purgedFence the fence of the last purge of the answering node
+     * @param purgedFence the number of the answering node's last purge of tombstones, by which the other one notices if
+     *     it has missed a purge
      */
     record TreeHashes(long id, ReplicaStatus status, boolean unchanged, List<Long> hashes, long purgedFence)
             implements TreeReply {

@@ -4,10 +4,12 @@ import dev.gramme.model.version.Ballot;
 import dev.gramme.model.version.VersionSet;
 
 /**
- * Answers a {@link VoteRequest}, once everything that it says is on the owner's disk.
+ * The answer of an owner (a replica) in the Paxos protocol of strong buckets. A {@link VoteRequest} asks it to show its
+ * state of a key, to promise that it accepts no lower <i>ballot</i> (the number of a proposal), or to accept a new
+ * state. The owner answers only once everything that the vote says is on its disk.
  *
- * @param status {@link ReplicaStatus#LACKING} for an owner whose partition is incomplete. It grants a request only if
- *     it is gaining the partition
+ * @param status {@link ReplicaStatus#LACKING} for an owner that may lack part of the partition. It grants a request
+ *     only if a ring change is making it a new owner
  * @param isGranted whether the owner has done as it was asked
  * @param ballot of the request if it is granted, or else a ballot that the next one must exceed
  * @param unchanged whether the owner's state has the digest that was in the request
@@ -20,12 +22,12 @@ public record Vote(long id, ReplicaStatus status, boolean isGranted, Ballot ball
         return new Vote(id, why, false, Ballot.NONE, false, VersionSet.EMPTY);
     }
 
-    /** The owner has promised a higher ballot, or purged deletes of a later time. */
+    /** The ballot is too low: the owner has promised a higher one, or has purged tombstones that are newer than it. */
     public static Vote outbid(long id, Ballot highest) {
         return new Vote(id, ReplicaStatus.OK, false, highest, false, VersionSet.EMPTY);
     }
 
-    /** The owner can't apply the delta with this ballot, and needs the whole state. */
+    /** The request had only the difference from a state that the owner lacks. The owner needs the whole state. */
     public static Vote withoutBase(long id, Ballot ballot) {
         return new Vote(id, ReplicaStatus.OUTDATED, false, ballot, false, VersionSet.EMPTY);
     }

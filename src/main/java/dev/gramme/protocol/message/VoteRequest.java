@@ -5,7 +5,12 @@ import dev.gramme.model.version.Ballot;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateDigest;
 
-/** Asks an owner of a key in a strong bucket for its {@link Vote}. The package {@code strong} explains the steps. */
+/**
+ * Asks an owner (a replica) of a key in a strong bucket for its {@link Vote}. The protocol is CASPaxos: one owner, the
+ * <i>proposer</i>, picks a <i>ballot</i>, a number that orders competing proposals, and sends {@link Prepare}. Once a
+ * majority has promised, it computes the key's new state from their answers and sends {@link Accept}. The write is
+ * committed when a majority has accepted. A read first tries {@link Look}, which is enough if a majority agrees.
+ */
 public sealed interface VoteRequest extends Message.KeyRequest {
     /** The version of the newest ring whose owners the sender counts. */
     long ring();
@@ -20,9 +25,12 @@ public sealed interface VoteRequest extends Message.KeyRequest {
     /** Asks the owner to accept no lower ballot from now on, and for its state unless that has the digest. */
     record Prepare(long id, Key key, long ring, Ballot ballot, long knownDigest) implements VoteRequest {}
 
-    /** Asks the owner to accept a state, at the ballot in its register. */
+    /** Asks the owner to accept a state, at the ballot that the state itself carries. */
     record Accept(long id, Key key, long ring, VersionSet state) implements VoteRequest {}
 
-    /** An {@link Accept} for an owner that has the base or the result. Others answer {@link Vote#withoutBase}. */
+    /**
+     * An {@link Accept} with only the difference from an earlier state. An owner that holds neither that state nor the
+     * new one answers {@link Vote#withoutBase}.
+     */
     record AcceptDelta(long id, Key key, long ring, StateDelta delta) implements VoteRequest {}
 }

@@ -19,10 +19,10 @@ import java.util.Set;
  * <p>The states are merged like any others. Restoring them twice has the same effect as once, and writes since the
  * backup stay: a state that covers a version of the backup has replaced it.
  *
- * <p>If a delete has replaced it, the tombstone may have been purged since. So a backup says how old it is, by its
- * {@linkplain PurgeFences fence}, and this node refuses states that are older than it accepts from any other source.
- * The states that it accepts are in hints, and no member promises a higher fence while it has hints. So they reach
- * their owners before a tombstone that had replaced them is purged.
+ * <p>A value that was deleted after the backup would come back if its tombstone has been purged since. So a backup says
+ * how old it is by its <i>fence</i>, a number that grows with each purge, and the caller checks that with
+ * {@link #firstOutdatedPartition}. No later purge can overtake the accepted states: they are in hints, and a purge
+ * waits until every member has delivered its hints for the partition.
  */
 public final class BackupRestore {
 

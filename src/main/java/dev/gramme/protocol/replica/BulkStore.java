@@ -9,9 +9,13 @@ import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Port: copies of whole partitions in the store's own encoding. Only the partition's loop calls this interface, and it
- * never waits. The methods of {@link Outgoing} and {@link Incoming} wait for the disk, and run on other threads. They
- * throw an {@link UnreadableException} if the copy can't continue.
+ * Copies a large partition to another node in the store's own encoding, which is faster than key by key. The source
+ * reads it in pieces from an {@link Outgoing}. The receiver adds them to an {@link Incoming}, checks the whole copy,
+ * and then installs it.
+ *
+ * <p>Only the event loop of the partition calls this interface, and it never waits. The methods of {@link Outgoing} and
+ * {@link Incoming} wait for the disk, and run on other threads. They throw an {@link UnreadableException} if the copy
+ * can't continue.
  */
 public interface BulkStore {
     /** For a store without files. */
@@ -68,8 +72,9 @@ public interface BulkStore {
         long keys();
 
         /**
-         * Returns the work that makes the copy durable, and then shows its states for those keys that have none. It
-         * fails if the partition has been dropped, has lost data or was purged since this call.
+         * Returns the work that makes the copy durable, and then makes it visible for those keys of which this node
+         * holds nothing yet. It fails if the partition has been dropped, has lost data or had tombstones purged since
+         * this call.
          *
          * <p>The loop calls this. From now on, the store {@linkplain ReplicaStore#holds holds} the partition.
          */

@@ -26,6 +26,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Applies clients' changes to a document, a JSON value that is a CRDT, in a bucket with the policy {@code merge}.
  * {@link VersionWriter} calls it at the coordinator, and stores the new version that it returns.
+ *
+ * <p>Each version holds the whole document, and concurrent versions (siblings) can be merged. A <i>dot</i> is the
+ * unique id of a write: an <i>actor</i>, which is an identity of this node, and a counter. {@code seen} is the client's
+ * causal context, a version vector with possibly further dots beyond it.
  */
 final class DocumentWriter {
     /** This many of the latest documents are kept decoded, because they are likely to be changed again. */
@@ -56,7 +60,7 @@ final class DocumentWriter {
     VersionWriter.NewState change(
             List<PutCommand> commands, BucketProperties bucket, VersionSet before, boolean owned, EventContext event) {
         if (bucket.policy() != ConflictPolicy.MERGE) {
-            // The node that the client asked knows it. This one may have lost its disk a moment ago.
+            // The node that the client asked knows the bucket's policy. This one may not, if it has just lost its disk.
             throw new RefusedChangeException(
                     Failure.UNAVAILABLE, "this node has not heard yet that the bucket merges documents: try again");
         }

@@ -19,8 +19,12 @@ import org.jspecify.annotations.Nullable;
  * state of a key. If this node owns the key too, the hint is only a <i>pointer</i>: an empty state that means "send
  * that owner my own copy".
  *
- * <p>A change of the ring can make owners of fallbacks and fallbacks of owners. So a new hint continues the existing
- * one: a hint with a state keeps having one, and a pointer to data that this node no longer owns becomes a state.
+ * <p>A <i>fallback</i> is a node that stands in for an owner that is down. A change of the ring can turn a fallback
+ * into an owner, or the reverse. So a new hint continues the existing one: a hint with a state keeps having one, and a
+ * pointer to data that this node no longer owns becomes a state.
+ *
+ * <p>A <i>record</i> is one atomic write to the commit log, and its <i>token</i> lets the caller wait until it is
+ * durable.
  */
 final class HintWriter {
     private final NodeId self;
@@ -139,8 +143,9 @@ final class HintWriter {
     }
 
     /**
-     * Notes that a hint with at least this purge fence is about to be stored. If this node later learns that it has
-     * missed a purge of tombstones, it keeps the hints that are known to be newer.
+     * Notes that a hint is about to be stored, and how recent it is: its fence, a number that grows with each purge of
+     * tombstones, is at least {@code fence}. If this node later learns that it has missed a purge of tombstones, it
+     * keeps the hints that are known to be newer.
      */
     void recordFence(int partition, Key key, long fence, PurgeFences purgeFences) {
         if (purgeFences.promisedFence(partition) == 0) {

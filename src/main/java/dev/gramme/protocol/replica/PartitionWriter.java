@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Merges many states from another node or a backup into this node's replica, in one log record. The result is the same
  * as if they had arrived one by one.
+ *
+ * <p>A <i>state</i> is a key's siblings with their causal context, and a <i>digest</i> is its hash. A <i>token</i>
+ * identifies a write to the commit log. Callers wait for the returned tokens before they report the states as stored.
  */
 public final class PartitionWriter {
     private final PendingStateView stateView;

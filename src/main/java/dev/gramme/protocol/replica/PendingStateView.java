@@ -14,11 +14,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The states and hints of this node, including writes that are not visible or not durable yet.
+ * The states (siblings and causal context) of the keys that this node owns, and its hints for other nodes, including
+ * writes that are not visible or not durable yet.
  *
- * <p>A write takes effect after the event that asked for it, and one event (a tick) may write the same key twice. So
- * this view remembers the writes of the current event and shows them to the reads that follow. It also knows the last
- * pending write of each location, because a merge that changes nothing is durable only when the state that it found is.
+ * <p>The protocol handles one event at a time, such as a message or a timer tick. The stores show a write only after
+ * the event that asked for it, but one event may write the same key twice. So this view remembers the writes of the
+ * current event and shows them to the reads that follow. It also knows the last pending write of each location, because
+ * a duplicate is not written again, and may be acknowledged only when the first copy is durable.
  *
  * <p>A <i>token</i> names a write to the commit log. Later writes have higher tokens.
  */

@@ -29,9 +29,9 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node's copies of the keys of one loop: the states that it holds as an owner, and the hints that it keeps for
- * other owners. The local coordinator calls it through {@link LocalReplica}, and the coordinators of other nodes
- * through {@link PeerRequestHandler}.
+ * This node's copies of the keys in the partitions of one event loop: the states (siblings and causal context) that it
+ * holds as an owner, and the hints that it keeps for other owners. The local coordinator calls it through
+ * {@link LocalReplica}, and the coordinators of other nodes through {@link PeerRequestHandler}.
  *
  * <p>This class decides whether a write is stored as an owner or as a hint, and which {@linkplain PurgeFences purge
  * fence} a state carries. {@link VersionWriter} creates new versions, {@link StateMerger} merges those of other nodes,
@@ -43,7 +43,11 @@ import org.jspecify.annotations.Nullable;
  * <p>A <i>fence</i> is a number that grows with each purge of a partition's tombstones. Each state carries one, which
  * says that it is not older than that purge, and a node refuses states below its minimum, because they could bring
  * deleted values back. Data that this node holds as an owner carries its <i>current</i> fence. Hints carry its
- * <i>promised</i> fence, which may be lower. A state made from several sources carries the lowest of their fences.
+ * <i>promised</i> fence, below which it has told the other nodes that it keeps none, and which may be lower. A state
+ * made from several sources carries the lowest of their fences.
+ *
+ * <p>A write returns a <i>token</i>, with which the caller can wait until it is durable. A <i>fallback</i> is a node
+ * that stores a write as a hint because it does not own the key.
  */
 public final class Replica implements LocalReplica {
     private static final WriteResult.Refused OUTDATED =
@@ -249,8 +253,9 @@ public final class Replica implements LocalReplica {
     }
 
     /**
-     * Goes on as a new actor, because versions of the current one were dropped. If this node has left the ring, the
-     * members hear of its last dots.
+     * Switches to a new <i>actor</i>, the identity under which this node numbers its writes, because versions of the
+     * current one were dropped. If this node has left the ring, it tells the members the ids of its latest writes (its
+     * <i>last dots</i>), which background deletes need.
      */
     public void renewActor(ClusterState clusterState, Effects out) {
         dots.renewActor();
@@ -259,7 +264,7 @@ public final class Replica implements LocalReplica {
         }
     }
 
-    /** A node that has left the ring tells its last dots. */
+    /** Takes note of the last dots of a node that has left the ring. */
     public void heardFarewell(NodeId from, ListReply.Dots last, EventContext event) {
         listResponder.heardFarewell(from, last, event.now());
     }

@@ -14,11 +14,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Port: the states that this node holds as an owner. Calls may wait for the disk. Only the loop that owns the
- * partition calls it, but any thread may call {@link #readUncached}, {@link #fetch} and the methods that return pages.
+ * The storage engine as the protocol sees it: the <i>state</i> (siblings and causal context) of each key of which this
+ * node is an owner, that is, one of the N replicas. Calls may wait for the disk. Each partition belongs to one of the
+ * node's event loops, and only that loop calls the store for it, but any thread may call {@link #readUncached},
+ * {@link #fetch} and the methods that return pages.
  *
- * <p>Contract: a {@link dev.gramme.protocol.core.Mutation} in an effect is visible to reads once the effect is carried
- * out, which is before the loop's next event. It is durable when {@code Persisted} says so.
+ * <p>The interface only reads. To write, a loop hands a {@code Mutation} to the runtime, which makes it visible here
+ * before the loop's next event, and reports with a later {@code Persisted} event that it is durable.
+ *
+ * <p>A <i>fence</i> is a number that grows with each purge of a partition's tombstones. The store keeps that of its
+ * last purge, and the <i>promised</i> one, below which this node has promised to keep no hints.
  */
 public interface ReplicaStore {
     /**
@@ -124,7 +129,8 @@ public interface ReplicaStore {
     record Candidates(List<Entry> entries, @Nullable Key last) {}
 
     /**
-     * As {@link #scan}, but may leave out each key that had a live value at {@code wallMillis}, or was written later.
+     * Looks for old tombstones. As {@link #scan}, but may leave out each key that had a live value at
+     * {@code wallMillis}, or was written later.
      */
     default Candidates purgeCandidates(
             int partition, @Nullable Key after, int maxBytes, int minEntryBytes, long wallMillis) {
@@ -135,8 +141,8 @@ public interface ReplicaStore {
     }
 
     /**
-     * As {@link #list} for the items of a table, without states. It may leave out each item that has no time up to
-     * {@code wallMillis} in this attribute.
+     * Looks for expired items of a DynamoDB table, whose time of expiry is in {@code attribute}. As {@link #list}
+     * without states, but may leave out each item that is not due by {@code wallMillis}.
      */
     default KeyPage expiryCandidates(int partition, KeyRange range, int maxKeys, String attribute, long wallMillis) {
         KeyPage page = list(partition, range, maxKeys, true, wallMillis);
@@ -157,7 +163,7 @@ public interface ReplicaStore {
      * Returns a page of the keys of {@code partition} in this range, in its order. It holds at most {@code
      * maxKeys}, and ends earlier if there was much to look at, for example many deleted keys.
      *
-     * @param withStates whether the page has the states of its records
+     * @param withStates whether the page has the states of its records (values with a sort key)
      * @param wallMillis now: values that have expired by then are left out
      * @throws IndexNotReadyException while the store builds the index that this needs
      * @throws StoreBrokenException if the partition's store can't be read
@@ -188,7 +194,10 @@ public interface ReplicaStore {
      */
     long promisedFence(int partition);
 
-    /** The highest promised fence, apart from those of internal purges. */
+    /**
+     * The highest promised fence, apart from those of internal purges, which remove nothing that a client wrote. A
+     * backup from before it is too old to restore.
+     */
     long restoreFence(int partition);
 
     default BulkStore bulk() {

@@ -10,7 +10,7 @@ import dev.gramme.protocol.codec.StateCodec;
 /**
  * Limits how far puts may enlarge the state of one key. Clients that never send a context pile up siblings. Each write
  * then costs all of them, at every replica, until the state no longer fits into a message. So such a put is refused
- * before a dot is minted. A put that leaves fewer siblings is never refused.
+ * before its version is created. A put that leaves fewer siblings is never refused.
  *
  * <p>Merging has no limit, because a replica must keep whatever it receives. The byte limit leaves room for that: the
  * states of three coordinators that could not reach each other fit into one frame of the transport together (12 MiB).
@@ -26,7 +26,7 @@ final class SiblingLimits {
     /**
      * Returns why {@code content} may not be added to {@code before}; empty if it may.
      *
-     * @param replaced covers the siblings that the put replaces
+     * @param replaced the causal context that covers the siblings which the put replaces
      */
     static String objection(VersionSet before, CausalContext replaced, Content content, ConflictPolicy policy) {
         if (before.siblings().isEmpty() || policy == ConflictPolicy.LAST_WRITE_WINS) {

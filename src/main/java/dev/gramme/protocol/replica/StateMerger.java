@@ -13,6 +13,10 @@ import dev.gramme.protocol.core.MetricEvent;
  * Merges a state from another node into the one that this node holds as an owner. The merge itself is
  * {@link VersionSet#mergeAndRemember}. This class adds the bucket's conflict policy, and two checks: whether this
  * node's store has lost versions, and whether two copies of one version differ.
+ *
+ * <p>A <i>state</i> is a key's siblings with their causal context, a version vector. The <i>actor</i> is the identity
+ * under which this node numbers its writes in that vector. If the store has lost some of them, the actor's next write
+ * would seem to replace versions that it never saw, so the node switches to a new actor.
  */
 final class StateMerger {
     private final DotSource dots;
@@ -33,11 +37,10 @@ final class StateMerger {
     /** Returns the merged state, under the bucket's conflict policy. */
     VersionSet absorb(VersionSet owned, Key key, VersionSet state, ClusterState clusterState, Effects out) {
         long actor = dots.actor();
-        // The context of a strong key names only its latest version.
+        // Only strong keys have a register. Their context names only the latest version, so it can't reveal a loss.
         boolean isStrong = state.register() != null || owned.register() != null;
         if (!isStrong && state.context().counterOf(actor) > owned.context().counterOf(actor)) {
-            // Another node has seen more of this actor's versions than this node holds. So this store has lost some
-            // (see the package's description).
+            // Another node has seen more of this actor's versions than this node holds, so this store has lost some.
             dots.renewActor();
             out.count(MetricEvent.ACTOR_RENEWED);
         }

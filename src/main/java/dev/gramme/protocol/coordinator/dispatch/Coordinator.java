@@ -41,8 +41,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entry point for the requests of one loop (DeCandia et al. 2007, 4.5). The loop's {@code DataPlane} calls it for
- * each request of a client, each put that a peer forwards, each reply, and each tick of the clock.
+ * The entry point for the requests of one loop (DeCandia et al. 2007, 4.5). A <i>loop</i> is an event queue that
+ * handles a share of the node's partitions, one event at a time. The loop's {@code DataPlane} calls it for each request
+ * of a client, each put that a peer forwards, each reply, and each tick of the clock.
  *
  * <p>A request becomes an {@link Operation}, to which the coordinator passes all later events:
  *
@@ -50,7 +51,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>A get becomes a {@link GetOperation}, and a listing a {@link ListOperation} or a {@link DotsOperation}.
  *   <li>A put becomes a {@code PutOperation} if this node is the best one to coordinate it, and otherwise a
  *       {@link ForwardedPut}, which sends it to a node that calls {@link #coordinatePut}.
- *   <li>A request that this node coordinates in a strong bucket goes to the {@link Proposer}.
+ *   <li>A request that this node coordinates in a strong bucket goes to the {@link Proposer}, which runs Paxos among
+ *       the key's owners.
  * </ul>
  *
  * <p>Not thread-safe.
@@ -63,7 +65,10 @@ public final class Coordinator {
     private final OperationTable operations;
     private final ForwardedPutFilter forwardedPuts;
 
-    /** @param epoch of the topology under which requests begin: see {@link #isCaughtUp} */
+    /**
+     * @param epoch the version of the topology, this node's knowledge of the ring and of any change in progress: see
+     *     {@link #isCaughtUp}
+     */
     public Coordinator(CoordinatorLimits limits, LocalReplica local, Proposer proposer, long epoch) {
         this.operations = new OperationTable(limits.maxRequests(), epoch);
         this.context = new CoordinatorContext(
@@ -89,7 +94,10 @@ public final class Coordinator {
         GetOperation.start((outcome, at) -> then.accept(outcome), command, event, context);
     }
 
-    /** A client of this node wants a page of a listing, or the last dots of all members ({@link DotsOperation}). */
+    /**
+     * A client of this node wants a page of a listing, or the ids of all members' latest writes
+     * ({@link DotsOperation}).
+     */
     public void list(long client, ListCommand command, EventContext event) {
         switch (command) {
             case ListCommand.Page page -> ListOperation.start(client, page, event, context);
@@ -179,7 +187,7 @@ public final class Coordinator {
 
     /**
      * A client of this node renews the expiry of what it has read. This node coordinates that itself, as an owner or
-     * not: a renewal mints no dot.
+     * not: a renewal creates no new version.
      */
     public void renew(long client, Renewal renewal, EventContext event) {
         PutRequest request = PutRequest.of(new ReplyTarget.Client(client), renewal, event);
@@ -298,7 +306,10 @@ public final class Coordinator {
         return operations.isCaughtUp();
     }
 
-    /** Whether a request on {@code partition} is in progress that began under an older purge fence. */
+    /**
+     * Whether a request on {@code partition} is in progress that began before the purge of tombstones with the number
+     * {@code fence}. That purge must wait for it.
+     */
     public boolean hasOlderRequests(int partition, long fence) {
         return operations.isAnyOlderThan(partition, fence);
     }

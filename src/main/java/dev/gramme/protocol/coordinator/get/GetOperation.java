@@ -44,6 +44,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Tombstones may be purged while the get runs. Each answer therefore carries a <i>fence</i>, a number that grows
  * with each purge. An answer from before a known purge is discarded, and the result and the repair carry the lowest
  * fence of the answers that were used.
+ *
+ * <p>A <i>strict</i> get asks only the key's owners. A <i>sloppy</i> one may also ask <i>fallbacks</i>, other nodes
+ * that may keep hints for them. A <i>suspect</i> has missed a ping but is not declared down.
  */
 public final class GetOperation extends Operation {
     /** How long an answered get waits for the other replicas it has asked, to repair them. */
@@ -91,8 +94,8 @@ public final class GetOperation extends Operation {
     }
 
     /**
-     * Begins a get, refuses it, or hands it to the proposer if the bucket is strong. In each case {@code client} gets
-     * exactly one answer, possibly before this method returns.
+     * Begins a get, refuses it, or hands it to the Paxos code (the proposer) if the bucket is strong. In each case
+     * {@code client} gets exactly one answer, possibly before this method returns.
      */
     public static void start(
             GetRequest.Requester client, GetCommand command, EventContext event, CoordinatorContext context) {

@@ -12,6 +12,8 @@ import dev.gramme.protocol.core.EventContext;
  *   <li>The <i>repeat</i> timer says when to send the request to the silent replicas again, because a message may have
  *       been lost.
  * </ul>
+ *
+ * <p>A <i>fallback</i> is a node that does not own the key, but may keep a hint for an owner that missed a write.
  */
 final class GetSchedule {
     /**
@@ -21,14 +23,16 @@ final class GetSchedule {
      */
     private final long fallbackNanos;
 
-    /** From this time on, the get asks another replica even if {@link HedgeBudget} has none left. */
+    /**
+     * From this time on, the get asks another replica even if the ration of hedges ({@code HedgeBudget}) is used up.
+     */
     private final long lateNanos;
 
     private long hedgeNanos = Operation.NEVER;
     private long repeatGapNanos;
     private long repeatNanos;
 
-    /** @param farMillis the round trip to other sites, if the get may ask them */
+    /** @param farMillis the round trip to other data centres, if the get may ask them */
     GetSchedule(long nowNanos, long deadlineNanos, int replicaTimeoutMillis, int farMillis) {
         long nearNanos = replicaTimeoutMillis * EventContext.NANOS_PER_MILLI;
         this.repeatGapNanos = nearNanos + farMillis * EventContext.NANOS_PER_MILLI;

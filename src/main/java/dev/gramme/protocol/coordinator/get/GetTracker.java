@@ -11,7 +11,8 @@ import dev.gramme.model.version.VersionSet;
  * @param asked how many replicas were asked, with this node itself
  * @param replies how many of them answered with a state that counts
  * @param refusals how many of them refused, or can't be reached
- * @param incomplete how many of them answered with a state that may lack versions: it is merged, and does not count
+ * @param incomplete how many of them answered, but may have lost data. Their states are merged, and do not count
+ *     towards R
  * @param merged all these states, merged
  */
 public record GetTracker(int needed, int asked, int replies, int refusals, int incomplete, VersionSet merged) {

@@ -11,16 +11,16 @@ final class ReadAttempt {
         COMPLETE,
         /** The replica has answered, and may have lost some of what it held. */
         INCOMPLETE,
-        /** The replica has refused or can't be reached, or its answer is older than a purge. */
+        /** The replica has refused or can't be reached, or its answer predates a purge of tombstones. */
         REFUSED
     }
 
     final NodeId node;
     final long askedNanos;
     State state = State.WAITING;
-    /** The state with which the replica has answered. */
+    /** The versions of the key with which the replica has answered. */
     VersionSet found = VersionSet.EMPTY;
-    /** The {@linkplain dev.gramme.protocol.core.PurgeFences purge fence} of {@link #found}. */
+    /** How recent {@link #found} is, by a number that grows with each purge of tombstones. */
     long fence;
 
     ReadAttempt(NodeId node, long askedNanos) {
@@ -32,7 +32,7 @@ final class ReadAttempt {
         return state == State.WAITING;
     }
 
-    /** Whether {@code found} is part of the merged state. */
+    /** Whether {@code found} is merged into the result of the get. */
     boolean isMerged() {
         return state == State.COMPLETE || state == State.INCOMPLETE;
     }

@@ -18,13 +18,14 @@ final class ReadRepair {
     private ReadRepair() {}
 
     /**
-     * Only owners are repaired: a fallback keeps what it got as a hint, and nothing else.
+     * Only owners are repaired: a node that stands in for one keeps only the hints that it was given.
      *
      * <p>A replica is not repaired if it only lacks versions so recent that their puts may still be delivering them. On
      * keys that are written often, most reads would otherwise send these versions a second time.
      *
      * @param merged the state to which all answers together amount
-     * @param fence of the oldest answer
+     * @param fence how recent the oldest answer is, by a number that grows with each purge of tombstones. A replica
+     *     that has purged since refuses the repair, which could bring a deleted value back
      */
     static void repair(
             ReadAttempts attempts,

@@ -12,10 +12,11 @@ import dev.gramme.protocol.coordinator.StoredSize;
 import dev.gramme.protocol.core.EventContext;
 
 /**
- * Wraps the requester of a get, and charges the request's memory {@link Reservation} for the state that the get holds.
- * If there is no room, the requester gets {@link GetOutcome#NO_MEMORY} in place of the value.
+ * Keeps concurrent gets of large values from exhausting the heap. Each request has a {@link Reservation}, its account
+ * with the node's memory limit. This class wraps the callback of a get, and charges the reservation for the key's state
+ * (its siblings). If there is no room, the callback gets {@link GetOutcome#NO_MEMORY} in place of the value.
  *
- * <p>The size of a state is known only after it has been read. So a loop holds one state at a time without a
+ * <p>The size of a state is known only after it has been read. So each event loop holds one state at a time without a
  * reservation, and drops it within the same event if there is no room.
  */
 public final class ReservedRead implements GetRequest.Requester {
@@ -46,7 +47,10 @@ public final class ReservedRead implements GetRequest.Requester {
         return heldBytes > 0;
     }
 
-    /** Reserves what this node stores of a strong key, which the proposer holds while it asks the other owners. */
+    /**
+     * Reserves what this node stores of a strong key, which it holds in memory while it compares it with the other
+     * owners' copies.
+     */
     boolean reserveOwn(Key key, EventContext event, CoordinatorContext context) {
         return reserve(StoredSize.of(key, memory, event, context));
     }

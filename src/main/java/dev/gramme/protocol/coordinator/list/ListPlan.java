@@ -19,6 +19,10 @@ import java.util.List;
 /**
  * The owners that a {@link ListOperation} may ask and the number of pages that it needs, or the reason why it can't
  * begin.
+ *
+ * <p>A listing reads one page of key names from each of R owners (replicas) of a partition, and merges them. Nodes that
+ * only keep hints are never asked. So a strict listing is refused if fewer than R owners can be reached, while a sloppy
+ * one makes do with fewer. Owners whose version is too old for listings are left out.
  */
 sealed interface ListPlan {
     /**

@@ -18,9 +18,12 @@ import dev.gramme.protocol.core.EventContext;
 import java.util.List;
 
 /**
- * Gets one key of a merged page, when {@link ListedKeyReads} asks for it. If the pages of R owners agree on the state
- * of a record, that state is the answer, and no message is sent. Any other key takes an ordinary {@link GetOperation},
- * with the listing's quorum and the time that it has left.
+ * Reads the value of one key for a listing. By then the listing has asked R owners for a page of key names each and
+ * merged the pages; it needs a key's value if the owners disagree about the key, or if the client wants values.
+ *
+ * <p>Pages of records (values with a sort key) can carry their states. If R owners agree on a record's state, that is
+ * the answer, and no message is sent. Any other key takes an ordinary {@link GetOperation}, with the listing's quorum
+ * and the time that it has left.
  */
 final class ListedKeyGetter {
     private final ListOperation listing;
@@ -28,7 +31,10 @@ final class ListedKeyGetter {
     private final long pagesFence;
     private final CoordinatorContext context;
 
-    /** @param pagesFence the lowest purge fence among the pages that were merged */
+    /**
+     * @param pagesFence how recent the merged pages are, as the lowest of their fences (numbers that grow with each
+     *     purge of tombstones). An answer from the pages carries it
+     */
     ListedKeyGetter(ListOperation listing, ListCommand.Keys command, long pagesFence, CoordinatorContext context) {
         this.listing = listing;
         this.command = command;

@@ -14,8 +14,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last step of a {@link ListOperation}: gets those keys of the merged page on which the owners differ, or all keys
- * if the client wants their values. A few gets run at a time, and keys that turn out to have no value are left out.
+ * The last step of a listing ({@link ListOperation}). By then several owners have each sent a page of key names, and
+ * the pages are merged into one. This class gets those of its keys on which the owners differ, or all keys if the
+ * client wants their values. A few gets run at a time, and keys that turn out to have no value are left out.
  *
  * <p>The page ends early if its values are large, if time runs short, or before the first key for which there is no
  * memory. The client then continues with the next page.

@@ -42,6 +42,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Requests for <i>strong</i> keys, even reads, are forwarded in the same way. Their coordinator is called the
  * proposer, and needs a majority of the owners. A <i>record</i> is a value with a sort key; the records of one batch
  * are separate puts that must all reach the same coordinator.
+ *
+ * <p>A <i>site</i> is a data centre, and a <i>local</i> quorum counts only the owners in this node's site. A
+ * <i>fence</i> is a number that grows with each purge of tombstones, and tells how recent a request is.
  */
 public final class ForwardedPut extends Operation {
     public static final PutOutcome.Failed UNREACHABLE =

@@ -15,13 +15,18 @@ import java.util.List;
  *   <li>It is behind: a new owner that has not heard of the change. The put asks again ({@link State#NOT_YET}).
  *   <li>Anything else, such as a lost disk, is a refusal ({@link State#REFUSED}).
  * </ul>
+ *
+ * <p>During a change, the <i>settled</i> ring is the old one and the <i>target</i> the new one. Each node first reads
+ * from the old owners, and switches to the new ones ({@code readRing}) shortly before the change is complete.
  */
 final class NonOwner {
     private NonOwner() {}
 
     /**
+     * Returns the new state of {@code attempt}, the put's request to the node that gave this answer.
+     *
      * @param quorums the sets of owners that the put counts: the old and the new one, or only one
-     * @param topology of the coordinator, now
+     * @param topology the rings as the coordinator knows them now
      */
     static State resultOf(WriteAttempt attempt, List<List<NodeId>> quorums, Topology topology, int partition) {
         NodeId node = attempt.node;

@@ -55,6 +55,10 @@ import org.jspecify.annotations.Nullable;
  * <p>All methods run on the key's loop, one at a time. Each event must end with {@code operations().stepped(this)},
  * which sets the timer or removes the finished operation. The caller does that for the callbacks of {@link Operation};
  * {@link #begin} and {@link #writeEnded} must do it themselves.
+ *
+ * <p>A <i>fallback</i> is a node that stands in for an owner and keeps a hint for it. The <i>view</i> is this node's
+ * knowledge of the ring and of who is up. A <i>loop</i> is an event queue that handles a share of the node's
+ * partitions, one event at a time.
  */
 final class PutOperation extends Operation implements WriteWaiter {
     private final PutRequest request;

@@ -14,10 +14,15 @@ import org.jspecify.annotations.Nullable;
  * the version by then, so the put can no longer fail. It is one of:
  *
  * <ul>
- *   <li>Written: durable copies fill the {@linkplain Places places} of W owners, and no {@link SecondCopy} is awaited.
+ *   <li>Written: W {@linkplain Places places} are filled. Each owner of the key has one place, which its own durable
+ *       copy or another node's hint for it fills. Some puts that need only one place also wait for a {@link SecondCopy}
+ *       on another disk.
  *   <li>Indeterminate: the deadline has passed, or every node that was asked has answered or is down. A node that
  *       refused or did not answer may have the version all the same.
  * </ul>
+ *
+ * <p>An <i>attempt</i> is the request to one node to store a copy. During a ring change, the old and the new owners are
+ * two sets that each need their own W.
  */
 final class PutVerdict {
     private final WritePlan plan;
@@ -41,8 +46,8 @@ final class PutVerdict {
 
     /**
      * Whether an attempt that can decide the put is unfinished at a node that may still answer. While the ring changes,
-     * even a node that is down is waited for: a node that leaves goes down as soon as it has ended the change, and when
-     * this node has ended it too, the other owners are enough.
+     * the put even waits for a node that is down. It may be an old owner that has completed the change and left, and
+     * the put can succeed without it as soon as this node has completed the change too.
      */
     private boolean isAnyAnswerPossible(ClusterView view) {
         for (WriteAttempt attempt : plan.attempts()) {

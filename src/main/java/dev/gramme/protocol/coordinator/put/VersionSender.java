@@ -14,14 +14,16 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries out the {@linkplain WriteAttempt attempts} of one {@link PutOperation}. It sends the key's new state to
- * another node, or stores it here as a hint, and sets the time after which a silent node counts as late. It also
- * reports the messages in flight and their delays to the loop's {@code PeerLatency}.
+ * Carries out the {@linkplain WriteAttempt attempts} of one {@link PutOperation}. An attempt asks one node to store a
+ * copy: as an owner of the key, or as a <i>fallback</i> that keeps a hint for an owner. This class sends the key's new
+ * state to another node, or stores it here as a hint, and sets the time after which a silent node counts as late, so
+ * that the put turns to a fallback. It also reports the messages in flight and their delays to the loop's
+ * {@code PeerLatency}.
  */
 final class VersionSender {
     /**
-     * An answered put extends its wait for a slow replica only if its state is at most this large, because no memory
-     * reservation covers the state any more.
+     * An answered put extends its wait for a slow replica only if its state is at most this large, because its memory
+     * is no longer counted once the client has its answer.
      */
     private static final int MAX_LINGERING_BYTES = 4 << 10;
 
@@ -98,7 +100,9 @@ final class VersionSender {
         return attempt.dueNanos > event.nanos();
     }
 
-    /** Returns the token of the write; 0 if nothing was written. */
+    /**
+     * Stores a hint at this node. Returns the token with which to wait until it is durable; 0 if nothing was written.
+     */
     long keepHint(NodeId owner, EventContext event) {
         return context.local().keepHint(put.partition, key, owner, state, put.fence, event);
     }

@@ -15,18 +15,32 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Implements {@link SharedVersions} with a queue for each document. A queue is opened when a change has been written
- * here and waits for its replicas ({@link #written}). Later changes of the document join it, each as a
- * {@link WaitingChange}. When the put has its outcome, {@link #beginWaiting} removes the queue and starts its changes:
- * one put for each group with the same quorum and similar deadlines.
+ * Combines concurrent changes of one document (a JSON CRDT) into one version, much like a group commit. Each version is
+ * a whole copy of the document that must be written and replicated. So while one is being replicated, further changes
+ * wait, and then a single put carries out all of them. If a hundred clients increment a counter at once, that may take
+ * two versions instead of a hundred.
+ *
+ * <p>Only <i>shareable</i> requests take part: patches that do not depend on an earlier read. For each document:
+ *
+ * <ol>
+ *   <li>The first change finds no queue, so {@link #start} begins its put at once.
+ *   <li>That put writes its version at this node and calls {@link #written}, which opens an empty queue.
+ *   <li>Later changes join the queue, each as a {@link WaitingChange}.
+ *   <li>When the put has its outcome, or a change has waited too long, {@link #beginWaiting} removes the queue. Changes
+ *       with the same quorum and similar deadlines become one put, which continues at step 2.
+ * </ol>
+ *
+ * <p>Each event loop of the node has its own instance. Not thread-safe.
  */
 public final class WaitingChanges implements SharedVersions {
     /** For each document of which a version is being stored: the changes that wait for that. */
     private final Map<Key, List<WaitingChange>> waiting = new HashMap<>();
 
+    /** Returns null if the put has begun or is queued; otherwise why it was refused. */
     @Override
     public PutOutcome.@Nullable Failed start(PutRequest request, EventContext event, CoordinatorContext context) {
         List<WaitingChange> others = request.isShareable() ? waiting.get(request.key()) : null;
+        // The puts of a client's batch (isTogether) must stay in step with each other, so none of them waits.
         if (others == null || context.operations().isTogether()) {
             return PutOperation.start(request, event, context);
         }
@@ -35,6 +49,7 @@ public final class WaitingChanges implements SharedVersions {
         }
         WaitingChange change =
                 new WaitingChange(event.out().nextId(RequestOrigin.COORDINATOR), request, event, context);
+        // As an operation, the change counts towards the limit on requests. stepped() sets the timer for its wait.
         context.operations().add(change);
         context.operations().stepped(change);
         others.add(change);
@@ -70,8 +85,12 @@ public final class WaitingChanges implements SharedVersions {
         }
     }
 
+    /**
+     * Carries out the changes as one put, which answers all their clients. If it is refused, they are answered here.
+     */
     private static void begin(List<WaitingChange> changes, EventContext event, CoordinatorContext context) {
         for (WaitingChange change : changes) {
+            // Finishes the waiting operation, so that stepped() removes it.
             change.endWait();
             context.operations().stepped(change);
         }
@@ -80,8 +99,8 @@ public final class WaitingChanges implements SharedVersions {
         if (refusal == null) {
             return;
         }
-        // If the document has refused the combined change, only one of its parts may be at fault. So each is tried
-        // alone.
+        // A failure that is "the same everywhere" is caused by the request and not by this node. Only one of the
+        // combined changes may be at fault then, so each is tried alone.
         for (PutRequest request : requests) {
             PutOutcome.Failed own =
                     refusal.failure().isSameEverywhere() ? PutOperation.start(request, event, context) : refusal;

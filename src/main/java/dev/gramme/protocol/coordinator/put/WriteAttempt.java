@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  * One copy that a put tries to store: {@link #node} is asked to store the version on behalf of {@link #owner}. If the
  * two are the same, this is the owner's own copy. Otherwise the node is a fallback, and keeps a hint for the owner.
  *
- * <p>{@link WritePlan} creates the attempts, and counts them by their {@link Places}. Most go from {@code PLANNED}
+ * <p>{@link WritePlan} creates the attempts, and counts them by {@link Places}: each owner has one <i>place</i> in the
+ * quorum, and a put needs W of them filled. An <i>open</i> place may go to a fallback. Most go from {@code PLANNED}
  * through {@code WAITING} to {@code STORED}.
  */
 final class WriteAttempt {
@@ -26,8 +27,9 @@ final class WriteAttempt {
         /** The node has acknowledged the version. */
         STORED,
         /**
-         * The node is an old owner that has ended the change of the ring. Its place needs no copy: nobody who still
-         * reads from the old owners counts its answer, so R of the others meet the write.
+         * The node is an old owner that has ended the change of the ring. Its place counts as filled without a copy. A
+         * node that still reads from the old owners no longer counts its answers, and so must get R from the others,
+         * which overlap with the write.
          */
         FORMER_OWNER,
         /** The node will not store the version, and is not asked again for this owner. */
@@ -43,7 +45,7 @@ final class WriteAttempt {
     final NodeId owner;
     final boolean isHint;
     State state = State.PLANNED;
-    /** The id of the message; at the coordinator itself, the token of the write. */
+    /** The id of the message; at the coordinator itself, the token that identifies the write to its commit log. */
     long id;
     /** When a node that is waited for becomes late, or when one that could not store the version is asked again. */
     long dueNanos = Operation.NEVER;

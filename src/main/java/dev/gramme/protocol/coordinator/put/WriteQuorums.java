@@ -10,11 +10,18 @@ import java.util.SequencedSet;
 import java.util.function.ToIntFunction;
 
 /**
- * Works out the sets of owners that must each have their own quorum of a put, for its {@link WritePlan}. Normally there
- * is one set. During a ring change, some nodes still read from the old owners while others read from the new ones, so a
- * put needs a quorum of both to overlap with every read.
+ * Works out which sets of a partition's owners (its N replicas) a put must reach, and how many of each set. A
+ * {@link Places} is one such set with its required count, and the put succeeds when every set has its count.
  *
- * @param before the settled ring
+ * <p>Normally there is one set. While the cluster moves from one ring to the next (a <i>transition</i>), some nodes
+ * still read from the old owners and others already from the new ones. So a put needs a quorum of both, to overlap with
+ * every read.
+ *
+ * <p>A <i>zone</i> is a failure domain that the ring records for each member. If the cluster spans data centres, each
+ * zone is one of them and is called a <i>site</i>; otherwise the whole cluster is one site. A <i>local</i> put needs
+ * only a majority of the owners in its coordinator's site.
+ *
+ * @param before the settled ring, that is, the one whose transition ended last
  * @param after the proposed ring; the settled one outside a transition
  */
 record WriteQuorums(int partition, Ring before, Ring after) {
@@ -30,7 +37,11 @@ record WriteQuorums(int partition, Ring before, Ring after) {
         return isInTransition() && (isCompleted || isAbandoned);
     }
 
-    /** Returns the sets of a sloppy or strict put, the newest last. */
+    /**
+     * Returns the sets of a put that is not local: the old owners if they differ, and then the new ones.
+     *
+     * @param w gives the put's W in a ring, because the two rings may have different N
+     */
     List<Places> ofAllSites(ToIntFunction<Ring> w) {
         List<NodeId> old = before.owners(partition);
         Places newest = new Places(after.owners(partition), w.applyAsInt(after));
@@ -42,17 +53,21 @@ record WriteQuorums(int partition, Ring before, Ring after) {
     }
 
     /**
-     * Returns the sets of a local put that {@code self} coordinates, its own site's newest last.
+     * Returns the sets of a local put that {@code self} coordinates. Each needs a majority, and the last one is the new
+     * owners in the coordinator's site.
      *
-     * <p>Any node that shares a site with the coordinator in one of the rings may have forwarded the put. If such a
-     * node is in another site in the other ring, its reads must meet the put there too.
+     * <p>During a transition, the old and the new owners in that site both count. A transition that changes zones adds
+     * further sets. Suppose that the coordinator stays in the east, while node B moves from east to west. B may have
+     * forwarded the put as a node of the east, and then read it back as a node of the west. So the put also needs a
+     * majority of the new owners in the west.
      */
     List<Places> ofSite(NodeId self, Sites sites) {
+        // The whole cluster is one site.
         if (!sites.areApart()) {
             return ofAllSites(Ring::majority);
         }
         if (!isInTransition()) {
-            // The sites are those from the put's beginning, and a transition may have ended since.
+            // Prefer the ring's zone: sites dates from the put's beginning, and a transition may have changed it since.
             String zone = after.members().containsKey(self) ? after.zoneOf(self) : sites.zone();
             return List.of(majorityOf(after.ownersIn(zone, partition)));
         }
@@ -75,7 +90,9 @@ record WriteQuorums(int partition, Ring before, Ring after) {
         return sets.stream().map(WriteQuorums::majorityOf).toList();
     }
 
-    /** A node that joins or leaves has a zone in only one of the rings. */
+    /**
+     * Returns the node's zone in {@code ring}, or in {@code other} if it joins or leaves and so is only in that one.
+     */
     private static String zone(NodeId node, Ring ring, Ring other) {
         return ring.members().containsKey(node) ? ring.zoneOf(node) : other.zoneOf(node);
     }

@@ -9,12 +9,13 @@ import java.util.List;
 import java.util.SequencedMap;
 
 /**
- * Requests of other nodes that wait for the {@linkplain BackgroundBudget budget} of background work, first come, first
- * served. A new request replaces an earlier one from the same node about the same partition: that node no longer waits
- * for the earlier one. Not thread-safe.
+ * A queue for other nodes' requests to read a partition, for a transfer or for anti-entropy. Such background work is
+ * throttled while clients need this node, so the requests wait here until its {@linkplain BackgroundBudget budget}
+ * allows them, first come, first served. A new request replaces an earlier one from the same node about the same
+ * partition: that node no longer waits for the earlier one. Not thread-safe.
  */
 public final class DeferredRequests<R extends Message.PartitionRequest> {
-    /** More would still wait when their senders ask again. */
+    /** With a longer queue, the last requests would time out before their turn. */
     public static final int MAX_REQUESTS = 64;
 
     /** @param sinceNanos when the request came */

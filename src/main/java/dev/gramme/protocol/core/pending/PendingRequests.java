@@ -14,13 +14,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The background requests of one loop that wait for a reply. Not thread-safe. The same rules hold for all of them:
+ * The requests of background work, such as hinted handoff and anti-entropy, that wait for another node's reply. Each
+ * event loop of a node has one such table. Not thread-safe. The same rules hold for all requests:
  *
  * <ul>
  *   <li>The timeout grows with the bytes in flight ({@link Patience}) and with the distance to the node. It starts
- *       again with each {@link Message.Progress}.
- *   <li>A request that has not begun to leave by its first timeout is dropped from the link's queue. So a retry neither
- *       queues behind its predecessor nor overlaps a transfer that is advancing.
+ *       again with each {@link Message.Progress}, a report that a large message is still on its way.
+ *   <li>A request that has not begun to leave by its first timeout is dropped from the connection's send queue. So a
+ *       retry neither queues behind its predecessor nor overlaps a transfer that is advancing.
  *   <li>Each {@link Group} has its own limit of bytes in flight, so a stalled task blocks no other.
  * </ul>
  *
@@ -28,7 +29,7 @@ import java.util.Map;
  * new request for what is still missing.
  */
 public final class PendingRequests {
-    /** A larger request is expensive to repeat, and shares its lane with the large writes of clients. */
+    /** A larger request is expensive to repeat, and shares its send queue with the large writes of clients. */
     static final int MAX_SMALL_BYTES = 8 << 10;
 
     /** The shortest timeout of a large request. It outlasts the clients' writes that are queued before it. */
@@ -137,7 +138,7 @@ public final class PendingRequests {
 
         /**
          * @param id of the message, a new one of {@link RequestOrigin#BACKGROUND}
-         * @param timeoutMillis for a small request to a node in this site
+         * @param timeoutMillis for a small request to a node in this data centre
          */
         public void send(
                 NodeId to, long id, Message message, long timeoutMillis, Requester requester, EventContext event) {

@@ -3,7 +3,10 @@ package dev.gramme.protocol.core.pending;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.message.Message;
 
-/** Hears how a request in the {@link PendingRequests} ends. */
+/**
+ * The callback of a background task that has sent a request to another node through {@link PendingRequests}. It gets
+ * the reply, or the reason why there is none.
+ */
 public interface Requester {
     /** Why a request has no reply. */
     enum NoReply {
@@ -13,7 +16,10 @@ public interface Requester {
 
     void replied(Message.KeyReply reply, EventContext event);
 
-    /** Must not write to the disk, because timeouts come before the tasks that rely on seeing all writes. */
+    /**
+     * Called when the request has timed out or could not be sent. Must not write to the disk: timeouts are handled
+     * first in each tick of the timer, and the tasks that follow rely on that tick having written nothing yet.
+     */
     void failed(long id, NoReply why, EventContext event);
 
     /** Whether the reply comes in parts. The requester then cancels the request when it has all of them. */

@@ -11,11 +11,15 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Port: reads of the states that this node holds as an owner, which wait for the disk while the loop handles other
- * events. A callback runs at once if nothing has to be waited for, and otherwise in an event of its own.
+ * Lets an event loop read this node's own copies of keys without blocking: other threads wait for the disk while the
+ * loop handles other events. A callback runs on the loop: at once if nothing has to be waited for, and otherwise in an
+ * event of its own.
  */
 public interface DiskReads {
-    /** The pages that one kind of background work reads at a time in a loop. Its budget is charged only afterwards. */
+    /**
+     * The most pages that one kind of background work reads at a time in a loop. Its throttle counts a page only after
+     * it has been read, and so would not limit this.
+     */
     int MAX_PAGES_OF_TASK = 4;
 
     /**
@@ -25,13 +29,15 @@ public interface DiskReads {
     void load(List<Key> keys, EventContext event, Consumer<EventContext> then);
 
     /**
-     * Reads a page. It shows each key as it was at some moment between this call and {@code then}, so it must carry the
-     * {@linkplain PurgeFences#fence fence} of this call, and not a later one.
+     * Reads a page, a batch of one partition's keys. It shows each key as it was at some moment between this call and
+     * {@code then}. Tombstones may be purged in between, so a message with the page must carry the {@linkplain
+     * PurgeFences#fence fence} (the number that grows with each purge) from before this call.
      *
+     * @param lane the group of threads that reads
      * @param read runs on another thread, so it may use only immutable values and the thread-safe methods of a store
      * @param then gets a supplier that returns the page, or throws the {@link UnreadableException} of {@code read}
-     * @param startOver runs instead if the topology has changed in the meantime, or if the partition was dropped, has
-     *     lost data or has become complete
+     * @param startOver runs instead if the ring has changed in the meantime, or if the partition was dropped, has lost
+     *     data or was rebuilt after a loss
      */
     <T> void readPage(
             int partition,
@@ -42,7 +48,7 @@ public interface DiskReads {
             Consumer<EventContext> startOver);
 
     /**
-     * Runs a step of a bulk copy on another thread.
+     * Runs a step in copying a whole partition from or to another node, on another thread.
      *
      * @param then runs in an event of its own, whatever has happened meanwhile. It gets nothing if the step has thrown
      *     an {@link UnreadableException}

@@ -5,8 +5,9 @@ import dev.gramme.protocol.core.EventContext;
 import java.util.List;
 
 /**
- * Adapts {@link DiskReads#load} to a background task that runs with each tick and wants no callback. The task calls
- * {@link #poll} with the keys that it is about to read, and goes on when that returns true.
+ * Lets a background task bring keys from the disk into memory without blocking its event loop, and without the callback
+ * of {@link DiskReads#load}. The task runs with each tick of the loop's timer. It calls {@link #poll} with the keys
+ * that it is about to read, and goes on when that returns true.
  */
 public final class PolledLoad {
     private boolean isBegun;

@@ -6,8 +6,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adapts {@link DiskReads#readPage} to a background task that runs with each tick and wants no callback. The task calls
- * {@link #poll} until that returns the page.
+ * Lets a background task read a page of a partition's keys on another thread, without the callback of
+ * {@link DiskReads#readPage}. The task runs with each tick of its event loop's timer, and calls {@link #poll} until
+ * that returns the page. If the ring or the partition has changed during the read, the next poll begins it again.
  */
 public final class PolledPage<T> {
     private boolean isWaiting;

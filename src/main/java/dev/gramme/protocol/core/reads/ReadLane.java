@@ -8,6 +8,6 @@ public enum ReadLane {
     LARGE,
     /** A page for background work. */
     BACKGROUND,
-    /** A step of a bulk copy, which may also write. */
+    /** A step in copying a whole partition from or to another node. It may also write. */
     BULK
 }
