@@ -221,9 +221,9 @@ public final class Client {
         }
         int r = quorum();
         return RequestOptions.DEFAULT
-                .withQuorum(random.chance(0.1) ? Quorum.STRICT : Quorum.SLOPPY)
                 .withR(r)
                 .withW(r == 1 ? 1 : quorum())
+                .withQuorum(random.chance(0.1) ? Quorum.STRICT : Quorum.SLOPPY)
                 .withTimeoutMillis(timeoutMillis)
                 .withPreferred(past.fastest());
     }
