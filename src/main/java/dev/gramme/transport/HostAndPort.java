@@ -1,5 +1,7 @@
 package dev.gramme.transport;
 
+import java.util.regex.Pattern;
+
 /**
  * The address on which a node listens for other nodes. Ordered by host, then by port.
  *
@@ -7,6 +9,9 @@ package dev.gramme.transport;
  * @param port 1 to 65535; with 0, which is only for listening, the system chooses one
  */
 public record HostAndPort(String host, int port) implements Comparable<HostAndPort> {
+    /** Only digits may follow, because a name such as {@code 127.example.com} can have any address. */
+    private static final Pattern IPV4_LOOPBACK = Pattern.compile("127(\\.[0-9]+){1,3}");
+
     public HostAndPort {
         if (host.isEmpty() || port < 0 || port > 65_535) {
             throw new IllegalArgumentException(
@@ -37,7 +42,7 @@ public record HostAndPort(String host, int port) implements Comparable<HostAndPo
 
     /** Whether only programs on the same machine reach this address. */
     public boolean isLoopback() {
-        return host.startsWith("127.") || host.equals("::1") || host.equalsIgnoreCase("localhost");
+        return IPV4_LOOPBACK.matcher(host).matches() || host.equals("::1") || host.equalsIgnoreCase("localhost");
     }
 
     @Override

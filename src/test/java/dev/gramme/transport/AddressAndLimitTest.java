@@ -16,6 +16,12 @@ class AddressAndLimitTest {
         assertEquals(text, HostAndPort.parse(text).toString());
     }
 
+    @Test
+    void a_name_that_begins_like_a_loopback_address_is_none() {
+        assertTrue(HostAndPort.parse("127.0.1.1:8080").isLoopback());
+        assertFalse(HostAndPort.parse("127.0.0.1.example.com:8080").isLoopback());
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"", "host", ":1", "host:", "host:x", "host:-1", "host:65536", "::1:7101", "[]:1"})
     void the_error_names_text_that_is_not_an_address(String text) {
