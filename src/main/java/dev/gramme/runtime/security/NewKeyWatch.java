@@ -53,9 +53,18 @@ public final class NewKeyWatch implements AutoCloseable {
 
     private void install(AccessKeyChange.Install change) {
         isInstalling = true;
-        control.changeAccessKeys(
-                change,
-                done -> control.compareAccessKeys(true, compared -> runBlocking(() -> installed(change, compared))));
+        control.changeAccessKeys(change, outcome -> {
+            if (outcome.refusal().isEmpty()) {
+                control.compareAccessKeys(true, compared -> runBlocking(() -> installed(change, compared)));
+            } else {
+                runBlocking(this::refused);
+            }
+        });
+    }
+
+    /** An overloaded control loop refuses the change. The file stays, so the next poll tries again. */
+    private synchronized void refused() {
+        isInstalling = false;
     }
 
     /** The node has persisted the key by now, so the file can be deleted. */
