@@ -90,8 +90,9 @@ public record Indexes(List<Index> all, boolean wereAny) {
 
     /** Returns why the indexes are invalid, as text for the client; empty if they are valid. */
     public String objection(boolean isOfTable) {
-        if (all.size() > (isOfTable ? MAX_OF_TABLE : MAX_OF_BUCKET)) {
-            return "a bucket has at most " + MAX_OF_BUCKET + " indexes, not " + all.size();
+        int limit = isOfTable ? MAX_OF_TABLE : MAX_OF_BUCKET;
+        if (all.size() > limit) {
+            return (isOfTable ? "a table" : "a bucket") + " has at most " + limit + " indexes, not " + all.size();
         }
         return all.stream()
                 .map(index -> index.objection(isOfTable))
