@@ -15,9 +15,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Mints the dots that identify this node's writes. A dot is an actor and a counter, and must never be used twice. The
- * node has two actors: one for the keys that it owns, and one for the writes that it takes as a fallback and keeps as
- * hints.
+ * Mints the dots that identify this node's writes. A <em>dot</em> is an <em>actor</em> (a random id under which a node
+ * appears in version vectors) and a counter, and must never be used twice. A node that may have forgotten some of its
+ * writes takes a new actor, because its next dot would otherwise seem to supersede them. The node has two actors: one
+ * for the keys that it owns, and one for the writes that it takes as a fallback and keeps as hints.
  *
  * <p>An fsync for each dot would be too slow, so the file {@code identity} reserves counters in blocks. When half a
  * block is used, the next one is reserved in the background, so that no write waits for it.
@@ -40,8 +41,8 @@ final class ActorCounters implements DotSource {
         /** The highest counter that may be used. */
         volatile long reserved;
         /**
-         * Set when the next hint needs a new actor. It is never reset, so one loop can't cancel another loop's request;
-         * the next counter simply starts with it unset.
+         * Set when the next hint needs a new actor. It is never reset, so one thread can't cancel another's request;
+         * the new actor's {@code Counter} simply starts with it unset.
          */
         volatile boolean needsNewActor;
 
@@ -133,8 +134,8 @@ final class ActorCounters implements DotSource {
     private Counter renewed(Counter old) {
         Counter counter = new Counter(ActorLine.next(old.actor, random.nextLong()), old.last.get());
         counter.reserved = old.reserved;
-        // A thread that still holds the old counter may use it. As no later run continues with that actor, it needs no
-        // reservation any more.
+        // A thread that still holds the old counter may use it. As no later start continues with that actor, it needs
+        // no reservation any more.
         old.reserved = Long.MAX_VALUE;
         return counter;
     }
@@ -161,7 +162,7 @@ final class ActorCounters implements DotSource {
         h.reserved = hintReserved;
     }
 
-    /** Saves the last counters for the next run. No dot may be minted after that. */
+    /** Saves the last counters for the next start. No dot may be minted after that. */
     synchronized void close() throws IOException {
         isClosed = true;
         renewHintIfNeeded();

@@ -18,9 +18,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Carries out a checkpoint when the {@link Checkpointer} asks for one: brings the files up to date with the log, and
- * deletes the log's old segments. A key that was written a hundred times since the last checkpoint is written to its
- * file only once. The file {@code checkpoint} that records the result is called the {@linkplain CheckpointMark mark}.
+ * Carries out a checkpoint when the {@link Checkpointer} asks for one: writes the <em>memtables</em> (each partition's
+ * pending changes, in memory) to the partition files, and deletes the segments of the commit log that are then
+ * unnecessary. A key that was written a hundred times since the last checkpoint is written to its file only once. The
+ * file {@code checkpoint} that records the result is called the {@linkplain CheckpointMark mark}.
  *
  * <ol>
  * <li>The log begins a new segment.
@@ -102,8 +103,9 @@ final class Checkpoint {
      */
     boolean run(boolean all, boolean paced) {
         long nextSegment;
-        // Both wait for a complete checkpoint: rebuilt partitions, which the disk still lists as incomplete, and
-        // changes of hints that the log refused. Noted first, because this checkpoint may miss later ones.
+        // Two things become durable only by a complete checkpoint: partitions that were rebuilt from other owners after
+        // a loss, which the disk still lists as incomplete, and changes of hints that the log refused. Noted first,
+        // because this checkpoint may miss later ones.
         Map<Integer, Long> rebuilt = stores.incomplete().rebuilt();
         SortedMap<Integer, Integer> refusedHints = stores.hints().reappearing().beforeCheckpoint();
         // Creates the next segment's file here, so that the log's thread need not. The second call does so for the
@@ -115,7 +117,8 @@ final class Checkpoint {
                 flusher.begin();
                 nextSegment = log.roll();
             }
-            // After the roll: these are the promises in the segments that this checkpoint deletes.
+            // The node's promises to keep no hints below a fence. Read after the roll, to include all those in the
+            // segments that this checkpoint deletes.
             mark.notePromisedFences();
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();

@@ -11,11 +11,14 @@ import java.util.function.IntToLongFunction;
 import java.util.stream.IntStream;
 
 /**
- * Chooses the files that a checkpoint writes, and remembers which log segments the others still need.
+ * Chooses the files that a checkpoint writes, and remembers which segments of the commit log the others still need. A
+ * checkpoint moves pending changes from memory to the files, one for each partition and one for the hints. A segment
+ * can be deleted once every file has the changes in it.
  *
- * <p>Each flush costs an fsync, and the smaller its run, the more often that is merged. So a checkpoint writes only
- * the files with the most pending changes, a quarter of the total, and lets the others accumulate more. The size of the
- * log limits the delay: files that need its oldest segments are written too.
+ * <p>Writing a file costs an fsync and adds a sorted run to it, and small runs cause more merging later. So a
+ * checkpoint writes only the files with the most pending changes, until it has a quarter of all pending bytes, and lets
+ * the others accumulate more. The size of the log limits the delay: files that need its oldest segments are written
+ * too.
  */
 final class CheckpointChoice {
     /** A checkpoint writes at least 1/SHARE of all pending bytes. */
@@ -26,7 +29,7 @@ final class CheckpointChoice {
      */
     private final long[] firstNeeded;
 
-    /** @param marked the segments that the files need, as the last checkpoint's mark says */
+    /** @param marked the segments that the files need, as the last checkpoint saved them */
     CheckpointChoice(int files, NeededSegments marked) {
         this.firstNeeded = new long[files];
         Arrays.setAll(firstNeeded, marked::firstOf);
@@ -78,7 +81,10 @@ final class CheckpointChoice {
         return chosen;
     }
 
-    /** Returns the oldest of the newest log segments that together fit into {@code bytes}. */
+    /**
+     * Returns the number of the oldest segment to keep if the log may retain only its newest {@code bytes};
+     * {@link Long#MAX_VALUE} if not even the newest segment fits.
+     */
     static long firstOfNewest(List<LogRecovery.Segment> segments, long bytes) {
         long first = Long.MAX_VALUE;
         long left = bytes;

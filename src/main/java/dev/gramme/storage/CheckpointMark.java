@@ -14,18 +14,21 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The file {@code checkpoint}: which log segments are still needed, and which version of each partition's file is
- * valid. Each of these versions was fsynced before the mark was written. After a power failure a file may hold parts of
- * later versions. A start ignores these, and reads the changes from the log.
+ * The file {@code checkpoint}, called the <em>mark</em>, from which recovery starts. A checkpoint writes it after it
+ * has moved pending changes from memory to the data files. It says which segments (files) of the commit log are still
+ * needed, and which version of each partition's file is valid. Each of these versions was fsynced before the mark was
+ * written. After a power failure a file may hold parts of later versions. A start ignores these, and reads the changes
+ * from the log.
  *
  * <p>The mark also keeps <em>fences</em>, the numbers that order a partition's purges of tombstones. The
  * <em>purged</em> fence is that of the last purge. The <em>promised</em> fence is the one below which this node has
- * promised to keep no hint. The <em>restore</em> fence is the oldest fence of a backup that it still restores;
- * <em>internal</em> purges don't raise it, because they remove nothing that a client wrote.
+ * promised to keep no hint. Fences contain a time, and a backup from before the <em>restore</em> fence is refused,
+ * because it could bring deleted values back; <em>internal</em> purges don't raise it, because they remove nothing that
+ * a client wrote.
  *
  * @param needed the log segments that may have something that the files do not
  * @param extents by partition, the version of its file. The number of the hint file follows that of the last partition
- * @param namesAllFiles whether files that the mark doesn't name can be ignored. Older versions left out some valid
+ * @param namesAllFiles whether files that the mark doesn't name can be ignored. Older releases left out some valid
  *     files
  * @param purgedFences by partition, without those that are 0
  * @param promisedFences by partition, without those that are 0

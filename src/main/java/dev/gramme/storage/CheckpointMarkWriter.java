@@ -8,8 +8,8 @@ import java.io.UncheckedIOException;
 import java.util.SortedMap;
 
 /**
- * Writes the {@link CheckpointMark}: at the end of each checkpoint, and before any change to a file that the mark must
- * record first. Thread-safe.
+ * Writes the {@link CheckpointMark}: at the end of each checkpoint (which moves pending changes from memory to the data
+ * files), and before any change to a file that the mark must record first. Thread-safe.
  *
  * <p>The mark is the file that tells recovery the valid version of each file, the log segments to replay, and each
  * partition's <em>fences</em>, which order its purges of tombstones. This object's lock is held while the mark is
@@ -24,7 +24,7 @@ final class CheckpointMarkWriter {
     private volatile boolean hasWritten;
     /** The segments that the files need, as the mark on the disk says. */
     private NeededSegments needed;
-    /** The promised fences for the next mark. */
+    /** For the next mark: by partition, the fence below which this node has promised to keep no hint. */
     private SortedMap<Integer, Long> promisedFences;
 
     /** The same, without the promises for internal purges, which remove nothing that a client wrote. */
@@ -58,7 +58,8 @@ final class CheckpointMarkWriter {
      */
     synchronized void notePromisedFences() {
         promisedFences = stores.states().promisedFences().forced();
-        // Read second, so that no promise is mistaken for that of an internal purge.
+        // Read second: a promise that arrives in between must not be among the promised fences alone, where it would
+        // look like that of an internal purge.
         restoreFences = stores.states().restoreFences().forced();
     }
 

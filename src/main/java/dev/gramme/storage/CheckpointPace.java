@@ -8,9 +8,10 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Slows checkpoints and the compaction of hints down, so that clients' requests find the disk free. It pauses after
- * each file or part, until the {@link BackgroundBudget} allows more work. It does not pause while the memtables or the
- * log are too large, because writes would then have to wait.
+ * Slows two kinds of background work down, so that clients' requests find the disk free: checkpoints, which write
+ * pending changes from memory to the data files, and the compaction of the hint file. It pauses after each file or
+ * part, until the {@link BackgroundBudget}, which shrinks while clients are busy, allows more work. It does not pause
+ * while the pending changes or the commit log are too large, because writes would then have to wait.
  */
 final class CheckpointPace {
     /** The longest wait for the budget, however busy clients are. */
@@ -21,6 +22,7 @@ final class CheckpointPace {
     private static final int FILE_COST_BYTES = 32 << 10;
 
     private final StorageSettings settings;
+    /** The memory that holds the pending changes. */
     private final Cells unflushed;
     private final LogWriter log;
     private volatile boolean stopping;
@@ -63,7 +65,8 @@ final class CheckpointPace {
     /**
      * Pauses after a part of a compaction.
      *
-     * @return whether there is time to continue with it: checkpoints wait for its end
+     * @return false if the compaction must be given up: the node stops, or a checkpoint is urgent and can't run during
+     *     it
      */
     boolean restInCompaction(long bytes) {
         BackgroundBudget given = budget;

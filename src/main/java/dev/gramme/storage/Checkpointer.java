@@ -17,9 +17,10 @@ import org.jspecify.annotations.Nullable;
  * enough, it writes the files that changed most. All files are written when clients have become quiet, or after {@link
  * #MAX_AGE_MILLIS}. Between checkpoints the thread compacts the hints.
  *
- * <p>A checkpoint writes the memtables to their files, so that old segments of the commit log can be deleted. It ends
- * by writing the <em>mark</em>, the file {@code checkpoint}, which says what recovery still needs. Other threads run
- * checkpoints too, at shutdown and to install a transferred file; this object's lock lets only one run at a time.
+ * <p>A checkpoint writes the <em>memtables</em> (each partition's pending changes, in memory) to their files, so that
+ * old segments of the commit log can be deleted. It ends by writing the <em>mark</em>, the file {@code checkpoint},
+ * which says what recovery still needs. Other threads run checkpoints too, at shutdown and to install a transferred
+ * file; this object's lock lets only one run at a time.
  */
 public final class Checkpointer implements Runnable {
     private static final System.Logger LOG = System.getLogger(Checkpointer.class.getName());
@@ -31,7 +32,10 @@ public final class Checkpointer implements Runnable {
 
     private static final int POLL_MILLIS = 250;
 
-    /** The pause while the memtables are large. A rebuild could fill them within {@link #POLL_MILLIS}. */
+    /**
+     * The pause while the memtables are large. Fetching a partition from other nodes could fill them within
+     * {@link #POLL_MILLIS}.
+     */
     private static final int BUSY_POLL_MILLIS = 20;
     /** How long the thread sleeps while nothing waits for a checkpoint. {@link #wake} ends it. */
     static final int SLEEP_MILLIS = 5_000;
@@ -39,8 +43,9 @@ public final class Checkpointer implements Runnable {
     private static final int RETRY_MILLIS = 1_000;
 
     /**
-     * A delta takes little room in the log, but a replay must rebuild the whole state from it. A checkpoint is
-     * requested when these states add up to this size, which bounds the time of a replay.
+     * A large state may be logged as a <em>delta</em>, its difference from the previous one. That takes little room in
+     * the log, but a replay must rebuild the whole state from it. A checkpoint is requested when these states add up to
+     * this size, which bounds the time of a replay.
      */
     private static final long MAX_REBUILT_BYTES = 2L << 30;
 
@@ -80,7 +85,7 @@ public final class Checkpointer implements Runnable {
         stores.states().bulk().checkpointedBy(this::checkpointUnlessStopping);
     }
 
-    /** How many checkpoints have ended in this run. */
+    /** How many checkpoints have ended since the node started. */
     long checkpoints() {
         return checkpoints;
     }
@@ -224,8 +229,8 @@ public final class Checkpointer implements Runnable {
 
     /**
      * Whether something other than the size of the memtables needs a checkpoint: a dropped partition whose file must be
-     * removed, a rebuilt partition that the disk still lists as incomplete, a change of hints that the log refused, or
-     * pending changes on a full disk.
+     * removed, a partition that was rebuilt after a loss but that the disk still lists as incomplete, a change of hints
+     * that the log refused, or pending changes on a full disk.
      */
     private boolean isAwaited() {
         return stores.states().flusher().hasDrops()

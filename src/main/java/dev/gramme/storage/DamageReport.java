@@ -3,7 +3,11 @@ package dev.gramme.storage;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Logs damage that was found on the disk, and keeps it for the storage's status. */
+/**
+ * Logs damage that was found on the disk, and keeps it for the storage's status. The messages mention two consequences
+ * that the callers bring about: the node takes a new <em>actor</em> (its id in version vectors), because it may have
+ * forgotten its own writes, and a damaged file is kept in the <em>quarantine</em> directory.
+ */
 public final class DamageReport {
     private static final System.Logger LOG = System.getLogger(DamageReport.class.getName());
     /** So that a failing disk can't fill the memory with reports. */

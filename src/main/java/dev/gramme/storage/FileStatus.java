@@ -1,12 +1,15 @@
 package dev.gramme.storage;
 
 /**
- * The state of the partition files. Files count from their first use in this run.
+ * Metrics of the partition files. Each file consists of sorted <em>runs</em> (SSTables), which are merged in the
+ * background. A file is included once it has been opened, and counters begin at the node's start.
  *
- * @param reads from these files and the hints in this run, apart from those of the scrub
- * @param merges finished in this run, copies included
+ * @param reads from these files and the hint file, apart from those of the background check for damage
+ * @param readBytes the size of those reads
+ * @param runs in all files
+ * @param merges how many have finished, including the copies of whole files that free space
  * @param backlogBytes of the runs that are due for a merge
- * @param throttle the share of the time for which merges hold the log back, from 0 to 1
+ * @param throttle the share of the time for which the commit log pauses so that merges can catch up, from 0 to 1
  * @param oldFiles that still have the layout of an earlier release
  */
 public record FileStatus(

@@ -7,9 +7,10 @@ import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Reclaims the space of obsolete pages in the hint file, between checkpoints. A copy costs as much as several
- * checkpoints, so the threshold is higher while clients write, unless the disk is nearly full. The log's spare files
- * are also deleted when clients are quiet.
+ * Reclaims the space of delivered and replaced hints, by replacing the hint file with a copy of its live data. It runs
+ * between checkpoints (which write recent changes to the files), on their thread. A copy costs as much as several
+ * checkpoints, so the threshold is higher while clients write, unless the disk is nearly full. When clients are quiet,
+ * it also deletes the files that the commit log keeps for reuse.
  */
 final class HintCompaction {
     private static final System.Logger LOG = System.getLogger(HintCompaction.class.getName());
@@ -17,6 +18,7 @@ final class HintCompaction {
     private static final double TIMES_WHEN_QUIET_OR_SHORT = 1.25;
     private static final int RETRY_MILLIS = 60_000;
 
+    /** Only asked how much room the disk has. */
     private final PartitionCompaction partitions;
     private final HintFile hints;
     private final LogWriter log;

@@ -22,28 +22,33 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Applies the mutations that {@link LogRecovery} reads after a crash to the memtables, and skips those that a file
- * already has.
+ * Restores the memtables (the changes in memory that the files don't have yet) after a crash, from the mutations that
+ * {@link LogRecovery} reads from the commit log. The log consists of numbered <em>segments</em>, and the last
+ * checkpoint has noted the first one that each file needs. Mutations from earlier segments are skipped. Both
+ * {@code replay} methods return whether they applied anything.
  *
  * <p>For a large key of a strong bucket, the log may hold only a <em>delta</em>: the difference from the key's previous
- * state, its <em>base</em>. If the base is lost, the delta can't be applied, and this class reports the partition so
- * that it is rebuilt. But most deltas that don't apply are harmless. A checkpoint writes the newest states while the
- * log goes on, so a file may be ahead of the replay: it may have a later vote, or lack a key that was purged or dropped
- * afterwards.
+ * state, its <em>base</em>. If the key's state is not that base, the delta can't be applied. That is harmless if the
+ * stored state is already as new, because a checkpoint writes the newest states while the log goes on; if the log later
+ * has a whole state of the key, or drops the partition; or if the key was deleted and its tombstone purged. Otherwise a
+ * write is lost, and {@link #partitionsWithLostBases} reports the partition, so that it is rebuilt from the other
+ * owners.
  *
- * <p>The states of strong buckets carry two Paxos ballots, the promised and the accepted one, which show which of two
- * states is later. Both {@code replay} methods return whether they applied anything.
+ * <p>Strong keys are replicated by Paxos, whose proposals are numbered by <em>ballots</em> that contain a time. A
+ * state's {@link Register} holds the highest ballot that this node has promised and the one that it has accepted. They
+ * show which of two states is later.
  */
 final class LogReplay implements LogRecovery.Replay {
     private final StateStore states;
     private final MutationApplier applier;
     private final NeededSegments needed;
-    /** The number under which {@link #needed} lists the hint file. */
+    /** {@link #needed} numbers the files: 0 to Q - 1 for the partitions, and this number, Q, for the hints. */
     private final int hintFile;
 
-    /** By partition and key, the ballot of the latest delta that is neither applied nor superseded. */
+    /** By partition and key, the promised ballot of the latest delta that is neither applied nor superseded. */
     private final SortedMap<Integer, Map<Key, Ballot>> unapplied = new TreeMap<>();
 
+    /** By partition, the failure that kept a base from being read from its file. */
     private final Map<Integer, StoreBrokenException> unreadable = new HashMap<>();
 
     LogReplay(StateAndHintStores stores, NeededSegments needed) {
@@ -96,7 +101,10 @@ final class LogReplay implements LogRecovery.Replay {
                         && !delta.accepted().isAbove(held.accepted()));
     }
 
-    /** Tries twice, because a read that finds damage fails once. Returns an empty state if the file is unavailable. */
+    /**
+     * Reads the key's state. It tries twice, because a read that finds damage replaces the file and then fails. If the
+     * second try fails too, it notes that in {@link #unreadable} and returns an empty state.
+     */
     private VersionSet read(int partition, Key key) {
         try {
             return states.read(partition, key);
@@ -112,9 +120,11 @@ final class LogReplay implements LogRecovery.Replay {
     }
 
     /**
-     * Returns the partitions in which a key has stayed at an earlier state, once the whole log is replayed.
+     * Returns the partitions that have lost a write because its delta could not be applied. Call this after the whole
+     * log is replayed.
      *
-     * @throws StoreBrokenException if a base is in a file that is only unavailable, so that a later start loses nothing
+     * @throws StoreBrokenException if a base may be in a file that can't be read now but is not damaged. The start then
+     *     fails, because a later one may still replay the delta
      */
     List<Integer> partitionsWithLostBases() {
         List<Integer> lost = new ArrayList<>();
@@ -131,8 +141,9 @@ final class LogReplay implements LogRecovery.Replay {
 
     /**
      * Whether the key is absent because a purge of tombstones removed it after this ballot. The log may lack the purge,
-     * but the last checkpoint has saved its fence, which tells its time; 0 means that there was no purge. If damage
-     * removed the key instead, the partition is marked incomplete already.
+     * but the last checkpoint has saved its <em>fence</em>, a number that orders the partition's purges and contains a
+     * time before which all purged tombstones were written; 0 means that there was no purge. If damage removed the key
+     * instead, the partition is marked incomplete already.
      */
     private boolean isPurged(int partition, Key key, Ballot promised) {
         long fence = states.purgedFence(partition);

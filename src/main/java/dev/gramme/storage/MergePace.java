@@ -7,12 +7,14 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Balances the {@link Merger} against clients, in three stages. While merges keep up, they pause whenever clients need
- * the disk. When they fall behind, they stop pausing. When they fall further behind, the commit log pauses for a
- * growing share of the time, so that writers slow down gradually.
+ * Balances clients against the {@link Merger}, the thread that merges the sorted runs (SSTables) which writes add to
+ * each partition's file. Too many runs slow reads down. There are three stages. While merges keep up, they pause
+ * whenever clients need the disk. When they fall behind, they stop pausing. When they fall further behind, the commit
+ * log pauses for a growing share of the time, so that writers slow down gradually.
  *
- * <p>The backlog is measured as the number of overlapping runs that wait for a merge, in the worst file. The runs that
- * a transfer writes cover different tokens and don't overlap, so they do not slow clients down.
+ * <p>The backlog is measured as the number of overlapping runs that wait for a merge, in the worst file. The runs
+ * written while a partition arrives from another node cover different tokens and don't overlap, so they do not slow
+ * clients down.
  */
 final class MergePace {
     private static final int HURRY_RUNS = MergePolicy.TIER_RUNS * 3 / 2;
@@ -45,7 +47,10 @@ final class MergePace {
         return Math.floorMod(nowNanos, PERIOD_NANOS) < throttle() * PERIOD_NANOS;
     }
 
-    /** Pauses after a step of a merge, until the budget is open. */
+    /**
+     * Pauses after a step of a merge, until the budget for background work, which shrinks while clients are busy,
+     * allows more.
+     */
     void rest(long bytes) {
         BackgroundBudget given = budget;
         if (given == null || waitingRuns >= HURRY_RUNS) {

@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
 
 /**
  * The thread that maintains the partition files, one at a time: it merges runs, converts old files, and gives space
- * back. Checkpoints continue meanwhile, also to the same file.
+ * back. Checkpoints go on flushing recent writes from memory meanwhile, also to the same file.
  *
  * <p>Each flush adds a sorted <em>run</em> to a partition's file, and a merge combines several into one. Space is given
  * back by copying the live data to a new file. An <em>old</em> file has the B-tree of an earlier release.
@@ -77,7 +77,7 @@ final class Merger {
         pace.setBudget(budget);
     }
 
-    /** Whether the log must pause for a moment, because merges have fallen behind. */
+    /** Whether the commit log must pause for a moment, because merges have fallen behind. */
     boolean holdsLogBack() {
         return pace.throttle() > 0 && pace.holdsLogBack(System.nanoTime());
     }
@@ -149,7 +149,10 @@ final class Merger {
         }
     }
 
-    /** Excludes files that have just failed, that a drop will remove, or that a transfer is about to replace. */
+    /**
+     * Excludes files that have just failed, whose partition was dropped, or that a file received from another node is
+     * about to replace.
+     */
     private boolean isEligible(int partition) {
         return !postponed.get(partition)
                 && !stores.states().hidesFile(partition)
@@ -197,6 +200,10 @@ final class Merger {
         return true;
     }
 
+    /**
+     * Tells the pace how far merges are behind: the most overlapping runs that wait in one file, among the merges that
+     * fit into {@code room} bytes of disk space.
+     */
     private void measureBacklog(long room) {
         pace.setWaitingRuns(IntStream.range(0, stores.context().partitions())
                 .filter(this::isEligible)

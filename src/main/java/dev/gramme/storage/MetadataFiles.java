@@ -12,8 +12,9 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Small files that other parts of the node save here: the buckets' properties, and the topology. Their contents stay in
- * memory too, so that the scrub can restore a damaged file.
+ * Small files that other parts of the node save in the data directory: the buckets' properties, the access keys, and
+ * the ring. Their contents stay in memory too, so that the scrub (the background search for damage) can restore a
+ * damaged file.
  */
 final class MetadataFiles {
     private final DataDirectory directory;
@@ -25,7 +26,7 @@ final class MetadataFiles {
         this.damageReport = damageReport;
     }
 
-    /** By name, the contents of all files that were saved or loaded in this run. */
+    /** By name, the contents of all files that were saved or loaded since the node started. */
     SortedMap<String, byte[]> contents() {
         return contents;
     }

@@ -18,8 +18,14 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Applies mutations to the memtables and the hints, so that readers see them, before they are durable. Also replays the
- * log.
+ * Applies mutations in memory, to the partitions' states and the hints, so that readers see them before they are
+ * durable. The caller also appends them to the commit log, as one atomic <em>record</em>, and the log may refuse that,
+ * for example on a full disk. After a crash, the mutations in the log are applied here again.
+ *
+ * <p>A <em>drop</em> discards a whole partition, and a <em>quarantine</em> is a drop that keeps the data for an
+ * operator. A <em>purge</em> removes tombstones, and <em>fences</em> are the rising numbers that order a partition's
+ * purges. A <em>pending update</em> is an item that the node has yet to deliver, such as a change to a secondary index;
+ * it is stored among the hints.
  */
 final class MutationApplier {
     private final StateStore states;
@@ -99,7 +105,9 @@ final class MutationApplier {
         }
     }
 
-    /** Applies a mutation from the log, which is durable. Returns true. */
+    /**
+     * Applies a mutation from the log, which is durable. Always returns true, which tells recovery that it was applied.
+     */
     boolean replay(Mutation mutation) {
         apply(LogRecord.of(List.of(mutation)), outcome -> {}).persisted(PersistCallback.Outcome.DURABLE);
         return true;
@@ -110,8 +118,9 @@ final class MutationApplier {
      * checkpoint may save it only after the returned callback has learned that it is durable.
      */
     private PersistCallback promise(Mutation.PromiseFence promise, PersistCallback done) {
-        // An internal purge removes nothing that a client wrote, so it outdates no backup. Fences only rise, so 0
-        // changes nothing.
+        // Backups older than the restore fence are refused, because they could bring deleted values back. An internal
+        // purge removes nothing that a client wrote, so it leaves that fence alone: fences only rise, and 0 changes
+        // nothing.
         long restoreFence = promise.isInternal() ? 0 : promise.fence();
         states.restoreFences().promise(promise.partition(), restoreFence);
         states.promisedFences().promise(promise.partition(), promise.fence());

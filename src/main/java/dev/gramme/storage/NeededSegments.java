@@ -3,13 +3,14 @@ package dev.gramme.storage;
 import java.util.SortedMap;
 
 /**
- * The log segments that the files still need. A start replays for each file only what the file may lack. Replaying more
- * would overwrite newer states that the log had refused with older ones, and would need more memory than the node had
- * used before.
+ * Says where the replay of the commit log begins for each data file. The log consists of numbered <em>segments</em>,
+ * and a checkpoint brings only some files up to date with it, so each file has its own first segment that it may lack.
+ * Replaying earlier ones would need more memory than the node had used before. It could also overwrite a newer state,
+ * one that the log had refused but the file has, with an older one.
  *
  * @param first the oldest segment that any file needs
- * @param later by file, the first segment that it needs, if that comes after {@code first}. The number of the hint file
- *     follows that of the last partition
+ * @param later by file, the first segment that it needs, if that comes after {@code first}. Files are numbered by
+ *     partition, and the hint file has the number Q
  */
 public record NeededSegments(long first, SortedMap<Integer, Long> later) {
     /** The first segment that this file needs. */

@@ -28,6 +28,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Everything that a node keeps on its disk. {@link #store}, {@link #merkleTrees}, {@link #hints}, {@link #dots} and
  * {@link #incompletePartitions} are the ports through which the replication core reads it; {@link #persist} writes.
+ *
+ * <p>A write is applied in memory and appended to the <em>commit log</em>. From time to time a <em>checkpoint</em>
+ * writes the changes in memory to the data files, one for each partition and one for the hints, so that the log can be
+ * shortened. A partition that may have lost writes is <em>incomplete</em> until it is rebuilt from the other owners.
  */
 public final class NodeStorage implements AutoCloseable {
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
@@ -45,7 +49,7 @@ public final class NodeStorage implements AutoCloseable {
      * Opens or creates the directory, and replays its log.
      *
      * @throws DataDirectoryException if the directory is in use, belongs to another node or cluster, was made for
-     *     another Q or N, has a newer format, or can't be read
+     *     another Q, has a newer format, or can't be read
      */
     public static NodeStorage open(StorageSettings settings) {
         return open(settings, Disk.REAL);
@@ -83,8 +87,8 @@ public final class NodeStorage implements AutoCloseable {
      */
     public void persist(List<Mutation> mutations, PersistCallback done) {
         LogRecord record = LogRecord.of(mutations);
-        // A delta is logged in place of a large state. That is safe only if the key still has the state from which the
-        // delta was made, so this is checked before the record is applied.
+        // A large state may be logged as a delta, its difference from the previous one. That is safe only if the key
+        // still has the state from which the delta was made, so this is checked before the record is applied.
         if (record.hasDeltas()) {
             engine.checkpointer.deltasLogged(record.states().stream()
                     .mapToLong(state -> state.bytes().length)
@@ -131,10 +135,12 @@ public final class NodeStorage implements AutoCloseable {
         return engine.stores.hints();
     }
 
+    /** The updates that this node has yet to deliver, for example to secondary indexes. */
     public OutboxStore outboxStore() {
         return new StoredOutbox(engine.stores.hints());
     }
 
+    /** Hands out the ids (actor and counter) of this node's writes. */
     public DotSource dots() {
         return engine.actorCounters;
     }
@@ -143,6 +149,7 @@ public final class NodeStorage implements AutoCloseable {
         return engine.stores.incomplete();
     }
 
+    /** The background search for damage on the disk. */
     public Scrub scrub() {
         return engine.scrub;
     }
@@ -161,7 +168,7 @@ public final class NodeStorage implements AutoCloseable {
 
     /**
      * Estimates how many bytes of states this node holds as an owner, after compression. For a file that was not opened
-     * in this run, it takes the file's size, which may be twice as large. From any thread.
+     * since the start, it takes the file's size, which may be twice as large. From any thread.
      */
     public long storedBytes() {
         return engine.stores.states().bytes();

@@ -1,8 +1,8 @@
 package dev.gramme.storage;
 
 /**
- * Called once with the outcome of a {@link NodeStorage#persist}. It runs on the log's thread, so it must neither wait
- * nor do work of its own.
+ * Called once with the outcome of a {@link NodeStorage#persist}. It usually runs on the commit log's thread, so it must
+ * neither wait nor do work of its own.
  */
 @FunctionalInterface
 public interface PersistCallback {
@@ -10,7 +10,7 @@ public interface PersistCallback {
 
     /** Whether mutations are durable. Readers see them in any case. */
     enum Outcome {
-        /** They survive what {@link Durability} promises. */
+        /** They are in the log, and fsynced unless the configured {@link Durability} defers that. */
         DURABLE,
         /**
          * The disk or the queue is full. The mutations are not durable; they may become so when there is room again,

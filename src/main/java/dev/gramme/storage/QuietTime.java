@@ -4,11 +4,12 @@ import dev.gramme.storage.log.LogWriter;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Measures for how long the commit log has hardly grown. Checkpoints and merges use such quiet times for work that
- * would disturb clients. Ask it regularly, from one thread.
+ * Measures how long clients have been quiet, that is, for how long the commit log has hardly grown. The maintenance of
+ * the data files (checkpoints and merges) uses such times for work that would disturb clients. Ask it regularly, from
+ * one thread.
  */
 final class QuietTime {
-    /** Clients count as quiet while they write less than this. */
+    /** The quiet time starts again whenever the log has grown by more than this since it last started. */
     private static final int QUIET_BYTES = 256 << 10;
 
     private final LogWriter log;

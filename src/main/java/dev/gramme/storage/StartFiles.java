@@ -11,8 +11,13 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
- * The metadata files that a start needs before it can replay the log. A damaged one is replaced by one that assumes the
- * worst: all partitions are incomplete.
+ * The metadata files that a start needs before it can replay the commit log. If one is damaged, the node assumes the
+ * worst, and marks all partitions as incomplete.
+ *
+ * @param incomplete the partitions that may have lost writes, and must be rebuilt from their other owners
+ * @param logEnd the number of the log's last segment (file), which shows whether segments were lost
+ * @param checkpoint the <em>mark</em> of the last checkpoint: the valid version of each data file, and the log segments
+ *     to replay
  */
 record StartFiles(IncompletePartitionsFile incomplete, LogEndMark logEnd, CheckpointMark checkpoint) {
     /**
@@ -65,7 +70,10 @@ record StartFiles(IncompletePartitionsFile incomplete, LogEndMark logEnd, Checkp
         return mark.namesAllFiles() ? mark : mark.withFiles(files(directory, partitions));
     }
 
-    /** The files that are there, by their numbers in the mark. */
+    /**
+     * The numbers of the data files that exist: the partition's number, or Q for the hint file. They are needed if the
+     * mark is missing, damaged or from an older release, and so may not name all valid files.
+     */
     private static List<Integer> files(DataDirectory directory, int partitions) {
         return IntStream.rangeClosed(0, partitions)
                 .filter(number ->

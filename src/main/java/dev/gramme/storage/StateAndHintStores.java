@@ -11,8 +11,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * This node's two stores, one for states and one for hints, each with its files.
+ * This node's two stores, each with its files: one for the states of the keys that it owns, and one for the hints that
+ * it keeps for other nodes. Both hold recent changes in memory until a checkpoint writes them to the files.
  *
+ * @param incomplete the partitions that may have lost writes, and must be rebuilt from their other owners
  * @param memory holds the states and hints that the files do not hold yet
  */
 public record StateAndHintStores(
@@ -49,7 +51,7 @@ public record StateAndHintStores(
         return memory.usedBytes();
     }
 
-    /** Closes all files, without what was not committed. The log still has that. */
+    /** Closes all files, discarding uncommitted changes. The commit log still has those. */
     void close() {
         partitionFiles.close();
         hintFile.close();

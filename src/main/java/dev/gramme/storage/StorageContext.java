@@ -8,7 +8,16 @@ import dev.gramme.storage.record.WriteBuffers;
 import dev.gramme.storage.run.FilterCache;
 import java.nio.file.Path;
 
-/** The settings, the directory and the helpers that all files of one node share. */
+/**
+ * The settings, the directory and the helpers that all data files of one node share: one H2 MVStore for each partition,
+ * and one for the hints.
+ *
+ * @param disk the file operations, which tests replace by failing ones
+ * @param unavailableFiles lists the files that can't be used now, but are not known to be damaged
+ * @param buffers the shared write buffer, and the counts of bytes read and written
+ * @param marked the version of each file to which a start after a crash returns, and which must not be overwritten
+ * @param filters the cache of the partition files' Bloom filters
+ */
 public record StorageContext(
         StorageSettings settings,
         DataDirectory directory,
@@ -28,7 +37,7 @@ public record StorageContext(
                 new FilterCache(settings.memory().filterBytes()));
     }
 
-    /** Q. It is also the number of the hint file in the {@link CheckpointMark}. */
+    /** Q. Where files are numbered by partition, as in the {@link CheckpointMark}, the hint file has this number. */
     public int partitions() {
         return settings.partitions();
     }

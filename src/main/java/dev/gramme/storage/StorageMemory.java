@@ -4,12 +4,13 @@ package dev.gramme.storage;
  * How much of the heap a node's storage may use. The defaults are shares of the largest possible heap. So a node in a
  * small container slows down a bulk load, or refuses some of it, while a larger node uses its extra memory.
  *
- * @param stateCacheBytes of cached states, for all loops together
+ * @param stateCacheBytes of cached states, for all event loops together
  * @param openFileBytes of the Bloom filters and the page offsets of open partition files. The files have no cache for
  *     the pages themselves, but rely on the operating system's: a large cache in the heap lengthens the collector's
  *     pauses
- * @param unflushedBytes of states that the stores do not hold yet. If there are more, writes are refused. (The log's
- *     queue alone can't bound them, because states that the log refused stay in memory too)
+ * @param unflushedBytes of states that are only in memory and in the commit log, until a checkpoint writes them to the
+ *     files. If there are more, writes are refused. (The log's queue alone can't bound them, because states that the
+ *     log refused stay in memory too)
  * @param queuedBytes of mutations that wait for the log. If there are more, writes are refused at once
  */
 public record StorageMemory(long stateCacheBytes, long openFileBytes, long unflushedBytes, long queuedBytes) {
@@ -39,21 +40,24 @@ public record StorageMemory(long stateCacheBytes, long openFileBytes, long unflu
     }
 
     /**
-     * The size of a log segment. The log pauses when four segments' worth of states wait in memory, which is less than
-     * {@link #unflushedBytes}.
+     * The size of a segment (file) of the commit log. The log pauses when four segments' worth of states wait in
+     * memory, which is less than {@link #unflushedBytes}.
      */
     public static long segmentBytes(long heapBytes) {
         return Math.clamp(heapBytes / 32, MIN_SEGMENT_BYTES, MAX_SEGMENT_BYTES);
     }
 
-    /** The size of the cache for Bloom filters, which take 1.5 bytes for each key of each run. */
+    /**
+     * The size of the cache for Bloom filters, which take 1.5 bytes for each key in each sorted run (SSTable) of a
+     * file.
+     */
     public long filterBytes() {
         return openFileBytes * 3 / 4;
     }
 
     /**
-     * A file is reopened after a merge when so much was written to it, because MVStore keeps the offsets of written
-     * pages until the file is closed.
+     * A partition's file is reopened after a compaction once this much was written to it, because MVStore keeps the
+     * offsets of written pages until the file is closed.
      */
     public long maxBytesWrittenWhileOpen(int files) {
         return (openFileBytes - filterBytes()) / files * PAGE_BYTES_PER_OFFSET_BYTE;

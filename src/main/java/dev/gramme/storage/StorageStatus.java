@@ -3,24 +3,26 @@ package dev.gramme.storage;
 import java.util.List;
 
 /**
- * The state of a node's storage.
+ * The state of a node's storage, for metrics and health checks. Writes go to memory and to the commit log, and
+ * <em>checkpoints</em> move them to the data files. A <em>run</em> is the time from the node's start until it stops.
  *
  * @param writable whether new writes can become durable
  * @param full whether the disk is full, or nearly so. The storage becomes writable again when there is room
  * @param logFailure why the log accepts nothing more, so that the node must stop; empty while it works
  * @param keepsActors whether the last run shut down cleanly and this is its directory, so that this run keeps the last
- *     run's actors
- * @param logForces of the log in this run
- * @param logBytes in all segments
+ *     run's actors, the ids under which the node counts its writes in version vectors
+ * @param logForces fsyncs of the log in this run
+ * @param logBytes in all files of the log
  * @param writtenBytes to the log, the partition files and the hints in this run, in whole blocks
  * @param queuedMutations mutations that wait for the log
- * @param unflushedBytes of states and hints in memory that the stores do not hold yet
+ * @param unflushedBytes of states and hints in memory that the data files do not hold yet
  * @param openPartitionFiles partition files that are open
  * @param checkpoints in this run
  * @param replayedMutations mutations that the start replayed from the log
  * @param truncatedLogBytes of an unfinished write that the start cut off the log
  * @param unavailableFiles a sentence for each file that can't be used now though nothing says that it is damaged
- * @param damage a sentence for each damage that was found in this run. The quarantine keeps the files
+ * @param damage a sentence for each damage that was found in this run. The damaged files are kept in the quarantine
+ *     directory
  */
 public record StorageStatus(
         boolean writable,

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * birth time, which no program can set. {@link #open} compares them and deletes {@code closed}.
  *
  * <ul>
- * <li>All three match: the node continues with its actors.
+ * <li>The inode and the change time match: the node continues with its actors.
  * <li>There is no mark of a clean shutdown: the node was killed. It gets new actors.
  * <li>Only the change time differs: somebody changed the owner or the permissions of the files. The node gets new
  *     actors.

@@ -6,8 +6,13 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The identity of a data directory: the file {@code identity}, with one {@code name=value} on each line.
- * @param shutdownMark the {@link CleanShutdownMark} of the last clean shutdown; empty while the node runs
+ * The file {@code identity}, with one {@code name=value} on each line. It says to which cluster and node a data
+ * directory belongs and which format it has, and holds what a restart needs to continue numbering writes.
+ *
+ * @param partitions Q
+ * @param logSalt the secret by which the commit log tells its own writes from values that look like them
+ * @param shutdownMark identifies the file that the last clean shutdown left ({@link CleanShutdownMark}); empty while
+ *     the node runs, and so after a crash
  */
 public record DirectoryIdentity(
         String cluster, String node, int partitions, LogSalt logSalt, Actors actors, String shutdownMark) {
@@ -17,12 +22,12 @@ public record DirectoryIdentity(
      * releases.
      *
      * <p>Format 9 has log segments of format 6, whose frames bear a salt made of {@code log-secret}. Format 10 has
-     * states that say more than messages of format 6 can ({@link dev.gramme.protocol.codec.StateCodec}). Format 11 has
-     * an index in each partition's file, which finds keys by bucket and name. In format 12 a file may be a copy, whose
-     * versions count on from the original's, and {@code checkpoint} says which log segments each file needs. Format 13
-     * has states whose contexts name long ranges of versions, and {@code checkpoint} names the valid version of each
-     * file, and where it lies. Formats 14 and 15 may hold whatever messages of the same format carry. Format 15
-     * stores partitions as sorted runs.
+     * states that version 6 of the messages between nodes can't express ({@link dev.gramme.protocol.codec.StateCodec}).
+     * Format 11 has an index in each partition's file, which finds keys by bucket and name. In format 12 a file may be
+     * a copy, whose versions count on from the original's, and {@code checkpoint} says which log segments each file
+     * needs. Format 13 has states whose contexts name long ranges of versions, and {@code checkpoint} names the valid
+     * version of each file, and where it lies. Formats 14 and 15 may hold whatever messages of the same format carry.
+     * Format 15 stores partitions as sorted runs.
      */
     public static final int FORMAT = 15;
 
@@ -32,7 +37,8 @@ public record DirectoryIdentity(
     private static final int FORMAT_WITH_LOG_SECRET = 9;
 
     /**
-     * The node's two actors.
+     * The node's two <em>actors</em>, the random ids under which it counts its writes in version vectors. Counters are
+     * reserved in blocks, so that the file need not be written for each one.
      *
      * @param owner numbers the writes of keys that this node owns
      * @param ownerReserved that actor may have used counters up to this one

@@ -13,15 +13,14 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * The file {@code lacking}: the partitions of which this node may have lost acknowledged writes. In a new directory
- * that is all of them.
+ * Keeps the file {@code lacking}, which lists the <em>incomplete</em> partitions: those of which this node may have
+ * lost acknowledged writes. In a new directory that is all of them. A partition stays incomplete until it is
+ * <em>rebuilt</em> by comparing it with its other owners. Each loss gets a new number, so that a rebuild that began
+ * before a second loss can't mark the partition complete. These numbers are not saved.
  *
  * <p>A partition is in the file before a reader can notice that something is missing. When it is complete again, the
- * next checkpoint takes it out of the file; a crash before that makes it incomplete once more. Losses are numbered
- * again in each run.
- *
- * <p>Such a partition is <em>incomplete</em> until it is rebuilt from its other owners. Each loss gets a new number, so
- * that a rebuild that began before a second loss can't mark the partition complete.
+ * next checkpoint (which writes the data in memory to the disk) takes it out of the file; a crash before that makes it
+ * incomplete once more.
  */
 public final class IncompletePartitionsFile implements IncompletePartitions {
     private static final System.Logger LOG = System.getLogger(IncompletePartitionsFile.class.getName());
@@ -43,7 +42,8 @@ public final class IncompletePartitionsFile implements IncompletePartitions {
     private final BitSet certainlyListed = new BitSet();
 
     /**
-     * A rebuild counts only if it used a topology of this epoch or later, because earlier ones may name other owners.
+     * A rebuild counts only if it used this version (<em>epoch</em>) of the ring's topology or a later one, because
+     * earlier ones may name other owners.
      */
     private volatile long firstRebuildEpoch;
 
@@ -95,12 +95,12 @@ public final class IncompletePartitionsFile implements IncompletePartitions {
         return losses.get(partition);
     }
 
-    /** Whether the partition has been incomplete ever since this run began, or since all were marked at once. */
+    /** Whether the partition has been incomplete ever since the node started, or since all were marked at once. */
     public boolean isAwaited(int partition) {
         return awaited.contains(partition) && isIncomplete(partition);
     }
 
-    /** From any thread, before it takes data away from readers. */
+    /** Any thread may call this, and must do so before it takes data away from readers. */
     @Override
     public synchronized void markIncomplete(int partition) {
         BitSet incomplete = new BitSet();

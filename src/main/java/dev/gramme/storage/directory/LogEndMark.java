@@ -5,12 +5,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * The file {@code log-reach}: the number of the last log segment that was begun. Without it, a log that lost its last
- * segments would look like one that ended earlier.
+ * The file {@code log-reach}: the number of the last segment (file) of the commit log that was begun. Without it, a log
+ * that lost its last segments would look like one that ended earlier.
  *
  * <p>The file is written when the segment and its name are on the disk, and before anything in the segment is
- * acknowledged, so it never names a segment that was not there. It can't tell that the last segment was cut off just
- * behind a frame.
+ * acknowledged, so it never names a segment that was not there. It can't tell that the last segment was cut off exactly
+ * between two writes.
  */
 public final class LogEndMark {
     public static final String NAME = "log-reach";

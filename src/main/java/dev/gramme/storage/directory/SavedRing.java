@@ -10,15 +10,20 @@ import java.io.IOException;
 import java.util.HashSet;
 import java.util.Set;
 
-/** The file with this node's topology. Storage reads it itself, because recovery runs before the node has a ring. */
+/**
+ * Reads the file in which this node saves the ring, to tell whether a damaged partition can be fetched from another
+ * node. Storage reads it itself, because recovery runs before the rest of the node has started. The file has the
+ * <em>settled</em> ring and, during a change of the cluster, the <em>proposed</em> next one.
+ */
 public final class SavedRing {
     public static final String NAME = "topology";
 
     private SavedRing() {}
 
     /**
-     * Whether the partition has another owner than this node, in the settled or the proposed ring. In doubt it has.
-     * While N stays 1, the next owner does not count, because it can get the data only from this node.
+     * Whether the partition has another owner than this node, in the settled or the proposed ring. True if the file
+     * can't be read. If the proposed ring has N = 1, its owner does not count, because it can get the data only from
+     * this node.
      *
      * @param firstReplicas the N that counts if no ring was saved
      */

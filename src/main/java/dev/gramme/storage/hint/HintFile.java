@@ -24,8 +24,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file of hints, created with the first hint that a checkpoint writes. A damaged one is quarantined. That loses no
- * write: a hint is a second copy, and read repair and anti-entropy bring it to the owner too.
+ * The file of hints, the writes that this node keeps for owners that missed them. A <em>checkpoint</em> moves recent
+ * hints here from memory, and creates the file when it is first needed. A damaged file is <em>quarantined</em>: moved
+ * aside, and replaced by an empty one. That loses no write: a hint is a second copy, and read repair and anti-entropy
+ * bring it to the owner too.
  *
  * <p>The file is an MVStore, and each commit makes a new version of it, described by an <em>extent</em>. A checkpoint
  * saves the valid extent in its <em>mark</em>, and a start after a crash opens that version. Any thread may read; this
@@ -215,7 +217,7 @@ public final class HintFile {
                     + ", and should have at least " + expected);
         }
         if (!found.equals(expected)) {
-            // A copy has taken the file's place, or an older version has written it.
+            // A copy has taken the file's place, or an older release has written it.
             file.force();
             validExtent = found;
         }
@@ -308,7 +310,10 @@ public final class HintFile {
         return file != null && StoreCopy.isWorthwhile(file.bytes(), liveBytes, times);
     }
 
-    /** See {@link RecordFile#compact}. Returns false if the file is not open. */
+    /**
+     * Replaces the file by a copy without its obsolete pages. Returns false if the file is not open, was changed
+     * meanwhile, or {@code pace} gave up.
+     */
     public boolean compact(StoreCopy.Pace pace) throws IOException {
         RecordFile file = open;
         return file != null
@@ -329,7 +334,7 @@ public final class HintFile {
         return true;
     }
 
-    /** Closes the file, without what was not committed. */
+    /** Closes the file, discarding uncommitted changes. */
     public synchronized void close() {
         RecordFile file = open;
         if (file != null) {

@@ -36,8 +36,8 @@ import org.jspecify.annotations.Nullable;
  * none. A count may therefore be too high, but never too low. It is too high after hints were lost with a damaged file,
  * until the next search finds fewer.
  *
- * <p>The outbox of pending index updates ({@link StoredOutbox}) is stored here too, as hints for the owner
- * {@code NodeId.NOBODY}.
+ * <p>The <em>outbox</em> of updates that this node has yet to deliver, for example to secondary indexes
+ * ({@link StoredOutbox}), is stored here too, as hints for the owner {@code NodeId.NOBODY}.
  */
 public final class HintStore implements Hints {
     private static final Bytes LEAST_NAME = Bytes.EMPTY;
@@ -257,7 +257,8 @@ public final class HintStore implements Hints {
             startsOf(owner).set(partition, ids.getFirst());
         }
         if (ids.size() < limit) {
-            // These are all. A count that stayed too high would keep the partition from ever being purged.
+            // These are all. A count that stayed too high would block the purge of the partition's tombstones, which
+            // waits until no hints are left.
             countsOf(owner).set(partition, ids.size());
         }
         return ids;
@@ -344,7 +345,8 @@ public final class HintStore implements Hints {
         if (recent.isEmpty()) {
             return true;
         }
-        // Only entries up to this stamp leave memory afterwards. Later ones may have missed the write.
+        // Each put gets a higher stamp. Only entries up to this one leave memory afterwards. Later ones may have missed
+        // the write.
         long stamp = recent.stamp();
         file.write(recent.entries(PackedMap.WHOLE));
         for (PackedMap.Entry entry : recent.entries(/* maxBytes= */ 0)) {

@@ -8,7 +8,14 @@ import dev.gramme.protocol.outbox.OutboxStore;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The outbox on disk. Its updates lie among the hints, under an owner that no node can be. */
+/**
+ * Stores the <em>outbox</em>: the updates that this node has yet to deliver because of a write, such as a change to an
+ * entry of a secondary index. Like hints, they are states that wait for delivery, so they are stored as hints for
+ * {@code NodeId.NOBODY}, an owner that no node can be.
+ *
+ * <p>{@code entry} is the key that an update changes. {@code partition} is that of the value whose write caused the
+ * update, and not that of the entry.
+ */
 public final class StoredOutbox implements OutboxStore {
     private final HintStore hints;
 

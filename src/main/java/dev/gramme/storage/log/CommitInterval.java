@@ -1,9 +1,11 @@
 package dev.gramme.storage.log;
 
 /**
- * Spaces the log's fsyncs by the number of concurrent writers. A fast disk would otherwise fsync for every few changes,
- * which costs CPU time and a whole block each. The largest recent groups estimate that number. The estimate grows
- * gradually, so a short burst, such as hints for a restarted node, hardly delays the writes after it.
+ * Sets the minimum time between two fsyncs of the commit log, which grows with the number of concurrent writers. The
+ * writes that gather meanwhile share one fsync, as a <em>group</em>. A fast disk would otherwise fsync for every few
+ * changes, which costs CPU time and a whole disk block each. The size of the largest recent groups estimates the number
+ * of writers. The estimate grows gradually, so a short burst, such as hints for a restarted node, hardly delays the
+ * writes after it.
  */
 final class CommitInterval {
     private static final long NANOS_PER_WRITER = 125_000;
@@ -16,7 +18,7 @@ final class CommitInterval {
     private double writers;
     private long lastNanos;
 
-    /** Returns the minimum time from the start of a group of this many records to the start of the next. */
+    /** Returns the minimum time from the start of a group of this many writes to the start of the next. */
     long nanosAfter(int records, long nowNanos) {
         double remembered = writers * Math.exp(Math.min(0, lastNanos - nowNanos) / DECAY_NANOS);
         writers = Math.clamp(records, remembered, Math.clamp(remembered * MAX_GROWTH_PER_GROUP, 1, MAX_WRITERS));

@@ -2,7 +2,12 @@ package dev.gramme.storage.log;
 
 import java.nio.ByteBuffer;
 
-/** The frame that the log is about to write. Before it there is room for a segment's header. Grows with the frame. */
+/**
+ * Assembles the next <em>frame</em> of the commit log: a header and a group of mutations, which are written at once.
+ * Call {@link #begin}, {@link #add}, and then one of the {@code seal} methods. The buffer leaves room in front for the
+ * header of a <em>segment</em> (a file of the log), so that a new segment's first write includes it. It grows with the
+ * frame.
+ */
 final class FrameBuffer {
     private ByteBuffer buffer = ByteBuffer.allocateDirect(1 << 18);
 
@@ -29,6 +34,8 @@ final class FrameBuffer {
     /**
      * Completes the frame.
      *
+     * @param salt the segment's secret number, by which recovery recognizes its frames
+     * @param frame the frame's sequence number
      * @param forced the last frame of the segment that is known to be fsynced; 0 if none is
      * @return what to write
      */

@@ -9,7 +9,7 @@ import java.util.Locale;
 import java.util.zip.CRC32C;
 
 /**
- * The bytes of a log segment, big-endian.
+ * The layout of a <em>segment</em>, one of the numbered files of the commit log. Numbers are big-endian.
  *
  * <p>The header has 40 bytes: magic (8), format (4), segment number (8), the segment's
  * {@linkplain LogSalt#ofSegment salt} (8), number of the first frame (8), CRC32C of all that (4).

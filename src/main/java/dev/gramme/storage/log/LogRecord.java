@@ -8,7 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Mutations that become durable together.
+ * One atomic entry of the commit log: mutations that become durable together. A large state may come with a
+ * <em>delta</em>, its difference from the key's previous state (the <em>base</em>), which is then logged in its place.
  *
  * @param states one for each {@link Mutation.SetState}, in order; encoded once for the memtable, the cache and the log
  */

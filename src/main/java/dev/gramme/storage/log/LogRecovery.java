@@ -18,12 +18,14 @@ import java.util.stream.Stream;
 /**
  * Replays the log after a start, and tells an unfinished write from damage.
  *
- * <p>Each frame, and the {@linkplain LogFormat fsync mark} behind the last one, says how far the log was fsynced when
- * it was written. Frames that share an fsync can't vouch for each other, so everything behind a broken frame counts.
+ * <p>Each frame (one write of the commit log), and the {@linkplain LogFormat fsync mark} that is written behind the
+ * last one after an fsync, says how far the log was fsynced when it was written. Frames that share an fsync can't vouch
+ * for each other, so recovery searches everything behind a broken frame for proof that it was fsynced:
  *
  * <ul>
  * <li>The broken frame had been fsynced: the log is damaged. This is reported, and the rest is replayed. That is safe,
- *     because each mutation carries a whole state, or a delta that names its base by a digest.
+ *     because each mutation carries a whole state, or a <em>delta</em>: a difference that applies only to the state
+ *     whose digest it names.
  * <li>Nothing says so: it is an unfinished write, and is cut off with all that follows.
  * </ul>
  *
@@ -89,7 +91,7 @@ public final class LogRecovery {
     private long nextFrame;
     /** The segment that is being read. */
     private long segment;
-    /** Recognizes the frames of that segment, by their format and salt. */
+    /** Recognizes the frames of that segment, by their format and by the salt, a number unique to the segment. */
     private LogFormat.Frames frames = new LogFormat.Frames(LogFormat.FRAME_HEADER_BYTES, 0);
 
     /** Up to this offset, a later frame says that the segment was fsynced. */

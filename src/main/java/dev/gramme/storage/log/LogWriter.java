@@ -14,9 +14,11 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * Commits frames to the log, and knows whether the log can take more. {@link CommitLog} calls it for each group of
- * mutations, and {@link OpenSegment} does the writing. This class also lists the finished segments until a checkpoint
- * takes them. Only the log's thread uses it, except for the methods that say otherwise.
+ * Commits <em>frames</em> (groups of mutations that are written at once) to the commit log, and knows whether the log
+ * can take more. The log is a series of numbered files, the <em>segments</em>. {@link CommitLog} calls it for each
+ * group of mutations, and {@link OpenSegment} does the writing. This class also lists the finished segments until a
+ * checkpoint has written their changes to the data files and takes them. Only the log's thread uses it, except for the
+ * methods that say otherwise.
  *
  * <p>If there is no room for a frame, the writer cuts off what was written of it, and the log is <em>full</em> until a
  * probe finds room again. The same happens if the system refuses to create a new segment. After any other failure, and
@@ -79,7 +81,7 @@ public final class LogWriter {
         return broken;
     }
 
-    /** How often the log was fsynced in this run. From any thread. */
+    /** How often the log was fsynced since the node started. From any thread. */
     public long forces() {
         return forces;
     }
@@ -89,12 +91,15 @@ public final class LogWriter {
         return fsyncTimes;
     }
 
-    /** Bytes of all frames in this run. From any thread. */
+    /** Bytes of all frames since the node started. From any thread. */
     public long loggedBytes() {
         return open.loggedBytes();
     }
 
-    /** Bytes written to the disk in this run, in whole blocks, with the zeros. From any thread. */
+    /**
+     * Bytes written to the disk since the node started, in whole blocks, including the zeros that preallocate room.
+     * From any thread.
+     */
     public long writtenBytes() {
         return open.writtenBytes();
     }

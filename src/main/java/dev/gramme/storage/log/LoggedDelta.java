@@ -3,5 +3,9 @@ package dev.gramme.storage.log;
 import dev.gramme.model.ring.Key;
 import dev.gramme.protocol.message.StateDelta;
 
-/** A state that the log has only as a delta. Its base is earlier in the log, or in the partition's file. */
+/**
+ * A key's state that the commit log has only as a <em>delta</em>, the difference from the key's previous state. That
+ * saves space for large keys of strong buckets. A replay finds the previous state earlier in the log, or in the
+ * partition's file.
+ */
 public record LoggedDelta(int partition, Key key, StateDelta delta) {}

@@ -13,11 +13,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Recycles the files of old segments for new ones. An fsync is fast if the file doesn't have to grow. A new file has to
- * be filled with zeros for that, and so each byte is written twice. PostgreSQL recycles the segments of its log for the
- * same reason.
+ * Recycles the files of the commit log: a segment that a checkpoint has made unnecessary becomes a later one. An fsync
+ * is fast if the file doesn't have to grow. A new file has to be filled with zeros for that, and so each byte is
+ * written twice. PostgreSQL recycles the segments of its log for the same reason.
  *
- * <p>The old frames stay in the file. Recovery ignores them, because they bear the salt of another segment.
+ * <p>The old <em>frames</em> (the log's writes) stay in the file. Recovery ignores them, because each frame bears a
+ * number that is unique to its segment, the salt.
  *
  * <p>All methods may be called from any thread.
  */

@@ -5,7 +5,9 @@ import static dev.gramme.storage.memory.Cells.NONE;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cache of byte strings that lies in {@link Cells} of its own, and has no object for an entry. Not thread-safe.
+ * A cache of byte strings that has no Java object for an entry, so that the garbage collector has little to trace. Its
+ * memory comes from its own {@link Cells}, a pool of byte strings that are identified by ints. An entry is one such
+ * string: the next entry of its slot, the two lengths, the key and the value. Not thread-safe.
  *
  * <p>It is a hash table with chaining, whose size follows from the capacity, so it never stops to rehash. A hand moves
  * over the slots and evicts what it passes. That is a random choice, and a hit changes nothing.

@@ -10,11 +10,14 @@ import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A sorted map from byte strings to byte strings that lies in {@link Cells}, and has no object for an entry. Keys are
- * in unsigned order. Thread-safe. The cells are freed only by {@link #remove} and {@link #clear}.
+ * A sorted map from byte strings to byte strings that has no Java object for an entry, so that the garbage collector
+ * has little to trace. Its memory comes from {@link Cells}, a pool that hands out byte strings as <em>chains</em> of
+ * small cells, each chain identified by an int. Keys are in unsigned order. Thread-safe. The cells are freed only by
+ * {@link #remove} and {@link #clear}.
  *
- * <p>It is a treap (Seidel and Aragon, 1996). Each entry is one chain: the two children, the lengths, the stamp, the
- * key and the value. Its priority is a hash of the chain's number, so no choice of keys can unbalance the tree.
+ * <p>It is a treap (Seidel and Aragon, 1996). Each entry is one chain: the two children, the lengths, the
+ * <em>stamp</em> (the sequence number of its last put), the key and the value. Its priority is a hash of the chain's
+ * number, so no choice of keys can unbalance the tree.
  */
 public final class PackedMap {
     /** For a limit on the bytes of a value: no limit. */

@@ -17,8 +17,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Estimates how many keys and bytes of each bucket one partition holds. The file stores these sums, so only the
- * memtable has to be estimated: the scan counts its entries, and samples a few of each bucket to learn how many have a
- * value, how large they are, and how many replace a key of the file.
+ * memtable (the recent writes that the file lacks) has to be estimated: the scan counts its entries, and samples a few
+ * of each bucket to learn how many have a value, how large they are, and how many replace a key of the file.
+ *
+ * <p>One scan returns a page of the buckets whose names follow {@code after}. The constructor samples the memtable, and
+ * {@link #with} adds the file. A key whose visibility is {@code HIDDEN} has no value.
  */
 final class BucketSizeScan implements LayeredRead<BucketPage> {
     private static final int MAX_BUCKETS = 32;

@@ -27,7 +27,10 @@ public final class BulkFiles implements BulkStore {
     private final PartitionFiles files;
     private final Set<Integer> installing = ConcurrentHashMap.newKeySet();
 
-    /** By partition, its generation before the last checkpoint that {@link #clearLog} ran. */
+    /**
+     * By partition, its generation before the last checkpoint (a write of all pending changes to the files) that
+     * {@link #clearLog} ran.
+     */
     private int[] checkpointedGenerations;
 
     private volatile BooleanSupplier checkpoint = () -> false;
@@ -76,8 +79,9 @@ public final class BulkFiles implements BulkStore {
     }
 
     /**
-     * Makes sure that the log has no record from before this generation of the partition. The log will not have the
-     * copy, so a replayed drop would delete it, and a replayed state that was lost since would hide a newer one.
+     * Runs checkpoints until the commit log has nothing from before this generation of the partition. The received file
+     * bypasses the log, so after a crash the replay of an earlier drop would delete it, and the replay of a state that
+     * was lost since would hide a newer one in it.
      *
      * @return false if that is not possible now
      */
@@ -93,7 +97,7 @@ public final class BulkFiles implements BulkStore {
         return checkpointedGenerations[partition] == generation;
     }
 
-    /** Reports why a copy ends, and returns the exception for the loop. */
+    /** Logs why a transfer has failed, and returns the exception to throw. */
     static UnreadableException failure(int partition, Exception cause) {
         String what = "A bulk copy of partition " + partition + " was interrupted: " + cause;
         LOG.log(System.Logger.Level.INFO, "{0}. It is repeated, or the partition moves key by key", what);

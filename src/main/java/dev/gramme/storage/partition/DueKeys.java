@@ -17,9 +17,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds one page of keys whose {@linkplain Deadlines deadline} has passed, for {@link PurgeSearch} and {@link
- * ExpirySearch}. Call {@link #searchFile} first and {@link #searchMemtable} second, so that the memtable's newer
- * entries override those of the file. Either may end the page early, when it has found or read enough.
+ * Finds one page of a partition's keys whose {@linkplain Deadlines deadline} has passed: the time from which a key is
+ * deleted or expired. The partition's file has an index of these times; for the recent writes in the memtable they are
+ * computed from the states. It serves {@link PurgeSearch} and {@link ExpirySearch}. Call {@link #searchFile} first and
+ * {@link #searchMemtable} second, so that the memtable's newer entries override those of the file. Either may end the
+ * page early, when it has found or read enough.
  */
 final class DueKeys {
     /** The most bytes that one page examines in the file, and again in the memtable. */

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lists a page of the items of a DynamoDB table whose time-to-live attribute has passed by {@code wallMillis}. In the
- * file it reads only the {@link Deadlines}, not the items.
+ * partition's file it reads only an index of the items' times ({@link Deadlines}). Recent writes in the memtable
+ * override the file; that lists items without a sort key and those with one separately.
  */
 final class ExpirySearch implements LayeredRead<KeyPage> {
     private final RecentStates memtable;

@@ -23,12 +23,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one page of a listing, in the order of names. It merges three sorted sources: a copy of the memtable's names
- * ({@link RecentNames}), the file's key index, and the file's sorted records. If several have the same name, the
- * memtable wins. The page ends no later than the copy does, because the memtable may have changes beyond it.
+ * Reads one page of a listing, in the order of names. It merges three sorted sources: a copy of the names in the
+ * memtable, which has the partition's recent writes ({@link RecentNames}); the file's index of keys without a sort key;
+ * and the file's records. If several have the same name, the memtable wins. The page ends no later than the copy does,
+ * because the memtable may have changes beyond it.
  *
- * <p>A <em>record</em> here is a key with a sort key. A name is {@code UNCERTAIN} if its siblings are partly deleted or
- * may have expired, so that its state must be read to decide whether to list it.
+ * <p>A <em>record</em> here is a key with a sort key. A name's <em>visibility</em> is {@code VISIBLE} if it has a
+ * value, {@code HIDDEN} if it is deleted, and {@code UNCERTAIN} if its siblings are partly deleted or may have expired,
+ * so that its state must be read to decide whether to list it.
  */
 final class KeyPageScan implements LayeredRead<KeyPage> {
     /** A page ends when it has looked at this much. */
@@ -54,7 +56,9 @@ final class KeyPageScan implements LayeredRead<KeyPage> {
     /**
      * A name that the scan has come to.
      *
-     * @param visibility at all times
+     * @param visibility as stored, without regard to the current time
+     * @param digest of the state; only used for records
+     * @param state reads the state, which may cost a disk access
      */
     private record Found(FullName name, Visibility visibility, long digest, Supplier<@Nullable VersionSet> state) {}
 
@@ -150,7 +154,7 @@ final class KeyPageScan implements LayeredRead<KeyPage> {
         return first;
     }
 
-    /** Lists the name if readers may see it now. Returns what that has cost. */
+    /** Lists the name if readers may see it now. Returns the bytes that count towards {@link #PAGE_BYTES}. */
     private int add(Found found, List<KeyPage.ListedKey> listed) {
         boolean isRecord = found.name.isRecord();
         boolean isStateWanted = withStates && isRecord && found.visibility != Visibility.HIDDEN;

@@ -26,6 +26,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An <em>extent</em> identifies one committed version of a file. The one that <em>counts</em> is the last that was
  * fsynced, at which the file is opened.
+ *
+ * <p>A partition's events are handled by one <em>loop</em>, which caches its states and its Merkle tree. Two counters
+ * tell the loop what other threads have done to the file: {@link #losses} and {@link #revision}. A partition that has
+ * lost <em>records</em> (stored keys) is marked <em>incomplete</em>, so that it is rebuilt from the other owners.
  */
 public final class KnownFiles {
     private final StorageContext context;
@@ -47,7 +51,9 @@ public final class KnownFiles {
 
     private final AtomicReferenceArray<FileShape> shapes;
 
-    /** Whether a power failure could undo the creation of a file. At first true, for the files of the previous run. */
+    /**
+     * Whether a power failure could undo the creation of a file. At first true, for the files from before the restart.
+     */
     private final AtomicBoolean hasNewNames = new AtomicBoolean(true);
 
     /** @param extents by partition, how far its file went at the last checkpoint */
@@ -110,7 +116,7 @@ public final class KnownFiles {
         return 3 * bytes(partition) < 2 * mostBytes.get(partition);
     }
 
-    /** The shape that the file had when it was last open. */
+    /** The figures for planning compactions, as they were when the file was last open. */
     public FileShape shape(int partition) {
         return shapes.get(partition);
     }
@@ -136,7 +142,7 @@ public final class KnownFiles {
         extents.put(partition, extent);
     }
 
-    /** A commit to the file has failed. So if that is new, it has nothing that counts. */
+    /** A commit to the file has failed. If it was the first, the partition still has no valid file. */
     void notCommitted(int partition) {
         if (!has(partition)) {
             forget(partition);
@@ -153,9 +159,9 @@ public final class KnownFiles {
     }
 
     /**
-     * How often the partition's states have changed without its loop in this run, mostly because its file was
-     * quarantined, missing or truncated: see {@link #changedUnseen}. Caches and Merkle trees are dropped when their
-     * owners see a new count.
+     * How often the partition's states have changed without its loop since the node started, mostly because its file
+     * was quarantined, missing or truncated: see {@link #changedUnseen}. Caches and Merkle trees are dropped when the
+     * loop sees a new count.
      */
     int losses(int partition) {
         return losses.get(partition);
@@ -188,7 +194,7 @@ public final class KnownFiles {
 
     /**
      * A number that changes whenever the states in the partition's file do, and is odd meanwhile. Merges and copies
-     * keep it. The memtable forgets flushed states only after it has changed again.
+     * keep it. States that were written to the file leave the memtable only once this number is even again.
      */
     int revision(int partition) {
         return revisions.get(partition);

@@ -4,13 +4,15 @@ import dev.gramme.storage.run.Snapshot;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A read of one partition that has copied what it needs of the memtable, and merges that with the file.
+ * The second half of a read of one partition, whose data lies in two layers: recent writes in the memtable, and the
+ * rest in a file. An implementation typically copies what it needs of the memtable when it is created, and
+ * {@link #with} merges that with the file. {@link #with} may be called again if reading the file fails.
  *
  * @param <P> what is read
  */
 interface LayeredRead<P> {
     /**
-     * @param file null if the partition has none, or if readers don't see it
+     * @param file null if the partition has none, or if the partition was dropped and its file awaits removal
      * @throws dev.gramme.protocol.replica.StoreBrokenException if the file can't be read
      */
     P with(@Nullable Snapshot file);

@@ -4,11 +4,13 @@ import dev.gramme.storage.StorageSettings;
 import java.util.Arrays;
 
 /**
- * The {@link StateCache} of each data loop. A cache has no lock, so only a partition's own loop may ask for it.
+ * The {@link StateCache} of each event loop. The partitions are divided among the loops, each of which handles its
+ * events one at a time. A cache has no lock, so only a partition's own loop may ask for it.
  *
- * <p>Other threads can take states away from readers: they may find a file damaged, or undo a drop that the log
- * refused. They can't touch the cache, so they only count such events, and the loop compares the counts before each
- * use. Otherwise readers would see states that are not stored, and those would never be fetched from another owner.
+ * <p>Other threads can take states away from readers: they may find a file damaged, or undo the drop of a partition
+ * because the commit log refused it. They can't touch the cache, so they only count such events, and the loop compares
+ * the counts before each use. Otherwise readers would see states that are not stored, and those would never be fetched
+ * from another owner.
  */
 final class LoopCaches {
     private final KnownFiles known;

@@ -14,8 +14,10 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.BiPredicate;
 
 /**
- * Writes memtables to the partition files on behalf of a checkpoint, and deletes or quarantines the files of partitions
- * that were dropped.
+ * Writes memtables (each partition's recent changes, in memory) to the partition files, and removes the files of
+ * partitions that were dropped, by deleting them or moving them to the quarantine directory. It works for a
+ * <em>checkpoint</em>, which then saves the files' versions in its <em>mark</em>, so that old segments of the commit
+ * log can be deleted.
  *
  * <p>One rule of order matters here. A partition's <em>purged fence</em> records its last purge of tombstones, and
  * makes the node refuse older data. No file may forget a purged key before the {@link
@@ -69,8 +71,8 @@ public final class MemtableFlusher {
     }
 
     /**
-     * Whether the memtables can't be emptied before the log has answered: whether some drop is durable, or whether it
-     * has what {@link #repeat} writes.
+     * Whether emptying the memtables depends on the log, which must therefore not pause: a drop, or the output of
+     * {@link #repeat}, is waiting to become durable.
      */
     public boolean awaitsLog() {
         return isRepeating || Arrays.stream(memtables).anyMatch(PartitionMemtable::awaitsLog);
@@ -184,7 +186,8 @@ public final class MemtableFlusher {
         // Not before the file is fsynced: if a failure closes the file, what was not committed is lost from it.
         memtable.remove(layer, frozen.stamp());
         if (losses != files.known().losses(partition)) {
-            // The file may have lost flushed states, which the loop has taken from the memtable again since.
+            // The file was found damaged during the flush, and may lack states that readers have cached from the
+            // memtable since. Make them drop their caches again.
             files.known().changedUnseen(partition);
         }
         flushedFences.set(partition, purgedFence);

@@ -25,7 +25,7 @@ final class OpenPartitionFiles {
     private final long maxBytes;
     /** The partition whose file was closed last to make room. */
     private final AtomicInteger lastClosed = new AtomicInteger();
-    /** The partition that is being merged or copied, so that its file must stay open; -1 if none is. */
+    /** The partition whose file is being compacted (merged or copied), and must stay open; -1 if none is. */
     private volatile int merging = -1;
 
     /**
@@ -80,7 +80,7 @@ final class OpenPartitionFiles {
         onChange.run();
     }
 
-    /** Closes the partition's file if it is open, without what was not committed. */
+    /** Closes the partition's file if it is open, discarding uncommitted changes. */
     void close(int partition) {
         synchronized (locks[partition]) {
             RunFile file = files.getAndSet(partition, null);
@@ -90,7 +90,7 @@ final class OpenPartitionFiles {
         }
     }
 
-    /** Closes {@code file}, without what was not committed, if it is still the partition's. */
+    /** Closes {@code file} if it is still the partition's, discarding uncommitted changes. */
     void close(int partition, RunFile file) {
         synchronized (locks[partition]) {
             if (files.compareAndSet(partition, file, null)) {

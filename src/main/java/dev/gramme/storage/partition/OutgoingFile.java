@@ -10,15 +10,16 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sending side of a {@linkplain BulkFiles transfer by file}. The first read flushes the partition's memtable and
- * takes a snapshot of its file, which is then read piece by piece. Reads fail if the file is closed meanwhile.
+ * Sends a whole partition to a new owner as the pages of its file ({@link BulkFiles}). The first read writes the
+ * partition's recent changes from the memtable to the file, and takes a snapshot of that, which is then read piece by
+ * piece. Reads fail if the file is closed meanwhile.
  */
 final class OutgoingFile implements BulkStore.Outgoing {
     private final int partition;
     private final MemtableFlusher flusher;
     private final PartitionFiles files;
 
-    /** The loop, until it closes this, and each read in progress. */
+    /** The reference count: one for the creator until it calls {@link #close}, and one for each read in progress. */
     private final AtomicInteger users = new AtomicInteger(1);
 
     private volatile @Nullable Snapshot snapshot;
@@ -38,7 +39,8 @@ final class OutgoingFile implements BulkStore.Outgoing {
         try {
             return FileExport.read(snapshot(), position, maxBytes);
         } catch (RuntimeException failure) {
-            // If the file is damaged, the read that replaces this copy finds that again, and has it salvaged.
+            // If the file is damaged, the transfer falls back to reading key by key, which finds the damage again and
+            // has the file salvaged.
             throw BulkFiles.failure(partition, failure);
         } finally {
             close();
@@ -54,7 +56,10 @@ final class OutgoingFile implements BulkStore.Outgoing {
         return taken;
     }
 
-    /** Without the memtable, the file may have values whose tombstones were purged. */
+    /**
+     * Returns the file after the memtable was written to it. Before that, it may still have values that were deleted
+     * and whose tombstones were purged, which the receiver would bring back.
+     */
     private RunFile flushedFile() {
 
         RunFile file = flusher.flushEarly(partition) ? files.existing(partition) : null;

@@ -33,8 +33,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses and runs the compactions of partition files, on the merge thread. A <em>merge</em> combines sorted runs
- * within a file. A <em>copy</em> writes a new file to replace the old one, which gives space back to the file system,
- * converts an old format, or rebuilds the key index. Readers and flushes go on using the file meanwhile.
+ * (SSTables) within a file. A <em>copy</em> writes a new file to replace the old one, which gives space back to the
+ * file system, converts an old format, or rebuilds the key index, by which listings find names. Meanwhile readers go on
+ * using the file, and <em>flushes</em> add recent writes to it as new runs.
  *
  * <p>A copy catches up with those flushes, and is fsynced before it takes the old file's name. So a crash leaves one
  * file or the other, and both hold what the last checkpoint wrote. The log has everything since.
@@ -45,7 +46,10 @@ import org.jspecify.annotations.Nullable;
 public final class PartitionCompaction {
     /** A merge of all runs would double a file. From this size on, it writes a new file instead. */
     private static final int COPIED_MERGE_BYTES = 1 << 20;
-    /** A merge stays within the file if large values, which a new file would need too, take more than 1/8 of it. */
+    /**
+     * A merge stays within the file if large values take more than 1/8 of it. They lie outside the runs, so only a new
+     * file would have to copy them.
+     */
     private static final int COPIED_VALUES_SHARE = 8;
     /** How many times a copy catches up while flushes go on. It then catches up once more while they wait. */
     private static final int CATCH_UPS = 2;
@@ -126,7 +130,10 @@ public final class PartitionCompaction {
                 .boxed();
     }
 
-    /** Scans that pass many removal markers can make a merge due, without the commit that would update the shape. */
+    /**
+     * Scans that skip many removal markers (entries that hide removed keys) can make a merge due, without the commit
+     * that would update the shape.
+     */
     private void refreshShapes() {
         for (int partition = 0; partition < open.partitions(); partition++) {
             RunFile file = open.get(partition);
@@ -180,7 +187,9 @@ public final class PartitionCompaction {
                 > room(/* isFull= */ false);
     }
 
-    /** A partition with a file that was not opened in this run, so that nobody knows its shape; -1 if none. */
+    /**
+     * A partition with a file that was not opened since the node started, so that nobody knows its shape; -1 if none.
+     */
     public int firstUnknown(IntPredicate isEligible) {
         return partitions(isEligible)
                 .filter(partition -> known.fileBytes(partition) == 0 && known.has(partition))

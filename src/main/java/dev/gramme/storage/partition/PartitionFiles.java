@@ -20,8 +20,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way to the files of all partitions. {@link #query} opens a file when it is first needed, at the version that the
- * last checkpoint recorded, and has it replaced if it proves damaged.
+ * Gives access to the files of all partitions, each an H2 MVStore with that partition's keys. {@link #query} opens a
+ * file when it is first needed, at the version that the last checkpoint recorded, and has it replaced if it proves
+ * damaged.
  *
  * <p>The other work on the files is divided among its parts: {@link PartitionWriter} commits changes, {@link
  * PartitionCompaction} merges and copies, {@link PartitionQuarantine} deals with damage, and {@link KnownFiles} answers
@@ -29,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An <em>extent</em> identifies one committed version of a file. A file is <em>damaged</em> if it fails in the same
  * way after it was reopened. After other repeated failures, such as a lack of file descriptors, it is only
- * <em>unavailable</em>, and is kept.
+ * <em>unavailable</em>, and is kept. A damaged file is moved aside (<em>quarantined</em>), and its partition is marked
+ * <em>incomplete</em>, so that it is rebuilt from the other owners.
  */
 public final class PartitionFiles {
     /** How many times a query starts again because another thread has closed its file. */
@@ -104,7 +106,7 @@ public final class PartitionFiles {
         onChange.run();
     }
 
-    /** Whether the file certainly has no state for this one of the {@code RecordKeys}. It never waits. */
+    /** Whether the file certainly has no state for this key, encoded by {@code RecordKeys}. It never waits. */
     boolean isSurelyAbsent(int partition, byte[] record) {
         RunFile file = open.get(partition);
         return file != null && file.isSurelyAbsent(record);
@@ -154,7 +156,7 @@ public final class PartitionFiles {
     /**
      * Opens the files now, so that no request has to. Those that are left at {@code endNanos} are opened later.
      *
-     * @param isHidden whether a drop hides a partition's file, which may be gone already
+     * @param isHidden whether a partition was dropped, so that its file may be gone already
      */
     public void openAll(IntPredicate isHidden, long endNanos) {
         int count = Math.min(open.partitions(), open.maxOpen());
@@ -173,8 +175,8 @@ public final class PartitionFiles {
     @Nullable
     RunFile existing(int partition) {
         RunFile file = open.get(partition);
-        // Without the lock: a checkpoint holds it while it writes the first file, and the memtable still has all of
-        // that.
+        // Without the lock: a checkpoint holds it while it writes the first file, and readers still find those states
+        // in memory.
         if (file != null || !known.has(partition)) {
             return file;
         }

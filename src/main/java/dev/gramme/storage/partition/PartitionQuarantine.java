@@ -14,8 +14,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Moves partition files to the quarantine, and replaces a damaged one with a copy of its intact records. Before readers
- * can notice, the partition of a damaged file is marked incomplete.
+ * Handles partition files that are damaged or outdated. They are not deleted, but moved to the <em>quarantine</em>, a
+ * directory where an operator can inspect them. A damaged file is replaced by a copy of its intact records (keys with
+ * their states). Before readers can notice the loss, the partition is marked <em>incomplete</em>, so that it is rebuilt
+ * from the other owners.
  */
 public final class PartitionQuarantine {
     private static final System.Logger LOG = System.getLogger(PartitionQuarantine.class.getName());
@@ -74,7 +76,7 @@ public final class PartitionQuarantine {
         context.unavailableFiles().forget(context.partitionFile(partition));
     }
 
-    /** @param validExtent how far the file went; null if that is not known */
+    /** @param validExtent the file's last valid version; null if that is not known */
     private void replaceClosed(int partition, RecordFile.@Nullable Extent validExtent, StoreBrokenException broken) {
         Path path = context.partitionFile(partition);
         Path copy = StoreCopy.of(path.resolveSibling(path.getFileName() + ".whole"));
@@ -107,7 +109,8 @@ public final class PartitionQuarantine {
     }
 
     /**
-     * Moves an intact file to the quarantine, because the node no longer trusts what it says.
+     * Moves an intact file to the quarantine, because its data is outdated: it could bring back values whose tombstones
+     * were purged.
      *
      * @throws UncheckedIOException if it can't be moved
      */

@@ -14,7 +14,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one page of a partition in the order of keys, from its memtable and its file.
+ * Reads one page of a partition in token order, from its memtable (the recent writes, in memory) and its file. For a
+ * key that is in both, the memtable counts.
  *
  * <p>The scan first copies at most a page from the memtable. Then it walks over these entries and the file side by
  * side, so a page costs what it holds, however large the partition is.

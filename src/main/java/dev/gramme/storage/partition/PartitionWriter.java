@@ -47,9 +47,10 @@ public final class PartitionWriter {
     }
 
     /**
-     * Writes a run to the partition's file, and fsyncs it.
+     * Writes the changes as a new sorted run (an SSTable) to the partition's file, and fsyncs it.
      *
-     * @param changes receives the file's {@linkplain KnownFiles#revision revision}
+     * @param changes receives the file's {@linkplain KnownFiles#revision revision}, a counter of the changes to its
+     *     states
      * @throws RuntimeException from MVStore, if that fails. Then none of the changes counts as stored, and the next
      *     call opens the file again
      */
@@ -100,8 +101,8 @@ public final class PartitionWriter {
     }
 
     /**
-     * Replaces the partition's file by one with states that the log does not have. The caller holds the partition's
-     * lock, so readers see these states only when the checkpoint's mark names the new file.
+     * Replaces the partition's file by one received from another node, whose states the log does not have. The caller
+     * holds the partition's lock, so readers see these states only when the checkpoint's mark names the new file.
      */
     void install(int partition, Path file, RecordFile.Extent extent) throws IOException {
         replace(partition, file, extent);

@@ -17,8 +17,10 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds a page of candidates for a tombstone purge: the keys that were deleted, or had expired, by {@code wallMillis}.
- * The file's {@link Deadlines} name them, so no other state is read from the disk.
+ * Finds a page of one partition's candidates for a tombstone purge: the keys that were deleted, or had expired, by
+ * {@code wallMillis}. The partition's file has an index of these times ({@link Deadlines}), so no other state is read
+ * from the disk. Recent writes in the memtable override the file. The page begins behind {@code after} in token order,
+ * holds about {@code maxBytes}, and names the key after which the next one begins.
  */
 final class PurgeSearch implements LayeredRead<ReplicaStore.Candidates> {
     private final RecentStates memtable;
@@ -61,6 +63,7 @@ final class PurgeSearch implements LayeredRead<ReplicaStore.Candidates> {
         return new ReplicaStore.Candidates(entries, last == null ? null : RecordKeys.key(last));
     }
 
+    /** Returns the whole entry, or null if its header shows that all siblings are values that never expire. */
     private @Nullable MemtableEntry unlessVisible(PackedMap.Entry header) {
         return new MemtableEntry(header.value()).visibility() == Visibility.VISIBLE
                 ? null

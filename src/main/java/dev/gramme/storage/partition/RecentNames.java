@@ -15,6 +15,10 @@ import org.jspecify.annotations.Nullable;
  * The memtable's share of one page of a listing: a copy of its first entries in the wanted range of names. {@link
  * KeyPageScan} takes this copy before it reads the file, so a checkpoint that moves entries from the memtable to the
  * file meanwhile can't hide them.
+ *
+ * <p>The <em>memtable</em> holds a partition's writes that its file does not have yet. It lists <em>records</em> (keys
+ * with a sort key) apart from other keys, and the copy merges both. An entry's header has its <em>visibility</em>:
+ * {@code HIDDEN} if the key has no value, and {@code UNCERTAIN} if only the whole state can tell.
  */
 final class RecentNames {
     /** About as many as a page can look at. */
@@ -23,6 +27,7 @@ final class RecentNames {
     private final TreeMap<FullName, MemtableEntry> entries;
     private final RecentStates memtable;
     private final KeyRange range;
+    /** The first name that a limit kept out of the copy; null if the copy covers the whole range. */
     private @Nullable FullName end;
 
     /** @param withStates whether the states of records are needed */
@@ -58,7 +63,7 @@ final class RecentNames {
             if (entry != null && !withStates && entry.visibility() == Visibility.UNCERTAIN) {
                 entry = memtable.get(record, PackedMap.WHOLE);
             }
-            // Otherwise a checkpoint has just moved it to the file.
+            // A null entry has just been moved to the file, where the scan will find it.
             if (entry != null) {
                 entries.put(name, entry);
                 copied++;

@@ -18,18 +18,20 @@ import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The contents of one layer of a {@link PartitionMemtable}: states and removals, sorted both by token and by name, as
- * in a partition's file. The memtable's lock guards changes; any thread may read.
+ * A partition's recent writes in memory, until a <em>flush</em> writes them to its file: states and removals, sorted
+ * both by token and by name. It is one layer of a {@link PartitionMemtable}, which begins a new layer when the
+ * partition is dropped. The memtable's lock guards changes; any thread may read.
  *
  * <p>A flush must know the state that each change replaces, to update the Merkle leaves and the sizes of buckets. To
  * save it that read, the entry by name notes which state the file had when the key entered the layer. The note is valid
- * as long as the file stays at the same {@linkplain KnownFiles#revision revision}.
+ * as long as the file stays at the same {@linkplain KnownFiles#revision revision}, a counter of the changes to its
+ * states.
  *
  * <p>A parameter {@code record} is a key encoded by {@link RecordKeys}. A <em>stamp</em> is the sequence number that
  * {@link #byToken} gives to each put.
  */
 final class RecentStates {
-    /** The revision, and the digest, visibility and size of the replaced state. */
+    /** A note has the revision (4 bytes), and the digest (8), visibility (1) and size (2) of the replaced state. */
     private static final int NOTE_BYTES = 15;
     /** Marks a note as unknown. It never matches, because a revision is odd only while the file is changing. */
     private static final int NO_REVISION = 1;
@@ -65,7 +67,7 @@ final class RecentStates {
         return recordsByName;
     }
 
-    /** Returns the one of the {@link RecordKeys} to which a name belongs. */
+    /** Extracts the encoded key from a value of the maps by name, which consists of the note and that key. */
     static byte[] recordIn(byte[] valueOfName) {
         return Arrays.copyOfRange(valueOfName, NOTE_BYTES, valueOfName.length);
     }

@@ -15,14 +15,18 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies the intact records of a damaged file to a new one. The other owners may have damage in the same partition, or
- * there may be none, so one damaged page must not cost all the others. Each record has a checksum and a digest, so
- * nothing wrong is copied. The partition stays incomplete, and is compared with the other owners as after any loss.
+ * Copies the intact records (keys with their states) of a partition's damaged file to a new one. The other owners may
+ * have damage in the same partition, or there may be none, so one damaged page must not cost all the others. Each
+ * record has a checksum and a digest, so nothing wrong is copied. The partition still counts as incomplete, and fetches
+ * the rest from the other owners as after any loss.
  */
 final class RecordSalvage {
     private static final System.Logger LOG = System.getLogger(RecordSalvage.class.getName());
 
-    /** The partition's loop may wait meanwhile, and one that is stuck for 30 s fails the liveness probe. */
+    /**
+     * The event loop that serves the partition may wait meanwhile, and a loop that is stuck for 30 s fails the liveness
+     * probe.
+     */
     static final long MAX_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final StorageContext context;
@@ -38,7 +42,7 @@ final class RecordSalvage {
      * Makes a new file at {@code copy} from the damaged one.
      *
      * @param bytes that the copy will take, estimated
-     * @param validExtent how far the damaged file went
+     * @param validExtent the last valid version of the damaged file
      * @return the new file's version; null if nothing could be salvaged
      * @throws StoreBrokenException if there is no room for the copy
      */
@@ -51,7 +55,7 @@ final class RecordSalvage {
                         "it is at an older state, which may have values that were deleted since");
             }
 
-            // As for a compaction on a full disk: the log needs the rest.
+            // The copy may use half of the space that is normally left free, as a compaction on a full disk may.
             if (context.disk().usableBytes(damaged) - context.settings().minFreeBytes() / 2 < bytes) {
                 throw new IOException("no space left for a copy of " + bytes + " bytes");
             }

@@ -17,8 +17,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
 
 /**
- * Appends the pending changes of a partition to the log again. While its file is unavailable, the log would otherwise
- * keep all segments since the first of them, until the disk is full.
+ * Appends the pending changes of a partition (its <em>memtable</em>) to the commit log again. A segment of the log can
+ * be deleted only when the files have all its changes. So while the partition's file is unavailable, the log would
+ * otherwise keep growing until the disk is full.
+ *
+ * <p>A <em>record</em> here is a list of mutations that the log writes atomically. Each ends with a <em>purge</em>, the
+ * mutation that removes keys permanently, which carries the number of the partition's last purge, its <em>purged
+ * fence</em>.
  *
  * <p>A replay must end with the newest state of each key. So the memtable is locked while a record is made and queued:
  * the record has the newest states, and each later change follows it in the log. If the node crashes before the old
@@ -34,8 +39,8 @@ final class RepeatedChanges {
      * Writes the changes, and waits until the log has fsynced them.
      *
      * @param log queues a record, and returns whether it has room
-     * @return whether the log has all changes again. Always false if a drop hides the file, because the drop may be
-     *     undone
+     * @return whether the log has all changes again. Always false if the partition was dropped and its file is not
+     *     removed yet, because the drop may be undone
      */
     static boolean write(int partition, PartitionMemtable memtable, BiPredicate<List<Mutation>, PersistCallback> log) {
         Layer layer = memtable.top();
@@ -68,7 +73,8 @@ final class RepeatedChanges {
                 VersionSet state = entry.state();
                 record.add(new Mutation.SetState(partition, key, state));
                 if (entry.isRemoval()) {
-                    // Nobody knows which state the file has, and a purge removes only the state that it names.
+                    // A purge removes a key only if its state has the given digest, and the file's state is unknown. So
+                    // a removal is logged as an empty state, and then the purge of that state.
                     removed.add(new KeyDigest(key, StateDigest.of(state)));
                 }
                 bytes += next.length + entry.bytes().length;

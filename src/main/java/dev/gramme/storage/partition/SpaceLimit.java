@@ -3,13 +3,14 @@ package dev.gramme.storage.partition;
 import dev.gramme.storage.record.StoreCopy;
 
 /**
- * Says when a file is copied to give space back.
+ * The threshold from which a partition's file is replaced by a copy of its live data, to free the space of overwritten
+ * and deleted data. Both conditions must hold.
  *
- * @param times it must be so many times as large as its live data
- * @param minFreedBytes and the copy must free so much
+ * @param times the file must be more than this many times as large as its live data
+ * @param minFreedBytes the least that the copy must free
  */
 public record SpaceLimit(double times, long minFreedBytes) {
-    /** For a disk that is nearly full, and after deletes, whose space no overwrites will use again. */
+    /** For a disk that is nearly full, and after deletes, whose space later writes are unlikely to reuse. */
     public static final SpaceLimit TIGHT = new SpaceLimit(1.25, 0);
 
     boolean isExceeded(long fileBytes, long neededBytes) {

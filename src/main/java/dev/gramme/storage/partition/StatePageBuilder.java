@@ -14,8 +14,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A page of keys with their states. It holds about {@code maxBytes}, and at least one key if there is any; each key
- * counts as {@code minEntryBytes} or more.
+ * Collects one page of a scan over a partition: keys with their decoded states. The scan passes each key either from
+ * the memtable, where it may be marked as removed, or from the partition's file. A page holds about {@code maxBytes},
+ * and at least one key if there is any; each key counts as {@code minEntryBytes} or more.
  */
 final class StatePageBuilder implements PartitionScan.PageBuilder<Page> {
     private final List<Entry> entries = new ArrayList<>();

@@ -15,11 +15,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The write side of the {@link StateStore}: sets and purges keys, and drops whole partitions. Each change goes to the
- * memtable, the Merkle tree and the cache together, so readers see it at once. Nothing here makes a change durable; the
- * caller also appends it to the commit log.
+ * memtable (the changes that the partition's file lacks), the Merkle tree and the cache together, so readers see it at
+ * once. Nothing here makes a change durable; the caller also appends it to the commit log.
  *
- * <p>The changes of one partition must come one after the other, from its loop or from the replay of the log. Only
- * {@link #resolve} is also called by the log's thread.
+ * <p>The changes of one partition must come one after the other, from the event loop that serves it or from the replay
+ * of the log. Only {@link #resolve} is also called by the log's thread.
  *
  * <p>A <em>purge</em> removes tombstones permanently. It raises the partition's <em>purged fence</em>, the number by
  * which the node refuses older data that could bring the keys back.
@@ -57,7 +57,8 @@ public final class StateUpdater {
      * Replaces the key's state. Readers see it when this returns.
      *
      * @param entry the encoded form of that state
-     * @param drop an earlier quarantine in the same log record, if there is one. If that is undone, so is this change
+     * @param drop an earlier {@link #quarantine} in the same atomic write to the log, if there is one. If that is
+     *     undone, so is this change
      */
     public void set(Mutation.SetState set, MemtableEntry entry, @Nullable Drop drop) {
         int partition = set.partition();
@@ -87,7 +88,8 @@ public final class StateUpdater {
      * read stays.
      */
     public void purge(int partition, long purgedFence, List<KeyDigest> keys) {
-        // The fence first: a file may forget a key only after the checkpoint's mark has the fence.
+        // The fence first: a checkpoint that sees the removals must see the fence too, and save it before the file
+        // forgets the keys.
         memtables[partition].raisePurgedFence(purgedFence);
         for (KeyDigest purged : keys) {
             if (isUnchanged(partition, purged)) {
@@ -118,8 +120,8 @@ public final class StateUpdater {
     }
 
     /**
-     * Hides everything in the partition from readers, to be quarantined, and raises its purged fence to
-     * {@code purgedFence}. {@link #resolve} must follow.
+     * Hides everything in the partition from readers, to be moved aside for an operator to inspect, and raises its
+     * purged fence to {@code purgedFence}. {@link #resolve} must follow.
      */
     public Drop quarantine(int partition, long purgedFence) {
         return dropped(partition, memtables[partition].quarantine(purgedFence));

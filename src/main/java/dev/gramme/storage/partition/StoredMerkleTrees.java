@@ -19,14 +19,16 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Merkle trees over what readers see: the leaves in each partition's file, changed by what is in its memtable.
+ * The Merkle trees for anti-entropy, one for each partition. A tree covers what readers see: it starts from the leaves
+ * stored in the partition's file, and applies the recent writes in the <em>memtable</em>. A leaf is the sum of one hash
+ * for each key, made from its token and its state's digest, so a write just subtracts one hash and adds another.
  *
  * <p>A tree is loaded when it is first needed. From then on it follows each write, by the digests before and after.
- * Checkpoints change nothing that readers see, and so no tree. A tree is thrown away when the partition's file loses
- * records, when a drop is undone, or when other trees need its room: at most {@link #MAX_LOADED} are loaded, of 35 KB
- * each, so 18 MB.
+ * Checkpoints, which flush memtables to the files, change nothing that readers see, and so no tree. A tree is thrown
+ * away when the partition's file loses records, when dropping the partition is undone because the commit log refused
+ * it, or when other trees need its room: at most {@link #MAX_LOADED} are loaded, of 35 KB each, so 18 MB.
  *
- * <p>Only the partition's loop uses its tree.
+ * <p>Only the event loop that serves a partition uses its tree; that is loop {@code partition % loops}.
  *
  * <p>A digest of 0 stands for an absent key. A memtable <em>hides the file</em> after its partition was dropped, and a
  * file's <em>revision</em> changes with each flush.

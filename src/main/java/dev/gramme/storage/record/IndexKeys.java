@@ -8,8 +8,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Encodes the keys of those maps of a partition's file that are in the order of names: the bucket, a zero, and the
- * {@linkplain FullName#joined joined name}.
+ * Encodes keys so that their bytes sort by bucket, key and sort key, the order of listings. Partition files and
+ * memtables keep an index in this order, besides their main order by token ({@link RecordKeys}).
+ *
+ * <p>An index key is the bucket, a zero, and the {@linkplain FullName#joined joined name}: the key with its zeros
+ * escaped, the bytes 0 and 1, and the sort key if there is one.
  */
 public final class IndexKeys {
     /** The bytes that follow the key in a joined name. */
@@ -22,12 +25,12 @@ public final class IndexKeys {
         return join(start, 0, start.length, name.joined().array(), 0);
     }
 
-    /** @param record a key of {@link RecordKeys} */
+    /** Converts a key from the encoding of {@link RecordKeys}: 8 bytes of the token, the bucket, a zero, the name. */
     public static byte[] ofRecord(byte[] record) {
         int bucketEnd = RecordKeys.indexOfZero(record, RecordKeys.TOKEN_BYTES);
         for (int i = RecordKeys.TOKEN_BYTES; i < bucketEnd; i++) {
             if (record[i] == Key.RECORD_MARK) {
-                // The name is joined already.
+                // This mark behind the bucket means that the key has a sort key. Then the name is joined already.
                 return join(record, RecordKeys.TOKEN_BYTES, i, record, bucketEnd + 1);
             }
         }

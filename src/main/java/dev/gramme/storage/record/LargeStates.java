@@ -5,8 +5,8 @@ import dev.gramme.model.encoding.ByteWriter;
 import org.h2.mvstore.MVMap;
 
 /**
- * The states that a file keeps apart from their records, by id. So pages stay small, and changing a key does not
- * rewrite its neighbour's megabyte.
+ * The large states of a {@link RecordFile}, in an MVStore map of their own. The file's main B-tree has only their ids.
+ * So its pages stay small, and changing a key does not rewrite its neighbour's megabyte.
  */
 final class LargeStates {
     /**

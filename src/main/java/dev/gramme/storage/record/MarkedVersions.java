@@ -4,17 +4,22 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The versions of the files to which a start after a crash goes back: those that the file {@code checkpoint} on the
- * disk names. The log has what came later. A file that it does not name is ignored, because the log has all of it. So a
- * power failure may interrupt any commit, as long as the commit overwrites no page of the named version.
+ * Keeps commits from overwriting what a start after a crash needs. Each commit to a partition's file or the hint file
+ * (both H2 MVStores) makes a new version of it. The <em>mark</em>, the file {@code checkpoint}, names one version of
+ * each file. A start goes back to that version, and replays what came later from the commit log. It ignores a file that
+ * the mark does not name, because the log has all of it. So a power failure may interrupt any commit, as long as the
+ * commit overwrites no page of the marked version.
  *
- * <p>Thread-safe.
+ * <p>Files are numbered by partition, and the hint file has the number Q. Thread-safe.
  */
 public final class MarkedVersions {
     /** With more commits since the marked version, their old pages would take much room. */
     private static final int MOST_COMMITS = 64;
 
-    /** Null while the mark on the disk may be from another run, perhaps of an older version. */
+    /**
+     * By file, the marked version. Null until this process has written a mark: the one on the disk may be from an older
+     * release.
+     */
     private volatile @Nullable SortedMap<Integer, RecordFile.Extent> marked;
 
     private volatile Runnable writer = () -> {};
@@ -43,7 +48,7 @@ public final class MarkedVersions {
 
     /**
      * Protects the marked version of a file from the next commit. If the mark has none that is in this file, because a
-     * copy has taken its place or an older version has written it, the mark is written first.
+     * copy has taken its place or an older release has written it, the mark is written first.
      *
      * @param number of the file, as in {@code checkpoint}
      */
@@ -64,6 +69,7 @@ public final class MarkedVersions {
         reusesYoungPages = true;
     }
 
+    /** Whether the next commit may go ahead without a new mark, given the file's marked version, if it has one. */
     private static boolean isUsable(RecordFile.@Nullable Extent version, RecordFile file) {
         if (version == null) {
             // Another thread may be writing a mark that names any version so far, also of a file that this one

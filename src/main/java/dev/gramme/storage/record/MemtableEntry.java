@@ -10,8 +10,10 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key's state, or its removal, in the form in which memtables and caches hold it: the state's digest (8 bytes), its
- * visibility (1), and the encoded state.
+ * A key's state (its siblings and causal context), or its removal, as the bytes that memtables and caches hold. A
+ * <em>header</em> with the state's digest (a hash, 8 bytes) and its {@link #visibility} (1 byte) precedes the encoded
+ * state, so that Merkle trees and listings need not decode it. A removal, unlike a tombstone, says that this node has
+ * no state for the key any more.
  *
  * @param bytes all of that, or at least the first {@link #HEADER_BYTES} if nobody asks for the state
  */
@@ -23,7 +25,7 @@ public record MemtableEntry(byte[] bytes) {
     private static final int SCRATCH_BYTES = 16 << 10;
     private static final ThreadLocal<ByteWriter> SCRATCH = ThreadLocal.withInitial(() -> new ByteWriter(SCRATCH_BYTES));
 
-    /** @param state null if the record is to be removed */
+    /** @param state null for a removal */
     public static MemtableEntry of(@Nullable VersionSet state) {
         int size = HEADER_BYTES + (state == null ? 0 : StateCodec.sizeHint(state));
         ByteWriter out = size <= SCRATCH_BYTES ? SCRATCH.get().clear() : new ByteWriter(size);
@@ -52,7 +54,10 @@ public record MemtableEntry(byte[] bytes) {
         return new ByteReader(bytes, 0, Long.BYTES).int64("a digest");
     }
 
-    /** The visibility of the state at all times; hidden for a removal. */
+    /**
+     * Whether a listing shows the key: visible if all siblings are values, hidden if none is or for a removal, and
+     * uncertain if they are mixed or one has an expiry time.
+     */
     public Visibility visibility() {
         return VISIBILITIES[bytes[Long.BYTES]];
     }

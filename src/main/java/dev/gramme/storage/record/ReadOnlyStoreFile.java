@@ -10,9 +10,9 @@ import java.util.Map;
 import org.h2.mvstore.SFChunk;
 
 /**
- * Lets a second MVStore read a file that another one has open: without the lock that the first one holds, from the disk
- * instead of the pages in its memory, and with a record of which bytes were read last. Nothing may commit to the file
- * meanwhile.
+ * Lets a second H2 MVStore read a file that another one may have open, to look for damage or to salvage what is intact.
+ * It ignores the lock that the first one holds, reads from the disk instead of that store's memory, and remembers where
+ * it read last, to locate the damage. Nothing may commit to the file meanwhile.
  */
 public final class ReadOnlyStoreFile extends StoreFile implements AutoCloseable {
     /** So that no page is read twice while the file is open. */

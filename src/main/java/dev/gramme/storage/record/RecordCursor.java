@@ -7,8 +7,8 @@ import org.h2.mvstore.Cursor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Walks over the records of a file in the order of their keys. It may or may not see records that are put ahead of it
- * meanwhile.
+ * Walks over the records (keys with their encoded states) in the B-tree of a {@link RecordFile}, such as the hints, in
+ * the order of their keys. It may or may not see records that are put ahead of it meanwhile.
  */
 public final class RecordCursor {
     private final Path file;

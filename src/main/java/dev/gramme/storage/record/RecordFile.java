@@ -19,9 +19,12 @@ import org.jspecify.annotations.Nullable;
  * One H2 MVStore file, which is opened at a known version and written only by explicit commits. One thread writes, and
  * many may read meanwhile.
  *
- * <p>It has two uses. The hints, and partitions from before directory format 15, are records in its own B-tree ({@link
- * #read}, {@link #put}). Newer partitions leave that B-tree empty, and keep their sorted runs in further maps of the
- * same file ({@link #pagedMap}).
+ * <p>It has two uses. The hints, and partitions from before version 15 of the data directory's format, are
+ * <em>records</em> (checksummed states) in its own B-tree ({@link #read}, {@link #put}). Newer partitions leave that
+ * B-tree empty, and keep their sorted runs (SSTables) in further maps of the same file ({@link #pagedMap}).
+ *
+ * <p>Each commit makes a new <em>version</em> and leaves obsolete pages behind. To free their space, the file is
+ * replaced by a <em>copy</em> of its live data, whose version numbers continue those of the original.
  */
 public final class RecordFile {
     /** States of this size and above are stored apart. */
@@ -64,8 +67,8 @@ public final class RecordFile {
         public static final Extent UNKNOWN = new Extent(0, 0, 0);
 
         /**
-         * Whether something that {@code least} had is gone. A file of a later version was committed after {@code least}
-         * was saved.
+         * Whether the file has lost something since it was at {@code least}. A later version is no loss: it was
+         * committed after {@code least} was noted.
          */
         public boolean isShorterThan(Extent least) {
             return version < least.version || (version == least.version && records != least.records);

@@ -15,15 +15,17 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bytes of a record: format (1 byte), kind (1), CRC32C over key, digest and state (4), the state's
+ * Encodes a <em>record</em>: the stored form of one key's state in the hint file, or in a partition's file from an
+ * earlier release. Its bytes are: format (1 byte), kind (1), CRC32C over key, digest and state (4), the state's
  * {@linkplain dev.gramme.protocol.codec.StateDigest digest} (8), and then the state itself. A large state is stored
- * apart, and the record ends with its id (8) instead. A record that ends after the digest is a header: its state lies
- * among the sorted records of an old partition file.
+ * apart, and the record ends with its id (8) instead. A record that ends after the digest is a header: such a
+ * partition's file has one for each key with a sort key, whose state is in another map.
  *
- * <p>The lowest bit of the kind tells whether the state is stored apart. The others are the state's {@link Visibility},
- * counted from 1; they are 0 in records from before directory format 11.
+ * <p>The lowest bit of the kind tells whether the state is stored apart. The others are the state's {@link Visibility}
+ * (whether the key has a value, is deleted, or may be either), counted from 1; they are 0 in records from before
+ * directory format 11.
  *
- * <p>A change of how digests are computed needs format 4.
+ * <p>A change of how digests are computed needs a new {@link #FORMAT}, because digests are stored.
  */
 public final class RecordFormat {
     private static final int FORMAT = 3;

@@ -9,11 +9,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Encodes keys and hint ids as the keys of records. Neither a bucket nor a node id has a zero byte, so a zero ends
- * each. As zero is the lowest byte, a bucket sorts before longer ones that begin with it. So the partition files hold
- * keys in the order of {@link Key#compareTo}, and the hint file holds hints in the order of {@link HintId#compareTo}.
- * (That order holds for ASCII buckets. In others, surrogates of UTF-16 sort differently than characters from U+E000
- * on.)
+ * Encodes keys as the bytes under which memtables and partition files store their states, and hint ids as those under
+ * which the hint file stores hints. Other classes call such an encoded key a {@code record}. For a key with a sort key,
+ * the bucket is followed by {@link Key#RECORD_MARK} and Q, and the name includes the sort key.
+ *
+ * <p>Neither a bucket nor a node id has a zero byte, so a zero ends each. As zero is the lowest byte, a bucket sorts
+ * before longer ones that begin with it. So the partition files hold keys in the order of {@link Key#compareTo}, token
+ * first, and the hint file holds hints in the order of {@link HintId#compareTo}. (That order holds for ASCII buckets.
+ * In others, surrogates of UTF-16 sort differently than characters from U+E000 on.)
  */
 public final class RecordKeys {
     static final int TOKEN_BYTES = 8;

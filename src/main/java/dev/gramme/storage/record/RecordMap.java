@@ -7,7 +7,11 @@ import org.h2.mvstore.Cursor;
 import org.h2.mvstore.MVMap;
 import org.jspecify.annotations.Nullable;
 
-/** One map of a {@link RecordFile}, whose values have the {@link RecordFormat}. */
+/**
+ * The B-tree in which a {@link RecordFile} maps keys to states: hints, or the keys of a partition from an earlier
+ * release. Each value is a <em>record</em> in the {@link RecordFormat}: a checksummed state, or for a large state the
+ * id under which {@link LargeStates} has it. A failed read becomes an exception that names the file.
+ */
 final class RecordMap {
     private final Path file;
     private final MVMap<byte[], byte[]> entries;

@@ -8,8 +8,8 @@ import org.h2.mvstore.MVStore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the contents of a store to a new file, in the order of its keys. MVStore never changes a page in place, so an
- * old file also has the pages that were replaced, and the copy is as small as a new node's file.
+ * Compacts an H2 MVStore by writing its contents to a new file, in the order of its keys. MVStore never changes a page
+ * in place, so a file accumulates obsolete pages, which the copy leaves out.
  */
 public final class StoreCopy {
     /** The suffix of a copy's file name. A start deletes those that a crash has left. */
@@ -48,8 +48,8 @@ public final class StoreCopy {
     /**
      * Writes the copy, and fsyncs it.
      *
-     * @param extent of the original. The copy's version counts on from it, so that the copy does not seem to have lost
-     *     its end
+     * @param extent the original's last version. The copy's version numbers continue from it, because a file with a
+     *     lower number than expected counts as truncated
      * @param name by which H2 opens the copy
      * @return the copy's extent; null if {@code pace} ended it
      */
@@ -88,8 +88,8 @@ public final class StoreCopy {
         for (Cursor<byte[], byte[]> entries = from.cursor(null); entries.hasNext(); ) {
             byte[] key = entries.next();
             if (bytes >= PART_BYTES) {
-                // First the next key gets its place. After the commit MVStore would write a large last value again, to
-                // make room beside it.
+                // Insert the next key with an empty value before the commit. Inserting it afterwards would make MVStore
+                // write the preceding value again, which may be large.
                 to.put(key, NOTHING);
                 buffers.lend(to.getStore(), to.getStore()::commit);
                 // Fsynced part by part, so that the log's fsyncs never wait for much.

@@ -12,9 +12,10 @@ import org.h2.mvstore.RandomAccessStore;
 import org.h2.mvstore.SFChunk;
 
 /**
- * The file of an MVStore, opened at a known version. By itself, MVStore searches for the newest one, and looks at the
- * first and the last bytes of a chunk alone. So after a power failure it may open a version whose middle never reached
- * the disk, or one that is older than the last that was fsynced.
+ * The file beneath an H2 MVStore, opened at a known version. Each commit writes its pages as one <em>chunk</em>, which
+ * makes a new version. By itself, MVStore searches for the newest chunk, and checks only its first and last bytes. So
+ * after a power failure it may open a version whose middle never reached the disk, or one that is older than the last
+ * that was fsynced. This class opens the chunk that the caller names, and searches only if there is none at that place.
  */
 abstract class StoreFile extends RandomAccessStore {
     private static final int BLOCK_BYTES = 4 << 10;

@@ -17,9 +17,10 @@ import org.h2.store.fs.FilePath;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file of an MVStore that is written to. While MVStore opens a file, it takes bytes that the disk can't read for
- * bytes that were never written, and continues from an older state. This class remembers such a failure, so that {@link
- * #open} fails instead.
+ * The file beneath an H2 MVStore that is written to. It locks the file, and counts the bytes read and written.
+ *
+ * <p>While MVStore opens a file, it takes bytes that the disk can't read for bytes that were never written, and
+ * continues from an older state. This class remembers such a failure, so that {@link #open} fails instead.
  */
 final class WritableStoreFile extends StoreFile {
     private final WriteBuffers buffers;
@@ -35,7 +36,8 @@ final class WritableStoreFile extends StoreFile {
      * Opens a store on the file, which is created if it does not exist.
      *
      * @param name by which H2 opens the file
-     * @param block where the version to open begins; 0 to let MVStore search for the newest
+     * @param block where the version (commit) to open begins, in blocks of 4 KiB; 0 to let MVStore search for the
+     *     newest
      * @param cacheMegabytes for pages; 0 for no cache
      * @param pageBytes a larger page is split
      * @param buffers counts what is read and written

@@ -9,9 +9,10 @@ import org.h2.mvstore.WriteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lends one write buffer to all stores in turn. By itself, every MVStore that was ever written to keeps a buffer of a
- * megabyte or more: with 256 stores that is more than a small heap has. A store that writes while the buffer is lent
- * uses a new one, and does not keep it. Also counts what the stores read and write.
+ * Lends one write buffer to all H2 MVStores of a node in turn; there is one for each partition's file, and one for the
+ * hints. By itself, every MVStore that was ever written to keeps a buffer of a megabyte or more: with 256 stores that
+ * is more than a small heap has. A store that writes while the buffer is lent uses a new one, and does not keep it.
+ * Also counts what the stores read and write.
  */
 public final class WriteBuffers {
     private final AtomicReference<@Nullable WriteBuffer> spare = new AtomicReference<>();

@@ -10,8 +10,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An in-memory set of changes that a {@link FileCopy} collects and then flushes as one run. It plays the part that the
- * memtable has in an ordinary flush. Not thread-safe.
+ * A few megabytes of states and removals, which a {@link FileCopy} collects in memory and then writes to the new
+ * partition file as one sorted run. The writer needs the keys both in token order and in the order of bucket and name.
+ * A {@code record} is a key as {@link RecordKeys} encodes it, token first. Not thread-safe.
  */
 public final class Batch implements Changes {
     /** About the memory of an entry's objects. */

@@ -9,9 +9,12 @@ import java.util.Deque;
 import org.h2.mvstore.DataUtils;
 
 /**
- * The entries of a run in one range of keys. Each is a key, a kind (1 byte) and a value; key and value follow their
- * lengths. The block ends with the start of the next block and the length of that (4 bytes), so a reader notices if a
- * block is missing. Its checksum is that of its MVStore page.
+ * The unit in which a sorted run (an SSTable within a partition's file) is compressed and read: its entries in one
+ * range of keys. The ranges of a run's blocks adjoin.
+ *
+ * <p>Each entry is the key's length, the key, a kind (1 byte), the value's length and the value. The block ends with
+ * the key at which the next block starts and that key's length (4 bytes), so a reader notices if a block is missing. A
+ * block is one page of the H2 MVStore, which has the checksum.
  */
 final class Block {
     private static final RunEntry.Kind[] KINDS = RunEntry.Kind.values();

@@ -5,25 +5,33 @@ import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * States and removals for a flush, by their {@code RecordKeys}. The flush goes through them several times, and must
- * find the same ones each time.
+ * The input of a flush, which writes new states and removals of keys to a partition's file as one sorted run. They come
+ * from the memtable (the changes in memory) or from a file that is being copied. The flush goes through them several
+ * times, and must find the same ones each time.
+ *
+ * <p>Each change is identified by its {@code record}: the key as {@code RecordKeys} encodes it. The iterators return
+ * these, and may include keys for which {@link #get} returns null.
  */
 public interface Changes {
+    /** All keys, in the order of their tokens. */
     Iterator<byte[]> byToken();
 
-    /** The keys with a sort key, or those without, in the order of their {@code IndexKeys}. */
+    /** The keys with a sort key, or those without, in the order of bucket and name. */
     Iterator<byte[]> byName(boolean withSortKey);
 
     /** Returns at least the first {@code maxBytes} of the change; null if the key does not belong to the flush. */
     @Nullable
     MemtableEntry get(byte[] record, int maxBytes);
 
-    /** The state that the file has for the key; null if the flush must look it up. */
+    /** Digest, visibility and size of the state that the file has for the key; null if the flush must look it up. */
     default @Nullable StateHeader replaced(byte[] record) {
         return null;
     }
 
-    /** Whether the changes were discarded during the flush, so that it may have seen only some of them. */
+    /**
+     * Whether the changes were discarded during the flush, because the partition was dropped, so that the flush may
+     * have seen only some of them.
+     */
     default boolean isDiscarded() {
         return false;
     }

@@ -5,8 +5,9 @@ import java.util.Arrays;
 import org.h2.compress.CompressLZF;
 
 /**
- * Compresses blocks and large values with H2's LZF, which is plain Java and so needs nothing in a native image. The
- * result begins with the original length (4 bytes), or with 0 if the bytes follow as they are. Not thread-safe.
+ * Compresses the contents of partition files (blocks of entries, and large values) with H2's LZF, which is plain Java
+ * and so needs nothing in a native image. The result begins with the original length (4 bytes), or with 0 if the bytes
+ * follow as they are. Not thread-safe.
  */
 final class Compression {
     /** Expanding keeps no state. */

@@ -11,8 +11,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes the times from which a key may be purged, or a table's item may have expired, so that the searches for such
- * keys read no others. Each time (8 bytes, in milliseconds since the epoch) follows a number for its cause (4 bytes).
+ * Encodes the <em>deadlines</em> of a key: the time from which it is deleted or expired, so that its tombstones may be
+ * purged, or the times at which an item of a DynamoDB table may expire. A partition's file stores them as an index, so
+ * that the searches for such keys read no others.
+ *
+ * <p>The encoding is a list of pairs: a <em>cause</em> (4 bytes), which is {@link #PURGE} or a hash of bucket and
+ * attribute, and a time (8 bytes, in milliseconds since the epoch).
  *
  * <p>A table may choose any attribute as its time to live at any moment. So an item has a deadline for each attribute
  * that looks like a time.
@@ -21,12 +25,12 @@ public final class Deadlines {
     /** The cause of the time at which all versions of a key are deleted or have expired. */
     public static final int PURGE = 0;
 
-    /** Due at any time, for any cause. */
+    /** For a key in a file of an earlier release, which has no deadlines. It is due at any time, for any cause. */
     static final byte[] UNKNOWN = {};
 
     /**
-     * Causes are hashed into this many groups, and a run remembers the earliest deadline of each. Purges have a group
-     * of their own.
+     * Causes are hashed into this many groups, and each sorted run of a file remembers the earliest deadline of each
+     * group, so that a search can skip the run. Purges have a group of their own.
      */
     private static final int GROUPS = 64;
 
@@ -82,7 +86,7 @@ public final class Deadlines {
         return cause == PURGE ? 0 : 1 + Math.floorMod(cause, GROUPS - 1);
     }
 
-    /** @param earliest by {@linkplain #groupOf group} */
+    /** Updates {@code earliest}, the earliest time of each {@linkplain #groupOf group}, with these deadlines. */
     static void lower(Map<Integer, Long> earliest, byte[] deadlines) {
         for (ByteBuffer in = ByteBuffer.wrap(deadlines); in.hasRemaining(); ) {
             earliest.merge(groupOf(in.getInt()), in.getLong(), Math::min);

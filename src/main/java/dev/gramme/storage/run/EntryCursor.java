@@ -4,7 +4,10 @@ import java.util.Iterator;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Walks over the entries of one {@link Section}, in the order of their keys or against it. */
+/**
+ * Iterates over entries of the sorted runs in a partition's file, in ascending or descending order of their keys. It
+ * stays within one {@link Section}, such as the states or the index of names.
+ */
 @FunctionalInterface
 public interface EntryCursor {
     EntryCursor EMPTY = () -> null;

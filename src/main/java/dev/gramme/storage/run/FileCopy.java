@@ -11,7 +11,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A new file that is to replace a partition's file. Closing an unfinished one deletes it. Not thread-safe.
+ * Writes a new file that is to replace a partition's file: to free the space of obsolete data, to convert an earlier
+ * format, to salvage a damaged file, or to receive the partition from another node. Closing an unfinished one deletes
+ * it. Not thread-safe.
+ *
+ * <p>A file consists of immutable sorted <em>runs</em>, and of large values outside them. The original stays in use, so
+ * flushes of recent writes add runs to it meanwhile. A copy is typically filled by {@link #merge}, follows those
+ * flushes by {@link #catchUp}, and ends with {@link #finish}.
  */
 public final class FileCopy implements AutoCloseable {
     private static final int BATCH_BYTES = 2 << 20;
@@ -39,7 +45,7 @@ public final class FileCopy implements AutoCloseable {
         return copy;
     }
 
-    /** Fills the empty copy with the large values and the merged runs of a file that is not old. */
+    /** Fills the empty copy with the large values and the merged runs of a file in the current format. */
     public void merge(Snapshot original, Progress progress) {
         Manifest manifest = original.manifest();
         original.values().copy(manifest.nextValueId(), copy, progress);
@@ -51,8 +57,9 @@ public final class FileCopy implements AutoCloseable {
     }
 
     /**
-     * Writes the states of the runs that the copy lacks, as flushes would. So it derives all other sections anew. The
-     * original may be flushed between two calls. If it is also merged, the copy may keep keys that were removed.
+     * Writes the states of the runs that the copy lacks, as flushes would. So it derives the indexes and the Merkle
+     * leaves anew. The original may be flushed between two calls. If its runs are also merged, which discards the
+     * markers of removed keys, the copy may keep such keys.
      */
     public void catchUp(Snapshot original, Progress progress) {
         List<Run> lacking = new ArrayList<>(original.runs());

@@ -13,8 +13,10 @@ import org.jspecify.annotations.Nullable;
  * Reads a partition's file in pieces, to be sent to a new owner whose {@link FileImport} puts them together. Pages
  * travel as they are stored, without being decompressed.
  *
- * <p>A piece has two parts for each page: its {@link Place}, and its contents. The large values are map 0, and the runs
- * are numbered from 1, the newest first. The last piece ends with one more part, for the manifest.
+ * <p>The file consists of MVStore maps, whose values are called <em>pages</em>: one map for each sorted run (SSTable),
+ * and one for the large values outside the runs. A piece has two parts for each page: its {@link Place}, and its
+ * contents. The large values are map 0, and the runs are numbered from 1, the newest first. The last piece ends with
+ * one more part, for the <em>manifest</em>: the number of runs, and the file's totals.
  */
 public final class FileExport {
     static final int VALUES = 0;
@@ -39,7 +41,7 @@ public final class FileExport {
     /**
      * Reads up to {@code maxBytes}, but at least one page.
      *
-     * @param file must not be old
+     * @param file must not have the format of an earlier release
      * @param position empty for the first piece
      */
     public static BulkStore.Piece read(Snapshot file, Bytes position, int maxBytes) {

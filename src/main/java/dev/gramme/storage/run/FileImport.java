@@ -17,7 +17,15 @@ import java.util.function.BiPredicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Fills an empty {@link FileCopy} with the pieces of a {@link FileExport}, and checks the result. Not thread-safe. */
+/**
+ * Builds a partition's file on a new owner, from the pieces that another node's {@link FileExport} sends. The file
+ * consists of MVStore maps: one for large values, and one for each sorted run (SSTable). A piece alternates the place
+ * of a page (map and key) with the page's contents, which are stored unchanged. The last piece ends with the
+ * <em>manifest</em>, which makes the runs valid.
+ *
+ * <p>After the last piece, {@link #check} reads every state, and removes those that this node must not keep. Not
+ * thread-safe.
+ */
 public final class FileImport {
     private final FileCopy copy;
     private final RunFile file;
@@ -27,7 +35,7 @@ public final class FileImport {
 
     private EntryCursor unchecked = EntryCursor.EMPTY;
 
-    /** The imported contents. It is never closed, because the file is. */
+    /** The imported contents. It need not be closed, because the whole file is closed in the end. */
     private @Nullable Snapshot imported;
 
     private long keys;
@@ -84,7 +92,10 @@ public final class FileImport {
         return new Manifest(runs, in.int64("a weight"), in.varint("an id"), in.varint("a size"));
     }
 
-    /** See {@link BulkStore.Incoming#check}. */
+    /**
+     * Reads about {@code maxBytes} more of the imported states, and removes the keys that {@code keeps} rejects.
+     * Returns whether all have been read.
+     */
     public boolean check(BiPredicate<Key, VersionSet> keeps, int maxBytes) {
         Snapshot whole = Objects.requireNonNull(imported, "the last piece is missing");
         for (long bytes = 0; bytes < maxBytes; ) {

@@ -1,13 +1,15 @@
 package dev.gramme.storage.run;
 
 /**
- * The figures by which a file is chosen for a merge or a copy.
+ * The figures by which a partition's file is chosen for maintenance: a <em>merge</em>, which combines several of its
+ * sorted runs (SSTables) into one, or a <em>copy</em> of its live data to a new file, which frees space.
  *
  * @param neededBytes the estimated size of a copy
- * @param valueBytes the share of that which large values take
+ * @param valueBytes the part of that which large values take, which are stored outside the runs
+ * @param runs how many the file has
  * @param dueRuns how many runs the next merge takes; 0 if none is due
- * @param dueDepth how many of them overlap, on average
- * @param dueBytes their size
+ * @param dueDepth how many of those runs cover the same token, on average
+ * @param dueBytes the size of those runs
  * @param isOld whether the file still has the B-tree of an earlier release
  */
 public record FileShape(

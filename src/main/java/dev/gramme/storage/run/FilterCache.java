@@ -3,8 +3,10 @@ package dev.gramme.storage.run;
 import java.util.concurrent.locks.StampedLock;
 
 /**
- * Keeps the Bloom filters of all runs in a ring of large arrays, so that the garbage collector has no objects to trace.
- * A new filter overwrites the oldest ones, which are read again when they are needed. Thread-safe.
+ * Caches the Bloom filters of all partition files. Each sorted run in a file has such filters over its keys' tokens, so
+ * that a read can skip the run. They lie in a ring buffer of large arrays, so that the garbage collector has no objects
+ * to trace. A new filter overwrites the oldest ones; their handles then answer {@code NOT_CACHED}, and the caller reads
+ * and adds the filter again. Thread-safe.
  */
 public final class FilterCache {
     /** The handle of no filter. */
@@ -22,7 +24,10 @@ public final class FilterCache {
     private final StampedLock lock = new StampedLock();
     private final int arrayBytes;
     private final byte[][] arrays;
-    /** Positions only grow. The ring holds those just below this one. */
+    /**
+     * The position behind the newest filter. Positions count bytes and never wrap around, so a filter is overwritten
+     * once it begins more than the capacity below this.
+     */
     private long end;
 
     /** @param capacityBytes allocated as they are needed */

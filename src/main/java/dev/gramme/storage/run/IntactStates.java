@@ -11,8 +11,12 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Walks over the states of a damaged file that are certainly the newest of their keys. It leaves out each key that a
- * damaged part of a newer run may have, because the older state may have been overwritten or deleted there.
+ * Finds the states that can be salvaged from a partition's damaged file. The file consists of immutable sorted
+ * <em>runs</em>, in which the newest entry of a key wins. This class walks over all runs in token order, and skips
+ * their unreadable parts. It leaves out each key that such a part of a newer run may have, because the older state may
+ * have been overwritten or deleted there.
+ *
+ * <p>The leaves of the partition's Merkle tree serve only as positions here: each is an equal range of tokens.
  */
 public final class IntactStates {
     private final Snapshot file;
@@ -98,7 +102,8 @@ public final class IntactStates {
         }
 
         /**
-         * A block may span thousands of leaves, and a bad sector is slow. So this doubles its steps, and then bisects.
+         * Returns a readable leaf just behind the damage, or {@code LEAVES} if it finds none. A damaged block may span
+         * thousands of leaves, and a bad sector is slow. So this doubles its steps, and then bisects.
          */
         private int readableAfter(int damaged) {
             int low = damaged;

@@ -13,11 +13,13 @@ import org.h2.mvstore.RootReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The values that a version of a file keeps outside its runs, so that merges don't copy them. Each belongs to the
- * newest state of one key, and is removed by the flush that replaces it.
+ * The values of 16 KiB or more in one version of a partition's file. They lie in an MVStore map of their own, under
+ * ascending ids, and the states in the file's sorted runs only refer to them, so that merging runs doesn't copy them.
+ * Each belongs to the newest state of one key, and is removed when a newer state without it is written to the file.
  *
- * <p>MVStore rewrites the page behind which a key is inserted. So the keys descend as the ids grow, and each new one
- * follows the empty entry {@link #FIRST}. That entry also keeps large values out of the root, which stays in memory.
+ * <p>Inserting a key makes MVStore rewrite the page of the preceding key, which would be a large value. So the keys
+ * descend as the ids grow, and each new one directly follows the empty entry {@link #FIRST}. That entry also keeps
+ * large values out of the root, which stays in memory.
  */
 final class LargeValues {
     static final int MIN_BYTES = 16 << 10;

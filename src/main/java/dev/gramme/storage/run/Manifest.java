@@ -7,11 +7,14 @@ import dev.gramme.storage.record.RecordFile;
 import java.util.List;
 
 /**
- * Says which runs and large values of a file count. All others are left from an interrupted flush or merge.
+ * The table of contents of a partition's file. The file holds immutable sorted <em>runs</em> (SSTables), and <em>large
+ * values</em>, which are stored outside the runs under ascending ids. Both are written in several commits, and become
+ * valid only when the manifest includes them. Anything else is left from an interrupted write.
  *
  * @param runs the newest first
- * @param liveWeight the sum of {@link RunEntry#weight} over the states that readers see
- * @param nextValueId large values count if their ids are lower
+ * @param liveWeight the uncompressed size ({@link RunEntry#weight}) of the states that readers see. Each run knows that
+ *     size for all its states, including overwritten ones, so the ratio tells how much is obsolete
+ * @param nextValueId large values are valid if their ids are lower
  * @param valueBytes the stored size of these values
  */
 record Manifest(List<BlockRun> runs, long liveWeight, long nextValueId, long valueBytes) {

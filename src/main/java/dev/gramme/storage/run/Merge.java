@@ -5,7 +5,14 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** Merges runs into one. Only the newest entry of each key remains, and large values stay where they are. */
+/**
+ * Merges several sorted runs of a partition's file into one, as a compaction does with SSTables. Only the newest entry
+ * of each key remains, or the total in sections that hold sums. Large values are stored outside the runs, and stay
+ * where they are.
+ *
+ * <p>Lists of runs begin with the newest. The file's <em>manifest</em> is its list of valid runs, and a <em>removal
+ * marker</em> is an entry that hides a removed key in older runs.
+ */
 final class Merge {
     private Merge() {}
 
@@ -27,7 +34,8 @@ final class Merge {
     /**
      * Writes the merged entries, and returns the unfinished run.
      *
-     * @param older the runs beneath the inputs. A removal marker stays as long as one of them may have its key
+     * @param older the runs that are older than all inputs. A removal marker stays as long as one of them may have its
+     *     key
      */
     static RunWriter write(List<BlockRun> inputs, List<Run> older, RunFile target, Progress progress) {
         RunWriter output = new RunWriter(target);

@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.function.ToLongFunction;
 
 /**
- * Decides which runs of a file to merge, by size-tiered compaction: runs of similar size form a tier, and a tier with
- * {@link #TIER_RUNS} runs is merged into one larger run. All runs are merged when much of them is obsolete. The chosen
- * runs are always adjacent in age, because the newest entry of a key must win.
+ * Decides which sorted runs (SSTables) of a partition's file to merge, by size-tiered compaction: runs of similar size
+ * form a tier, and a tier with {@link #TIER_RUNS} runs is merged into one larger run. All runs are merged when much of
+ * them is obsolete. The chosen runs are always adjacent in age, because the newest entry of a key must win.
  */
 public final class MergePolicy {
     /** The number of runs of one tier that are merged. A higher number would save writes, but slow down scans. */
@@ -25,7 +25,10 @@ public final class MergePolicy {
 
     private MergePolicy() {}
 
-    /** Whether half of the runs' contents is obsolete, or removal markers have cost scans as much as a merge would. */
+    /**
+     * Whether half of the runs' contents is obsolete, or scans have spent as much on skipping removal markers, the
+     * entries that hide removed keys, as a merge would cost.
+     */
     static boolean mustMergeAll(Manifest manifest, long passedRemovals) {
         long bytes = manifest.runBytes();
         long obsolete = bytes - manifest.liveRunBytes();
@@ -35,8 +38,9 @@ public final class MergePolicy {
     }
 
     /**
-     * Returns the runs of the lowest tier that is full; none if there is no such tier. Small runs that lie between
-     * larger ones count among their tier.
+     * Returns the runs of the full tier with the smallest runs; none if no tier is full. Tiers are cut off from the old
+     * end: each reaches up to the newest run that is similar in size to the largest one left. Small runs that lie
+     * between larger ones count among their tier.
      *
      * @param runs the newest first
      */

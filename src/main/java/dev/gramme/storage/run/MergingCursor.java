@@ -6,7 +6,11 @@ import java.util.List;
 import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
-/** Merges the cursors of several runs. Of entries with equal keys it returns the newest one, or their sum. */
+/**
+ * Combines sorted cursors, usually one for each sorted run of a partition's file, into one sorted cursor. Of entries
+ * with equal keys it returns the newest one. In sections that store differences (bucket sizes and Merkle leaves), it
+ * returns their sum instead.
+ */
 final class MergingCursor implements EntryCursor {
     private record Head(RunEntry entry, int source) {}
 

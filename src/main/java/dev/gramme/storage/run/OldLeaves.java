@@ -7,8 +7,10 @@ import java.util.Arrays;
 import org.h2.mvstore.MVMap;
 
 /**
- * Reads the Merkle leaves of an {@link OldTree}. One map has 64 leaves in each entry, and one more entry for the number
- * of leaves. The single entry of another map has differences that must be added.
+ * Reads the leaves of the Merkle tree from a partition's file of an earlier release ({@link OldTree}). Each leaf is a
+ * 64-bit sum, kept in two MVStore maps. The first has 64 leaves in each entry, and one more entry for the number of
+ * leaves. The second has a single entry with amounts that are still to be added: pairs of a leaf's index (2 bytes) and
+ * an amount (8).
  */
 final class OldLeaves {
     private static final String LEAVES = "leaves-3";

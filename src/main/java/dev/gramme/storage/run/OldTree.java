@@ -21,16 +21,23 @@ import org.h2.mvstore.MVMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a partition file from before directory format 15, which has B-trees instead of sorted runs. It presents them as
- * the file's oldest {@link Run}, so new runs can be flushed on top until a {@link FileCopy} converts the file. Nothing
- * writes to the B-trees. They have no Bloom filter and no deadlines, and before format 11 no key index.
+ * Reads a partition's file from before version 15 of the data directory's format. Current files consist of immutable
+ * sorted runs, like SSTables, each divided into {@linkplain Section sections}. An old file has B-trees instead. This
+ * class presents them as the file's oldest {@link Run}, so new runs can be written on top until a {@link FileCopy}
+ * converts the file. Nothing writes to the B-trees.
+ *
+ * <p>Three sections have a B-tree each: {@code STATES} (all keys, by token), {@code RECORDS} (the states of keys with a
+ * sort key, by name) and, from format 11 on, {@code NAMES} (the other keys, by name). The Merkle leaves have maps of
+ * their own. The remaining sections are made up while they are read: the buckets' sizes from samples, and the
+ * <em>deadlines</em> (when keys may be purged or expire) from each key's <em>visibility</em>, which says whether it has
+ * a value, is deleted, or may be either. There is no Bloom filter.
  */
 final class OldTree implements Run {
     static final String STATES = "states";
 
     private static final String RECORDS = "sorted";
     private static final String NAMES = "keys-1";
-    /** Its only entry is empty if all names are there. */
+    /** The map that tracked the building of {@link #NAMES}. Its only entry is empty if that index is complete. */
     private static final String NAMES_PROGRESS = "keys-indexed";
     /** A bucket's size is estimated from so many keys, or from fewer if they are large. */
     private static final int SAMPLES = 8;
@@ -142,7 +149,10 @@ final class OldTree implements Run {
                 entry.name(), Arrays.copyOfRange(entry.value(), MemtableEntry.HEADER_BYTES, entry.value().length));
     }
 
-    /** Gives each key a deadline, so that a search can end its page anywhere. */
+    /**
+     * Makes up deadlines: "never" if the key's visibility rules it out, and otherwise "unknown", which is always due.
+     * No key is left out, so that a search can count what it has read, and end its page anywhere.
+     */
     private static EntryCursor deadlines(Section section, EntryCursor keys) {
         Visibility neverDue = section == Section.PURGE_TIMES ? Visibility.VISIBLE : Visibility.HIDDEN;
         byte[] never = Deadlines.ofPurge(Long.MAX_VALUE);

@@ -7,8 +7,10 @@ import java.util.function.Consumer;
 import org.h2.mvstore.MVMap;
 
 /**
- * Collects pages for one map, and commits them in pieces. That bounds the memory of a writer. It also keeps the pages
- * of different maps in different chunks, and MVStore reuses a chunk only when all its pages are obsolete.
+ * Collects entries for one map of a partition's file, an H2 MVStore, and commits them in pieces of under a megabyte.
+ * Each entry, such as a compressed block or a large value, becomes a <em>page</em> of its own. The pieces bound the
+ * memory of a writer. They also keep the pages of different maps in different <em>chunks</em>, the units that MVStore
+ * writes at a commit, and reuses only when all their pages are obsolete.
  */
 final class PendingPages {
     /** With MVStore's own pages, a piece still fits into its write buffer of 1 MiB. */

@@ -3,22 +3,34 @@ package dev.gramme.storage.run;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sorted entries that never change. Any number of threads may read them. A read that meets damage throws a
- * {@code StoreBrokenException}: it never reports an entry as absent, because an older run would then answer.
+ * One of the layers of a partition's file, like an SSTable: sorted entries that never change. A read asks the runs from
+ * the newest to the oldest. The first byte of an entry's key names its {@link Section}, such as the states or an index.
+ *
+ * <p>Any number of threads may read a run. A read that meets damage throws a {@code StoreBrokenException}: it never
+ * reports an entry as absent, because an older run would then answer.
  */
 sealed interface Run permits BlockRun, OldTree {
-    /** False if the run has no entry, in any section, for a key with this token. It may read a filter. */
+    /**
+     * False if the run has no entry, in any section, for a key with this token. It may read a Bloom filter from the
+     * disk.
+     */
     boolean mayContain(long token);
 
     boolean has(Section section);
 
-    /** False if none of the run's {@link Deadlines} with this cause has come. */
+    /**
+     * False if no key of the run has reached a deadline of this cause by {@code wallMillis}. A cause stands for the
+     * purge of tombstones, or for one time-to-live attribute of a table: see {@link Deadlines}.
+     */
     boolean mayBeDue(int cause, long wallMillis);
 
     /** Walks from a key upwards, or over the keys below it downwards, to the end of that key's section. */
     EntryCursor cursor(byte[] from, boolean backwards);
 
-    /** Returns the entry with this key, in the states, records or names; null if there is none. */
+    /**
+     * Returns the entry with this key, in the section {@code STATES}, {@code RECORDS} or {@code NAMES}; null if there
+     * is none.
+     */
     @Nullable
     RunEntry find(byte[] key);
 }

@@ -7,20 +7,31 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * An entry of a run. A value that stands for a state begins with the header of a {@link MemtableEntry}.
+ * One key-value pair of a sorted run. A partition's file consists of such runs, which are immutable like SSTables; of
+ * entries with the same key, the one in the newest run counts. A run is divided into {@linkplain Section sections},
+ * which hold the keys' states (siblings and causal context) and several indexes over them, so one stored key has
+ * entries in several sections.
  *
- * @param key begins with its {@link Section}
+ * <p>A value that stands for a state begins with a <em>header</em> of 9 bytes, as a {@link MemtableEntry} does: the
+ * state's digest (a hash) and its {@link #visibility}. The encoded state follows, except in an entry that
+ * {@linkplain #isHeader is only a header}.
+ *
+ * @param key one byte for the {@link Section}, and then the key within that section
+ * @param kind how to read the value
  */
 @SuppressWarnings("ArrayRecordComponent")
 public record RunEntry(byte[] key, Kind kind, byte[] value) {
-    /** Blocks store the ordinals. */
+    /** The ordinals are stored on the disk, so the order must not change. */
     public enum Kind {
-        /** Hides the entries of older runs. The value is the key's token, by which merges ask their filters. */
+        /**
+         * The key was removed, and this marker hides its entries in older runs. The value is the first 8 bytes of the
+         * key's token, with which a merge asks the Bloom filters of those runs whether the marker is still needed.
+         */
         REMOVAL,
         PLAIN,
-        /** A {@link SplitState}. */
+        /** A state whose large values are stored outside the run, and only referred to: see {@link SplitState}. */
         SPLIT,
-        /** A record of an {@link OldTree}. */
+        /** A state that was read from the B-tree of an earlier release ({@link OldTree}), still in that encoding. */
         OLD
     }
 
@@ -28,6 +39,7 @@ public record RunEntry(byte[] key, Kind kind, byte[] value) {
         return new RunEntry(key, Kind.PLAIN, value);
     }
 
+    /** @param record the removed key as {@link RecordKeys} encodes it, which begins with its token */
     static RunEntry removal(byte[] key, byte[] record) {
         return new RunEntry(key, Kind.REMOVAL, Arrays.copyOf(record, Long.BYTES));
     }
@@ -36,7 +48,7 @@ public record RunEntry(byte[] key, Kind kind, byte[] value) {
         return Section.of(key);
     }
 
-    /** The key without its section. */
+    /** The entry's key without the byte for the section. Depending on the section, it may begin with a token. */
     public byte[] name() {
         return Arrays.copyOfRange(key, 1, key.length);
     }
@@ -45,7 +57,10 @@ public record RunEntry(byte[] key, Kind kind, byte[] value) {
         return kind == Kind.REMOVAL;
     }
 
-    /** Whether this is the header of a sorted record, whose state is in {@link Section#RECORDS}. */
+    /**
+     * Whether the value is a header without the state. Keys with a sort key have such entries in token order, and their
+     * states in {@link Section#RECORDS}.
+     */
     public boolean isHeader() {
         return section() == Section.STATES && value.length == MemtableEntry.HEADER_BYTES;
     }
@@ -55,7 +70,10 @@ public record RunEntry(byte[] key, Kind kind, byte[] value) {
         return isRemoval() ? 0 : new MemtableEntry(value).digest();
     }
 
-    /** The visibility of a state or a name at all times. */
+    /**
+     * Whether a listing shows the key: visible if all siblings are values, hidden if none is, and uncertain if they are
+     * mixed or one has an expiry time. In {@link Section#NAMES} the value is just this one byte.
+     */
     public Visibility visibility() {
         if (isRemoval()) {
             return Visibility.HIDDEN;
@@ -77,7 +95,10 @@ public record RunEntry(byte[] key, Kind kind, byte[] value) {
         return key.length + value.length;
     }
 
-    /** The size if this is a state or its removal, else 0. Weights tell which share of the runs is obsolete. */
+    /**
+     * The entry's size if it holds a state or removes one, and 0 for headers and index entries. Comparing the weight of
+     * the current states with that of all entries tells how much of a file is obsolete.
+     */
     int weight() {
         return section() == Section.RECORDS || (section() == Section.STATES && !isHeader()) ? bytes() : 0;
     }

@@ -17,14 +17,16 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The MVStore file of one partition. Readers use {@linkplain #snapshot snapshots}. One flush and one merge may write at
- * the same time, if the {@link Guard} lets them commit in turn. After a failure of either, the file must be abandoned.
+ * The file of one partition: an LSM tree inside an H2 MVStore. It holds immutable sorted <em>runs</em>, like SSTables,
+ * and a {@link Manifest} that lists the valid ones. A <em>flush</em> adds a run with recent changes, and a
+ * <em>merge</em> replaces several runs by one. A <em>removal marker</em> is an entry that hides a removed key in older
+ * runs. Large values are stored outside the runs.
  *
- * <p>The file holds immutable sorted <em>runs</em>, and a {@link Manifest} that names the valid ones. A flush adds a
- * run, and a merge replaces several by one.
+ * <p>Readers use {@linkplain #snapshot snapshots}. One flush and one merge may write at the same time, if the
+ * {@link Guard} lets them commit in turn. After a failure of either, the file must be {@linkplain #abandon abandoned}.
  */
 public final class RunFile {
-    /** Surrounds each commit. */
+    /** Runs each commit, so that the file's user can take a lock and note the new version. */
     @FunctionalInterface
     public interface Guard {
         /** For a file that only one thread knows, and that a crash may destroy. */
@@ -35,7 +37,7 @@ public final class RunFile {
 
     /** The size of MVStore's inner pages. */
     private static final int PAGE_BYTES = 4 << 10;
-    /** Enough for a reader that goes through the runs in token order. */
+    /** The cache for the Bloom filters of a read-only file. It suffices for a reader that goes in token order. */
     private static final int READ_ONLY_FILTER_BYTES = 256 << 10;
 
     private final RecordFile store;
@@ -54,7 +56,7 @@ public final class RunFile {
     private boolean mayHaveOrphans = true;
 
     private RunFile(RecordFile store, int partitions, FilterCache filters, Guard guard) {
-        // A copy has negative versions until it is finished.
+        // A file that is written as a copy of another has negative versions until it is finished.
         if (store.extent().version() < 0) {
             throw new IllegalStateException("it has lost its end, and is at a version from before it was complete");
         }
@@ -67,11 +69,11 @@ public final class RunFile {
         this.lastRunId = new AtomicLong(
                 manifest.runs().stream().mapToLong(BlockRun::id).max().orElse(0));
         this.current = new Snapshot(store, manifest, oldTree, passedRemovals);
-        // Snapshots and the checkpoint's mark protect the pages that are still needed.
+        // MVStore need not keep old pages by age: open snapshots and protectMarkedVersion protect those still needed.
         store.keepOldPages(0);
     }
 
-    /** Opens the file as {@link RecordFile#open} does. */
+    /** Opens the file for writing at {@code version}, or at its newest version if it doesn't have that one. */
     public static RunFile open(Path path, RecordFile.Extent version, StorageContext context, Guard guard) {
         RecordFile store = RecordFile.open(
                 path, context.disk().storeName(path), version, 0, PAGE_BYTES, OldTree.STATES, context.buffers());
@@ -79,7 +81,7 @@ public final class RunFile {
     }
 
     /**
-     * Opens the file as {@link RecordFile#openReadOnly} does.
+     * Opens the file for reading only, even if it is open already. Returns null if nothing was ever committed to it.
      *
      * @param partitions Q
      */
@@ -127,12 +129,12 @@ public final class RunFile {
         return store.mapNames();
     }
 
-    /** See {@link RecordFile#force}. */
+    /** Fsyncs the file. */
     public void force() {
         store.force();
     }
 
-    /** See {@link RecordFile#closed}. */
+    /** Returns the exception for a thread that finds this file closed by another. */
     public StoreBrokenException closed() {
         return store.closed();
     }
@@ -164,7 +166,7 @@ public final class RunFile {
         return snapshot;
     }
 
-    /** Whether the cached filters show that the file has no state for this one of the {@link RecordKeys}. */
+    /** Whether the cached Bloom filters show that the file has no state for this key, encoded by {@link RecordKeys}. */
     public boolean isSurelyAbsent(byte[] record) {
         long token = RecordKeys.token(record);
         for (BlockRun run : current.manifest().runs()) {

@@ -9,14 +9,16 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The part of a run that stays in memory.
+ * The facts about one sorted run (an SSTable within a partition's file) that stay in memory while the file is open.
+ * With them, reads skip the run or find the right one of its Bloom filters, each of which covers a range of tokens, and
+ * merges are planned.
  *
- * @param sections a bit for each {@link Section} with entries
+ * @param sections a bit for each {@link Section} (part of the run) with entries, by its ordinal
  * @param storedBytes about how much of the file the run takes
- * @param weight the sum of {@link RunEntry#weight}
+ * @param weight the uncompressed size of the run's states and their removals: see {@link RunEntry#weight}
  * @param filterStarts the lowest token of each filter
  * @param lastToken the highest token of the last filter
- * @param earliest the earliest of the {@link Deadlines}, by group
+ * @param earliest the earliest time at which a key may be purged or expire, for each group of {@link Deadlines}
  */
 @SuppressWarnings("ArrayRecordComponent")
 record RunSummary(

@@ -10,9 +10,11 @@ import java.util.function.BiFunction;
 import java.util.stream.LongStream;
 
 /**
- * Writes one new run for a {@link Flush} or a {@link Merge}. It takes entries in the order of their keys, packs them
- * into compressed blocks, and builds the Bloom filters on the way. Readers see the run only when {@link #finish} has
- * committed a manifest that names it. Not thread-safe.
+ * Writes one new sorted run (an SSTable) into a partition's file, for a {@link Flush} of recent writes or a
+ * {@link Merge} of older runs. It takes entries in the order of their keys, packs them into compressed blocks, and
+ * builds Bloom filters over the tokens on the way. A key's first byte names its {@link Section}, such as the states or
+ * an index, and each section begins a new block. Readers see the run only when {@link #finish} has committed a
+ * <em>manifest</em>, the file's list of valid runs, that names it. Not thread-safe.
  */
 final class RunWriter {
     /** A block ends when it has this size before compression. A larger entry gets a block of its own. */
@@ -34,7 +36,10 @@ final class RunWriter {
     private final LongStream.Builder filterHandles = LongStream.builder();
     private int filters;
 
-    /** The earliest deadline in each group of {@link Deadlines}, so that searches can skip the run. */
+    /**
+     * The earliest time at which a key may be purged or expire, for each group of {@link Deadlines}, so that searches
+     * can skip the run.
+     */
     private final Map<Integer, Long> earliest = new HashMap<>();
     /** One bit for each {@link Section} that has entries. */
     private int sections;

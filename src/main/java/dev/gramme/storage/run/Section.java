@@ -3,21 +3,30 @@ package dev.gramme.storage.run;
 import dev.gramme.storage.record.IndexKeys;
 import dev.gramme.storage.record.RecordKeys;
 
-/** The parts of a run, in their order. The first byte of an entry's key is the ordinal of its section. */
+/**
+ * The parts of a sorted run, in their order. A partition's file consists of such runs, which are immutable like
+ * SSTables. Each holds the <em>states</em> (siblings and causal context) of some keys, and indexes and sums derived
+ * from them. The first byte of an entry's key is the ordinal of its section, so the order is part of the file format.
+ *
+ * <p>The rest of an entry's key usually names a stored key in one of two encodings. <em>By token</em>
+ * ({@code RecordKeys}) is the order of the ring, which anti-entropy and transfers need. <em>By name</em>
+ * ({@code IndexKeys}) is the order of bucket, key and sort key, which listings need. A key's <em>visibility</em> says
+ * whether it has a value, is deleted, or may be either.
+ */
 public enum Section {
-    /** By {@code RecordKeys}: the state of each key, and only the header of each sorted record's state. */
+    /** By token: the state of each key. For a key with a sort key, only the state's digest and visibility. */
     STATES,
-    /** By {@code IndexKeys}: the states of sorted records, so that a range of them lies in adjacent blocks. */
+    /** By name: the states of keys with a sort key, so that a range query finds them next to each other. */
     RECORDS,
-    /** By {@code IndexKeys}: the visibility of each key without a sort key. */
+    /** By name: the visibility of each key without a sort key, so that a listing seldom has to read the state. */
     NAMES,
-    /** By {@code RecordKeys}: the {@link Deadlines} of keys that are deleted or will expire. */
+    /** By token: for keys that are deleted or will expire, the time of that, for the purge of tombstones. */
     PURGE_TIMES,
-    /** By {@code IndexKeys}: the {@link Deadlines} of tables' items that have a time among their attributes. */
+    /** By name: for items of DynamoDB tables, each attribute that looks like a time, and so may be a time to live. */
     ITEM_TIMES,
-    /** By bucket: the {@link Sums} of its keys with a value, and of their bytes. */
+    /** By bucket: how much this run adds to the number of its keys with a value, and to their bytes. */
     BUCKETS,
-    /** A single entry: the {@link Sums} of the Merkle tree's leaves. */
+    /** A single entry: how much this run adds to each leaf of the Merkle tree. A leaf is a sum of hashes. */
     LEAVES;
 
     private static final Section[] ALL = values();
@@ -26,7 +35,7 @@ public enum Section {
         return ALL[key[0]];
     }
 
-    /** Returns the key of this section's entry for {@code name}. */
+    /** Returns the key of an entry: this section's byte, followed by {@code name} in the section's encoding. */
     public byte[] key(byte[] name) {
         byte[] key = new byte[1 + name.length];
         key[0] = (byte) ordinal();
@@ -39,7 +48,7 @@ public enum Section {
         return new byte[] {(byte) ordinal()};
     }
 
-    /** Returns the key of the entry that holds the state for one of the {@code RecordKeys}. */
+    /** Returns the key of the entry that holds the whole state of {@code record}, a key encoded by token. */
     static byte[] keyOfState(byte[] record) {
         return RecordKeys.hasSortKey(record) ? RECORDS.key(IndexKeys.ofRecord(record)) : STATES.key(record);
     }

@@ -22,13 +22,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The contents of a {@link RunFile} after one commit. Later commits overwrite none of its pages until it is closed. Any
- * number of threads may read it at once, without a lock. Reads throw a {@link StoreBrokenException} at damage.
+ * A read-only view of a partition's file ({@link RunFile}) after one commit. Later commits overwrite none of its pages
+ * until it is closed. Any number of threads may read it at once, without a lock. Reads throw a
+ * {@link StoreBrokenException} at damage.
  *
- * <p>A parameter {@code record} is one of the {@link RecordKeys}.
+ * <p>The file is a stack of immutable sorted <em>runs</em>, in which the newest entry of a key wins, and a <em>removal
+ * marker</em> hides older ones. Each run has {@linkplain Section sections}. {@code STATES} has the keys' states in
+ * token order. For a <em>sorted record</em>, a key with a sort key, it has only a <em>header</em> with the state's
+ * digest, and the state is in {@code RECORDS}, in the order of names.
  *
- * <p>A parameter {@code key} or {@code from} is the key of a run's entry, which begins with its {@link Section}. A
- * <em>sorted record</em> is a key with a sort key.
+ * <p>A parameter {@code record} is any stored key, as {@link RecordKeys} encodes it. A parameter {@code key} or
+ * {@code from} is the key of a run's entry, which begins with its section.
  */
 public final class Snapshot implements AutoCloseable {
     private final RecordFile store;
@@ -36,6 +40,7 @@ public final class Snapshot implements AutoCloseable {
     private final @Nullable OldTree oldTree;
     private final List<Run> runs;
     private final LargeValues values;
+    /** Counts the removal markers that cursors have passed. Many of them make a merge of the runs due. */
     private final LongAdder passedRemovals;
     private final Runnable unpin;
     /** The reference count. The {@link RunFile} holds one reference until its next commit. */
@@ -95,7 +100,7 @@ public final class Snapshot implements AutoCloseable {
             return null;
         }
         MemtableEntry whole = entry.stateBytes() > maxBytes ? null : encoded(entry);
-        // An old record does not tell the size of a large state.
+        // The size is checked again, because an entry from an earlier release does not tell that of a large state.
         return whole != null && whole.bytes().length <= maxBytes
                 ? whole
                 : new MemtableEntry(Arrays.copyOf(entry.value(), MemtableEntry.HEADER_BYTES));
@@ -176,7 +181,7 @@ public final class Snapshot implements AutoCloseable {
         };
     }
 
-    /** As {@link #cursor} over the states. It also checks that each run's filters let all its keys pass. */
+    /** As {@link #cursor} over the states. It also checks that each run's Bloom filters let all its keys pass. */
     public EntryCursor statesWithFilterCheck(byte[] firstRecord) {
         List<EntryCursor> cursors = new ArrayList<>();
         for (Run run : runs) {
@@ -193,7 +198,10 @@ public final class Snapshot implements AutoCloseable {
         return new MergingCursor(cursors, false);
     }
 
-    /** False if none of the {@link Deadlines} with this cause has come. It reads nothing. */
+    /**
+     * False if no key has reached a deadline of this cause, such as the time for its purge: see {@link Deadlines}. It
+     * reads nothing.
+     */
     public boolean mayBeDue(int cause, long wallMillis) {
         return runs.stream().anyMatch(run -> run.mayBeDue(cause, wallMillis));
     }

@@ -19,11 +19,14 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * A state whose large parts are among the {@link LargeValues}. The parts are the value of each sibling, and then the
- * requests and the unsent changes of its register.
+ * Encodes a key's state for a sorted run of a partition's file, with its large parts stored outside the run
+ * ({@link LargeValues}), so that merging runs does not copy them. The parts are the value of each sibling and, for a
+ * key of a strong bucket, two byte strings of its Paxos {@link Register}: the recent requests, and the changes that its
+ * change stream has not published yet.
  *
- * <p>The bytes are the header of the {@link MemtableEntry}, its size (4 bytes), for each part a flag and the reference
- * if it is large, and the state with empty bytes in the place of the large parts.
+ * <p>The encoding has the header of the {@link MemtableEntry} (digest and visibility), the size of that whole entry (4
+ * bytes), the number of parts, for each part a flag and the reference if it is large, and the state with empty bytes in
+ * the place of the large parts.
  */
 final class SplitState {
     private static final int REFERENCES_AT = MemtableEntry.HEADER_BYTES + Integer.BYTES;

@@ -7,9 +7,12 @@ import dev.gramme.storage.record.MemtableEntry;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that a flush must know of the state that it replaces, unless that has large values.
+ * A summary of a key's stored state. When a flush writes a newer state to the partition's file, it subtracts the old
+ * one from the Merkle leaves and the bucket's size, and this saves it from reading that. It does not suffice for a
+ * state with large values, which are stored separately and must be found to be deleted.
  *
- * @param digest 0 if there is no state
+ * @param digest the state's hash; 0 if there is no state
+ * @param visibility whether the key has a value, is deleted, or may be either
  * @param bytes the size as a {@link MemtableEntry}
  */
 public record StateHeader(long digest, Visibility visibility, int bytes) {

@@ -15,7 +15,12 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
 
-/** Reads the file of hints, as {@link PartitionCheck} reads a partition's file. */
+/**
+ * The part of the scrub (the background search for damage on the disk) that reads the file of hints. It checks that
+ * each hint has a well-formed key, and a state that matches its checksum and digest. Each call reads one <em>slice</em>
+ * of about 2 MiB, through a second, read-only opening of the file, while nothing may write to it. If the same failure
+ * occurs twice in a row, the file is damaged, and is moved to the quarantine directory.
+ */
 final class HintCheck implements ScrubTask {
     private final HintFile hints;
     private final Path path;

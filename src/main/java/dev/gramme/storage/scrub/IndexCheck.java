@@ -19,18 +19,28 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the sections of a partition's file that follow its states, and compares the two orders of its keys.
+ * The part of the scrub (the background search for damage on the disk) that checks the key index of one partition's
+ * file. The file has every key twice: in token order, in the section {@code STATES}, and in the order of bucket and
+ * name, for listings. That second order is the <em>index</em>: the section {@code RECORDS} for keys with a sort key,
+ * whose states lie there, and {@code NAMES} for the others.
  *
- * <p>Neighbours by name are far apart by token, so looking up every key would read the file many times over. The check
- * therefore compares the first keys of each slice, in both directions.
+ * <p>{@link PartitionCheck} reads the file in <em>slices</em> of a few megabytes. It passes each entry in token order
+ * to {@link #checkState}, and then calls {@link #read} for the later sections. Those of deadlines and bucket sizes are
+ * only read, which verifies their checksums. A state that does not match its digest is damage, and throws. A wrong
+ * index is only reported, because it can be rebuilt from the states.
+ *
+ * <p>Neighbours by name are far apart by token, so looking up every key in the other order would read the file many
+ * times over. Only the first few keys of each slice are looked up. Both orders must have the key, and agree on its
+ * <em>visibility</em>: whether it has a value, is deleted, or may be either.
  */
 final class IndexCheck {
     private final Path path;
     private final int partitions;
     private final Deque<Section> sectionsLeft = new ArrayDeque<>(EnumSet.range(Section.RECORDS, Section.BUCKETS));
-    /** Where the next slice begins in the first of these. */
+    /** The key at which the next slice begins, within the first of {@link #sectionsLeft}. */
     private byte[] next = {};
 
+    /** Describes a difference between the two orders; null while none was found. */
     private @Nullable String mismatch;
 
     /** @param partitions Q */
@@ -44,7 +54,8 @@ final class IndexCheck {
     }
 
     /**
-     * Checks an entry in token order.
+     * Checks an entry in token order. For a key with a sort key that entry is only a <em>header</em>, with digest and
+     * visibility, and checking its digest looks the state up by name.
      *
      * @param isSample whether to look it up by its name too
      */
@@ -73,13 +84,15 @@ final class IndexCheck {
     /**
      * Reads the next slice.
      *
-     * @param endBytes the slice ends when {@code bytes} has read as many
-     * @return what is wrong with the index; null if nothing is
+     * @param endBytes the slice ends when {@code bytes}, which counts the reads of {@code file}, has reached this count
+     * @return a description of the mismatch that this method or {@link #checkState} has found; null if the index is
+     *     correct so far
      */
     @Nullable
     String read(Snapshot file, ReadOnlyStoreFile bytes, long endBytes) {
         if (file.isOld()) {
-            // The conversion uses none of the others.
+            // A file from an earlier release will be converted from its states alone, so its other sections don't
+            // matter.
             sectionsLeft.retainAll(Set.of(Section.RECORDS));
         }
         while (mismatch == null && !isDone() && readSection(sectionsLeft.element(), file, bytes, endBytes)) {

@@ -16,9 +16,12 @@ import java.util.List;
 import java.util.function.BiConsumer;
 
 /**
- * Reads the log's segments, one in each slice. While the node runs, a damaged segment costs nothing, because the
- * memtables or the stores have all its mutations. So {@code onDamage} requests a checkpoint, which moves the segment to
- * the quarantine.
+ * The part of the scrub (the background search for damage on the disk) that reads the commit log, one <em>segment</em>
+ * (file) in each call. A segment is a header followed by consecutively numbered, checksummed <em>frames</em>.
+ *
+ * <p>While the node runs, a damaged segment loses nothing, because its mutations are also in memory or in the data
+ * files. So {@code onDamage} requests a checkpoint, which writes them all to those files, and then moves the segment to
+ * the quarantine directory.
  */
 final class LogCheck implements ScrubTask {
     private final Iterator<LogRecovery.Segment> segments;
@@ -26,7 +29,8 @@ final class LogCheck implements ScrubTask {
     private final BiConsumer<Path, String> onDamage;
 
     /**
-     * @param segments with the bytes of their frames
+     * @param segments each with the offset at which its frames end
+     * @param salt tells this directory's segments and frames from foreign ones
      * @param onDamage receives each damaged segment, and a sentence about it
      */
     LogCheck(List<LogRecovery.Segment> segments, LogSalt salt, BiConsumer<Path, String> onDamage) {

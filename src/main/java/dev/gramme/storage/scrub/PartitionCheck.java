@@ -22,17 +22,22 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a partition's file from the disk. It checks the file's length, the checksum of each page and record, the digest
- * of each record against its state, and each leaf of the Merkle tree against its records. Then it reads the other
- * sections of the runs ({@link IndexCheck}). A wrong key index is rebuilt, and its file is not quarantined.
+ * The part of the scrub (the background search for damage on the disk) that checks one partition's file. It first reads
+ * the <em>records</em>, the keys with their states, in token order. It checks that the file is not truncated, the
+ * checksums, each state against its digest, and each stored leaf of the Merkle tree against the sum of its records'
+ * hashes. Then {@link IndexCheck} reads the rest, above all the index by name. A damaged file is moved to the
+ * quarantine directory and replaced by its intact records; a wrong index is only rebuilt.
  *
- * <p>A slice consists of whole leaves, about {@link #SLICE_BYTES}. For each slice a second store is opened on the file
- * and closed again. Opening one reads up to half a megabyte, which does not count for the slice. Nothing commits to the
- * file meanwhile, so a slice is short.
+ * <p>Each call of {@link #next} reads one <em>slice</em> of whole leaves, about {@link #SLICE_BYTES}. For each slice
+ * the file is opened a second time, so that it is really read from the disk. That reads up to half a megabyte, which
+ * does not count for the slice. Nothing may commit to the file meanwhile, so a slice is short.
  */
 final class PartitionCheck implements ScrubTask {
     static final int SLICE_BYTES = 2 << 20;
-    /** The number of keys of each slice that are also looked up in the other order, at the cost of one read each. */
+    /**
+     * The number of keys of each slice that are also looked up in the other order (by name or by token), at the cost of
+     * one read each.
+     */
     static final int SAMPLES = 16;
 
     private final PartitionFiles files;

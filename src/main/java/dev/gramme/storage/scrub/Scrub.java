@@ -92,7 +92,10 @@ public final class Scrub implements Runnable {
         }
     }
 
-    /** Asks this budget before each slice, from now on. Only this scrub's thread uses it. */
+    /**
+     * Sets the budget that holds background work back while clients are busy. It is asked before each slice. Only this
+     * scrub's thread uses it.
+     */
     public void setBudget(BackgroundBudget others) {
         budget = others;
     }

@@ -15,8 +15,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The parts that a scrub reads, by number: the partition files, then the hints, the log, and the metadata files
- * together.
+ * Divides the data directory into numbered <em>parts</em> for the scrub, the background search for damage on the disk,
+ * and makes the task that checks each. Parts 0 to Q - 1 are the partition files. The hint file, the commit log and the
+ * small metadata files follow, as one part each.
  */
 public final class ScrubParts {
     private final StateAndHintStores stores;
@@ -55,7 +56,7 @@ public final class ScrubParts {
         return stores.context().partitions() + Other.values().length;
     }
 
-    /** Whether there is anything to read in this part. */
+    /** Whether there is anything to read in this part. A partition may have no file, or have been dropped. */
     public boolean exists(int part) {
         return part >= stores.context().partitions()
                 || (stores.partitionFiles().known().has(part)
@@ -93,6 +94,7 @@ public final class ScrubParts {
         damageReport.reportHarmless(what);
     }
 
+    /** The metadata files by name, each with the action that writes it again from memory if it is damaged. */
     private SortedMap<String, SmallFilesCheck.Rewrite> smallFiles(DataDirectory directory) {
         SortedMap<String, SmallFilesCheck.Rewrite> all = new TreeMap<>();
         all.put(IncompletePartitionsFile.NAME, stores.incomplete()::rewrite);

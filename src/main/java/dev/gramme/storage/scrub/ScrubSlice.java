@@ -3,11 +3,13 @@ package dev.gramme.storage.scrub;
 import java.util.List;
 
 /**
- * The result of one step of a {@link ScrubTask}.
+ * The result of one step of the scrub, the background search for damage on the disk. A {@link ScrubTask} reads its
+ * files in such short steps, so that the scrub can pause in between.
  *
- * @param records that were read and are intact
+ * @param records how many keys, hints, log frames or metadata files were read and are intact
  * @param bytes that were read
- * @param more whether there is more to read
+ * @param more whether the task has more to read
+ * @param found the damage that this step found
  */
 record ScrubSlice(long records, long bytes, boolean more, List<ScrubFinding> found) {
     /** There was nothing to read. */

@@ -3,13 +3,14 @@ package dev.gramme.storage.scrub;
 import java.util.List;
 
 /**
- * The progress and the findings of the scrub.
+ * The progress and the findings of the scrub, the background search for damage on the disk. It reads one <em>part</em>
+ * at a time: a partition's file, the hints, the commit log, or the metadata files.
  *
  * @param partsLeft parts that are still to be read, of those that an operator asked for last
  * @param partsRequested how many parts those were
- * @param records that were read in this run and are intact
- * @param bytes that were read in this run
- * @param findingCount how much damage was found in this run
+ * @param records how many keys, hints, log frames and metadata files were found intact since the node started
+ * @param bytes that were read since the node started
+ * @param findingCount how much damage was found since the node started
  * @param lastFindings the last findings, the newest last
  * @param completeMillis when all parts had been read last; 0 for never
  */

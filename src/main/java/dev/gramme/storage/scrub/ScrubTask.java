@@ -1,8 +1,9 @@
 package dev.gramme.storage.scrub;
 
 /**
- * Reads one part of the data directory from the disk, slice by slice. Before it returns a finding, the damage has been
- * dealt with.
+ * One job of the scrub, the background search for damage on the disk: checking a partition's file, the hints, the
+ * commit log or the metadata files. Each call of {@link #next} reads a short <em>slice</em>, and says whether more
+ * follows. A task deals with the damage that it finds, or requests the repair, before it reports it.
  */
 public interface ScrubTask {
     ScrubSlice next();

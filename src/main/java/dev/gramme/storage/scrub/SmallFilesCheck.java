@@ -14,7 +14,9 @@ import java.util.SortedMap;
 import java.util.function.Consumer;
 
 /**
- * Reads the metadata files of a running node. A damaged one is copied to the quarantine and written again from memory.
+ * The part of the scrub (the background search for damage on the disk) that verifies the checksums of the small
+ * metadata files, all in one step. A damaged one is copied to the quarantine directory for an operator to inspect, and
+ * written again from memory. A missing one is written again too.
  */
 final class SmallFilesCheck implements ScrubTask {
     private final DataDirectory directory;
