@@ -24,6 +24,7 @@ final class CheckpointPace {
     private final StorageSettings settings;
     /** The memory that holds the pending changes. */
     private final Cells unflushed;
+
     private final LogWriter log;
     private volatile boolean stopping;
     private volatile @Nullable BackgroundBudget budget;

@@ -20,6 +20,7 @@ final class HintCompaction {
 
     /** Only asked how much room the disk has. */
     private final PartitionCompaction partitions;
+
     private final HintFile hints;
     private final LogWriter log;
     private final CheckpointPace pace;

@@ -56,6 +56,7 @@ final class DocumentEncoder {
     private long time;
     /** The stamp that was looked up last. Neighbouring parts mostly have the same. */
     private @Nullable Stamp last;
+
     private int lastIndex;
 
     private DocumentEncoder(Document document) {

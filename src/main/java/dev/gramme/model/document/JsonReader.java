@@ -9,7 +9,6 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import dev.gramme.model.json.ClientJsonFactory;
-import dev.gramme.model.json.JsonValues;
 import dev.gramme.model.version.Bytes;
 import java.io.IOException;
 import java.util.ArrayList;

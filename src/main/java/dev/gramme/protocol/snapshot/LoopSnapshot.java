@@ -65,6 +65,7 @@ public final class LoopSnapshot {
     private long epoch;
     /** The result of {@link #generations(Topology)} when the snapshot began. */
     private long generations;
+
     private long maxBytes;
     private long leaseEndNanos;
 

@@ -15,7 +15,6 @@ import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.coordinator.CoordinatorContext;
 import dev.gramme.protocol.coordinator.GetRequest;
 import dev.gramme.protocol.coordinator.Operation;
-import dev.gramme.protocol.coordinator.Proposer;
 import dev.gramme.protocol.coordinator.PutRequest;
 import dev.gramme.protocol.coordinator.ReplicaSelector;
 import dev.gramme.protocol.coordinator.ReplyTarget;

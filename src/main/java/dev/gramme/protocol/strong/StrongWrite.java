@@ -8,7 +8,6 @@ import dev.gramme.protocol.coordinator.CoordinatorContext;
 import dev.gramme.protocol.coordinator.Operation;
 import dev.gramme.protocol.coordinator.Proposer;
 import dev.gramme.protocol.coordinator.PutRequest;
-import dev.gramme.protocol.coordinator.ReplyTarget;
 import dev.gramme.protocol.coordinator.Wait;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;

@@ -42,6 +42,7 @@ public final class Snapshot implements AutoCloseable {
     private final LargeValues values;
     /** Counts the removal markers that cursors have passed. Many of them make a merge of the runs due. */
     private final LongAdder passedRemovals;
+
     private final Runnable unpin;
     /** The reference count. The {@link RunFile} holds one reference until its next commit. */
     private final AtomicInteger users = new AtomicInteger(1);

@@ -1,6 +1,5 @@
 package dev.gramme.protocol.coordinator.get;
 
-import dev.gramme.protocol.coordinator.HedgeBudget;
 import dev.gramme.protocol.coordinator.Operation;
 import dev.gramme.protocol.core.EventContext;
 
