@@ -10,7 +10,6 @@ import dev.gramme.protocol.core.FenceTimestamps;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.message.StateDelta;
 import dev.gramme.protocol.replica.StoreBrokenException;
-import dev.gramme.storage.hint.ReappearingHints;
 import dev.gramme.storage.log.LogRecovery;
 import dev.gramme.storage.log.LoggedDelta;
 import dev.gramme.storage.partition.StateStore;
@@ -60,7 +59,7 @@ final class LogReplay implements LogRecovery.Replay {
 
     @Override
     public boolean replay(long segment, Mutation mutation) {
-        if (segment < needed.firstOf(ReappearingHints.isOfHint(mutation) ? hintFile : mutation.partition())) {
+        if (segment < needed.firstOf(fileOf(mutation))) {
             return false;
         }
         // A later state of the key, or a drop of the partition, supersedes a delta that could not be applied.
@@ -89,6 +88,22 @@ final class LogReplay implements LogRecovery.Replay {
                     .put(logged.key(), logged.delta().promised());
         }
         return false;
+    }
+
+    /** Returns the file that stores the mutation. The hint file also holds the pending updates of the outbox. */
+    private int fileOf(Mutation mutation) {
+        return switch (mutation) {
+            case Mutation.SetHint hint -> hintFile;
+            case Mutation.DropHint hint -> hintFile;
+            case Mutation.SetPendingUpdate update -> hintFile;
+            case Mutation.DropPendingUpdate update -> hintFile;
+            case Mutation.SetState set -> set.partition();
+            case Mutation.Purge purge -> purge.partition();
+            case Mutation.DropPartition drop -> drop.partition();
+            case Mutation.QuarantinePartition quarantine -> quarantine.partition();
+            case Mutation.PromiseFence promise -> promise.partition();
+            case Mutation.Barrier barrier -> barrier.partition();
+        };
     }
 
     /**
