@@ -9,8 +9,13 @@ import java.util.SortedMap;
 
 /**
  * A client's request to update one document: a list of {@linkplain Operation operations} that take effect together, and
- * perhaps conditions. For example, <code>{"set":{"/name":"Ann"},"increment":{"/visits":1}}</code> has two operations. A
- * PUT or DELETE of a whole document is a change too.
+ * perhaps conditions. For example, <code>{"set":{"/name":"Ann"},"increment":{"/visits":1}}</code> has two operations.
+ *
+ * <p>A PUT or DELETE of a whole document is a change too. It has a single {@link Operation.Write}, whose arguments are
+ * the empty path (the whole document), the <em>leaves</em> of the new JSON (its values and array elements with their
+ * paths; none for a DELETE), and the flag {@code isWrittenBack}. The flag means that the leaves are compared with the
+ * version that the client has read, and only the differences are applied. So concurrent changes to other fields
+ * survive.
  *
  * <p>The front end parses a change with one of the factory methods, and sends it to the key's coordinator
  * {@linkplain #asPatch as an action}. There {@link DocumentState} applies it, or {@link PlainDocument} in a strong
@@ -67,8 +72,9 @@ public final class Change {
     }
 
     /**
-     * Returns the same replacement of a whole document. If {@code isBack}, only the fields that differ from what the
-     * client has read are written; otherwise all are.
+     * Returns a copy of this PUT or DELETE with the flag {@code isWrittenBack} set to {@code isBack}. A node that does
+     * not have the version that the client has read can't compare with it, so it passes false, and all fields are
+     * rewritten.
      */
     Change written(boolean isBack) {
         return new Change(List.of(new Operation.Write(
@@ -76,7 +82,11 @@ public final class Change {
     }
 
     /**
-     * Returns the change with its numbers spelled as the client has read them: see {@link ReadDocument#spelledAsRead}.
+     * Returns this PUT with the original spelling of numbers that the client has only reformatted, such as 1.0 to 1, in
+     * values that others have removed since. They would otherwise look like edits, and come back. Any other change is
+     * returned as it is.
+     *
+     * @param read the document as the client has read it
      */
     Change spelledAs(ReadDocument read) {
         return isWrittenBack() && operations.getFirst() instanceof Operation.Write write
@@ -130,10 +140,12 @@ public final class Change {
         return operations.isEmpty();
     }
 
-    /** Whether the change writes no value. */
+    /** Whether the change only removes. Such a change is allowed even if the document remains above its limits. */
     boolean onlyRemoves() {
         return operations.stream().allMatch(operation -> switch (operation) {
             case Operation.Write write -> write.leaves().isEmpty();
+            // A merge patch has one of these for each of its JSON objects. The outermost one has the empty path and
+            // adds no field, so {"a":null} only removes.
             case Operation.MakeObject object -> object.path().isEmpty();
             case Operation.Discard ignored -> true;
             case Operation.Increment ignored -> false;
@@ -142,14 +154,14 @@ public final class Change {
         });
     }
 
-    /** Whether the client has read all of the document, and replaces or deletes it. */
+    /** Whether this is a PUT or a DELETE of the whole document. Both have the flag {@code isWrittenBack}. */
     boolean isWhole() {
         return operations.size() == 1
                 && operations.getFirst() instanceof Operation.Write write
                 && write.isWrittenBack();
     }
 
-    /** Whether the client has read all of the document, and writes it back with what it has changed. */
+    /** Whether this is a PUT of the whole document. Unlike the operation's flag of this name, it excludes a DELETE. */
     boolean isWrittenBack() {
         return isWhole()
                 && operations.getFirst() instanceof Operation.Write write

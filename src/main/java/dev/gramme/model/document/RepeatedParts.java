@@ -111,6 +111,14 @@ final class RepeatedParts {
      * new part takes over the removals of the latest such part, so that the retry does not bring back what was removed.
      * This applies only to set elements, and to {@link Leaf#ROOT}, the part that is written when a document is created.
      *
+     * <p>For example, a set holds "tea", and a client puts {@code ["pen","tea"]}. The first attempt leaves "tea" as it
+     * is, and then the document is deleted. The second attempt runs at a node that has never seen "tea", and writes it.
+     * That part must get the delete's removal too.
+     *
+     * <p>An element is left alone unless its change is {@link #informed}. An uninformed attempt may itself have removed
+     * the equal part in order to rewrite it, and taking over that removal would lose the element. The root has no such
+     * check; it holds no data, and only keeps a document without fields in existence.
+     *
      * @param equal all parts with the same leaf, this one included
      */
     private Part onlyCopy(Part part, List<Part> equal) {
@@ -128,9 +136,11 @@ final class RepeatedParts {
     /**
      * Returns the attempts of repeated changes that found the document expired, cleared it and created it again. Such
      * an attempt has removed another change's {@link Leaf#ROOT}, the part that is written when a document is created,
-     * and has written its own.
+     * and has written its own. An uninformed write can do the same without any expiry, so it does not count.
      */
     private Set<Stamp> recreating(List<Part> roots) {
+        // Removal.written() is the dot of the part that was actually removed. If it is not this root's, the root has
+        // only taken the removal over from another part, which is no sign that it was cleared.
         Set<Stamp> clearing = roots.stream()
                 .flatMap(root -> root.removals().stream()
                         .filter(removal ->
@@ -145,10 +155,19 @@ final class RepeatedParts {
     }
 
     /**
-     * Handles a part that an attempt wrote after the document had expired, whereas an attempt before the expiry left
-     * the original part unchanged. The new part stands for that original, so it is removed if another change has
-     * removed the original. A number that was the sum of increments has no original part, and follows the old
-     * {@link Leaf#ROOT} instead.
+     * Handles a part that an attempt wrote only because the document had expired. For example, a retried PUT keeps the
+     * field {@code role} as it is:
+     *
+     * <ol>
+     *   <li>The attempt at node A leaves the <em>original</em> part of {@code role} unchanged, and writes no copy.
+     *   <li>The document expires at node B, which has not heard of that attempt. The attempt there removes all parts,
+     *       including the original, and writes {@code role} anew.
+     *   <li>A client deletes the document at A. That removes the original, but not B's part, which A has not seen.
+     * </ol>
+     *
+     * <p>The new part stands for the original, so it takes over the original's removals if one of them is by another
+     * change, as in step 3. Otherwise it stays. A number that was the sum of increments has no original part, and
+     * follows the old {@link Leaf#ROOT} instead.
      */
     private Part writtenAnew(Part part, Map<Leaf, List<Part>> equal) {
         return clearedBy(part.written(), equal.getOrDefault(part.leaf().trace(), List.of()))
@@ -188,9 +207,10 @@ final class RepeatedParts {
     }
 
     /**
-     * A new value replaces the earlier ones of its field, and an added element the equal ones of its set. If clients
-     * retry two such changes, one node may carry them out in one order and another node in the other. Then each part
-     * was replaced by the other one, and nothing would be left. The later part stays.
+     * Brings back one part where retried changes have replaced each other. A new value replaces the earlier ones of its
+     * field, and an added element can replace equal ones of its set. For example, one change sets a name to "Ann" and
+     * another to "Eve", and two nodes apply both, in opposite orders. One node removes its copy of "Ann", the other its
+     * copy of "Eve". Once the copies share their removals, no name would be left, so the latest part stays.
      *
      * @param before the same parts before the repeated ones shared their removals
      */
@@ -227,6 +247,8 @@ final class RepeatedParts {
      */
     private List<Part> onlyReplaced(List<Part> rivals) {
         List<Part> left = new ArrayList<>(rivals);
+        // A part that its own writer has removed must stay removed. For example, an uninformed write withdraws its part
+        // in this way when it turns out that the client had not edited the field.
         left.removeIf(part -> part.isRemovedBy(part.written()));
         int before;
         do {

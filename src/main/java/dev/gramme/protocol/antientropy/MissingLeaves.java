@@ -12,13 +12,20 @@ import org.jspecify.annotations.Nullable;
  * The leaves of a partition's Merkle tree in which this node holds nothing, but the peer of an anti-entropy exchange
  * does. Each leaf is a range of keys. This node fetches their states page by page, without comparing keys first. So a
  * node that has lost its disk gets a partition back in a few messages.
+ *
+ * <p>The leaves wait in a queue of ascending ranges. {@link #take} fills it once the trees have been compared, and
+ * {@link #add} later queues leaves that are nearly empty here. Each request names the first ranges ({@link #next}), and
+ * the peer answers with a page of their keys, in order.
  */
 final class MissingLeaves {
     /** Ranges of leaves in one request. Neighbouring leaves are one range. */
     static final int RANGES_PER_MESSAGE = 256;
 
     private final ArrayDeque<Message.LeafRange> ranges = new ArrayDeque<>();
-    /** The last key that was received; null at the beginning of a range. */
+    /**
+     * The last key that was received, after which the next page begins, even if that is in another range. Null before
+     * the first page, and again after a page that completes all the ranges of its request.
+     */
     private @Nullable Key after;
 
     /**
@@ -35,7 +42,8 @@ final class MissingLeaves {
             if (held.get(leaf)) {
                 others.add(leaf);
             } else if (last != null && held.get(last.last(), leaf).isEmpty()) {
-                // Both nodes hold nothing in the leaves between.
+                // This node holds nothing in the leaves between. They do not differ, so the peer holds nothing there
+                // either, and one range can span them at no cost.
                 ranges.removeLast();
                 ranges.add(new Message.LeafRange(last.first(), leaf));
             } else {
@@ -45,7 +53,12 @@ final class MissingLeaves {
         return others;
     }
 
-    /** Adds a leaf of which this node probably holds little. It must follow all others. */
+    /**
+     * Queues a leaf that is not empty here, but of which this node probably lacks most keys, as when clients have
+     * written a few since it lost its disk. The leaf must be higher than all queued ones, because pages arrive in the
+     * order of keys. Unlike {@link #take}, this extends a range only by its direct neighbour: the leaves in a gap may
+     * be full of keys that both nodes have.
+     */
     void add(int leaf) {
         boolean isAdjacent = !ranges.isEmpty() && ranges.getLast().last() == leaf - 1;
         ranges.add(new Message.LeafRange(isAdjacent ? ranges.removeLast().first() : leaf, leaf));

@@ -13,15 +13,22 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 
 /**
- * Converts messages for members with an older version, by leaving out what came with a later format. The result claims
- * less than the original, and nothing wrong: a node that does not know that a version was replaced keeps it until it
- * learns that, and a node that does not know when a put was requested uses the time at which it arrives. A node that
- * does not know of access keys asks its clients for none, until it is upgraded. One that does not know of their
- * prefixes and certificates refuses the clients with such keys.
+ * Converts a message for a member that runs an older version, during a rolling upgrade. A <i>format</i> is a numbered
+ * revision of the wire protocol, and each member understands the formats up to some number. The conversion leaves out
+ * what came with a later one, where that is safe:
  *
- * <p>A <i>format</i> is a numbered revision of the wire protocol. Three things can be left out: access keys; what
- * format 7 ({@link Formats#DOTS}) has added, above all the single writes (<i>dots</i>) that a causal context covers
- * beyond its version vector; and long ranges of such dots.
+ * <ul>
+ *   <li>Access keys. A node that does not know of them asks its clients for none, until it is upgraded. One that does
+ *       not know of their prefixes and certificates refuses the clients with such keys.
+ *   <li>The additions of format 7 ({@link Formats#DOTS}): the ids of single writes (<i>dots</i>) that a causal context
+ *       covers beyond its version vector, the digests of replaced values, the time at which a put was requested, and
+ *       the failure for a reused idempotency key.
+ *   <li>Long ranges of such dots ({@link Formats#RANGES}).
+ * </ul>
+ *
+ * <p>The result claims less than the original, and nothing wrong: a node that does not know that a version was replaced
+ * keeps it until it learns that, and a node that does not know when a put was requested uses the time at which it
+ * arrives. If the result still needs too new a format, the caller does not send it.
  */
 public final class FormatDowngrade {
     private FormatDowngrade() {}
@@ -94,7 +101,14 @@ public final class FormatDowngrade {
         };
     }
 
+    /**
+     * Drops the dots beyond the context's vector, and the request time: the short constructor sets that to 0, and the
+     * mode to that of a plain write. The expiry is fixed together with the request time, so it is reset to 0 (not fixed
+     * yet) too, and the receiver computes it from the time to live.
+     */
     private static PutCommand withoutFormatSeven(PutCommand command) {
+        // Terms are the conditions of a write in a strong bucket, which must not become a plain write. Left as it is,
+        // the command still needs a newer format, and is not sent.
         if (command.mode() instanceof Terms) {
             return command;
         }
@@ -107,13 +121,14 @@ public final class FormatDowngrade {
     }
 
     /**
-     * Called only for outcomes that need format 7 or later, so a failure here is one that the receiver can't decode.
+     * Called only for outcomes that need format 7 or later. So a failure here is {@link Failure#IDEMPOTENCY_KEY_REUSED}
+     * or a still newer one, which the receiver can't decode. Older failures never get here.
      */
     private static PutOutcome withoutFormatSeven(PutOutcome outcome) {
         return switch (outcome) {
             case PutOutcome.Written w -> w.withContext(w.context().vector());
-            // An older version does not know this failure. The closest one that it knows also blames the request, and
-            // is the same on all nodes.
+            // TOO_MANY_SIBLINGS is the closest failure that the receiver knows: it too blames the request, so that no
+            // other node would answer differently. The detail still gives the real reason.
             case PutOutcome.Failed f -> new PutOutcome.Failed(Failure.TOO_MANY_SIBLINGS, f.detail());
             case PutOutcome.Indeterminate i -> i;
         };

@@ -9,15 +9,22 @@ package dev.gramme.protocol.core;
  * <p>This interface tells, for each partition, which fence this node sends and which ones it accepts. Higher fences are
  * newer, and begin with a time ({@link FenceTimestamps}); 0 is older than any purge.
  *
- * <p>A purge has two steps that matter here. First every node <i>promises</i> the new fence: it has finished its older
- * requests and delivered its hints, and takes no older ones. Then the partition's owners drop the tombstones, and the
- * fence becomes their <i>purged</i> one.
+ * <p>A node has three fences for each partition. A purge raises them in this order, so normally purged &lt;= promised
+ * &lt;= current:
+ *
+ * <ol>
+ *   <li>Every node is told the new fence, and makes it its <i>current</i> one, which its new requests carry.
+ *   <li>Once a node has finished its older requests and delivered its hints, it <i>promises</i> the fence: it keeps no
+ *       older hint from then on.
+ *   <li>When all nodes have promised, the partition's owners drop the tombstones, and the fence becomes their
+ *       <i>purged</i> one.
+ * </ol>
  */
 public interface PurgeFences {
     /** Higher than any fence. As a minimum it refuses every state; as the fence of a state it passes every minimum. */
     long HIGHEST = Long.MAX_VALUE;
 
-    /** The present fence: of requests that begin now, and of states that this node reads now as an owner. */
+    /** The current fence: of requests that begin now, and of states that this node reads now as an owner. */
     long fence(int partition);
 
     /**
@@ -27,22 +34,26 @@ public interface PurgeFences {
     long promisedFence(int partition);
 
     /**
-     * The oldest fence of a backup that this node restores. Its later promises were all for <em>internal</em> purges,
-     * which remove nothing that a client wrote, so no backup can undo them.
+     * The lowest fence that a backup must have for this node to restore it; an older one could bring deleted values
+     * back. This is the highest fence that the node has promised, not counting <em>internal</em> purges. Those remove
+     * only Gramme's own data, such as index entries, so no backup can undo them.
      */
     long restoreFence(int partition);
 
     /**
-     * Returns the fence that the states of a backup carry when they are restored. If there were only internal purges
-     * since the backup, its fence is raised to the promised one, so that other nodes accept the states.
+     * Returns the fence that the states of a backup carry when they are restored. A backup that reaches
+     * {@link #restoreFence} is raised to at least the promised fence, so that internal purges do not get it refused. An
+     * older backup keeps its fence. For example, if the restore fence is 5 and the promised one 8, a backup with 6 is
+     * restored with 8, and one with 4 keeps 4 and is refused.
      */
     default long fenceOfRestored(int partition, long backupFence) {
         return backupFence < restoreFence(partition) ? backupFence : Math.max(backupFence, promisedFence(partition));
     }
 
     /**
-     * The oldest fence of a write that this node may keep as a hint or coordinate as a fallback. That is the promised
-     * one, or {@link #HIGHEST} while this node does not know enough.
+     * The oldest fence of a write that this node may keep as a hint or coordinate as a fallback. That is normally the
+     * promised one. A node that is joining the cluster does not know which purges came before it, so it returns
+     * {@link #HIGHEST} until it has learnt that from the partition's owners.
      */
     long minimumHintFence(int partition);
 
@@ -53,16 +64,19 @@ public interface PurgeFences {
     long purgedFence(int partition);
 
     /**
-     * The oldest fence of a state that this node may merge as an owner. That is the purged one, or a higher one while
-     * this node becomes an owner and does not know enough.
+     * The oldest fence of a state that this node may merge as an owner. That is normally the purged one. A node that is
+     * becoming an owner must first ask the owners for their fences. Meanwhile it begins with a cautious limit: its
+     * promised fence, or {@link #HIGHEST} if it is joining the cluster.
      */
     long minimumMergeFence(int partition);
 
     /**
-     * Takes note of the fences that another node has named.
+     * Takes note of the fences that another node has named in a message.
      *
-     * @param fence its present fence; 0 if unknown
-     * @param purgedFence its purged fence; 0 if unknown
+     * @param fence that node's current fence; 0 if unknown. If it is higher than this node's, and this node does not
+     *     own the partition, it becomes the current fence here too
+     * @param purgedFence that node's purged fence; 0 if unknown. If it is above the promise on this node's disk, this
+     *     node has missed a purge. It may hold deleted values, and will move its copy of the partition to quarantine
      */
     void observe(int partition, long fence, long purgedFence);
 }

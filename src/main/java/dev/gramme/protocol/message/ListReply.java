@@ -18,22 +18,32 @@ public sealed interface ListReply extends Message.KeyReply {
     /**
      * A page of keys. For records (values with a sort key) it may include their states.
      *
-     * @param fence how recent these states are, by a number that grows with each purge of tombstones; 0 if the range
-     *     has no records
+     * @param fence the answering node's purge fence from before it read the page. That number grows with each purge of
+     *     tombstones, so it reveals states that are older than a purge and could bring a deleted value back. It is 0 in
+     *     a refusal, and if the request did not ask for records, because such a page has no states
      */
     record Keys(long id, ReplicaStatus status, KeyPage page, long fence) implements ListReply {}
 
     record Buckets(long id, ReplicaStatus status, BucketPage page) implements ListReply {}
 
     /**
-     * The node's <i>last dots</i>. A dot identifies a write, by an <i>actor</i> (an identity of the coordinating node)
-     * and a rising counter. A background delete uses them to spare later writes.
+     * Tells which writes the node has coordinated so far. Each write has a <i>dot</i> as its id: an <i>actor</i> (an
+     * identity of the coordinating node) and that actor's rising counter. So the <i>last dot</i> of an actor separates
+     * its past writes from its future ones.
      *
-     * @param id {@link #FAREWELL} if the sender was not asked, but has left the ring
-     * @param last covers the last dot of each actor of the answering node, and of nodes that have left the ring
+     * <p>A <i>background delete</i> is a delete of many keys that the cluster runs by itself, which takes a while. It
+     * begins by collecting the last dots of all nodes. A value with a higher dot was written after that, so the
+     * delete can leave it alone.
+     *
+     * @param id that of the request, or {@link #FAREWELL}
+     * @param last covers the last dot of each actor of the answering node, and of nodes that have recently left the
+     *     ring
      */
     record Dots(long id, ReplicaStatus status, CausalContext last) implements ListReply {
-        /** No request has this id. */
+        /**
+         * The id of a message that answers no request. A node that has left the ring is no longer asked, so it sends
+         * its last dots to all members, which include them in their own answers for a while.
+         */
         public static final long FAREWELL = 0;
     }
 }

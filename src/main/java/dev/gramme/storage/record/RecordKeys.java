@@ -10,8 +10,21 @@ import java.util.Arrays;
 
 /**
  * Encodes keys as the bytes under which memtables and partition files store their states, and hint ids as those under
- * which the hint file stores hints. Other classes call such an encoded key a {@code record}. For a key with a sort key,
- * the bucket is followed by {@link Key#RECORD_MARK} and Q, and the name includes the sort key.
+ * which the hint file stores hints. A key begins with the first 8 bytes of its token (its position on the ring). The
+ * rest depends on whether it has a <i>sort key</i>, which names one of many ordered values beneath a key:
+ *
+ * <pre>
+ * without a sort key:  token  "orders"      0  name
+ * with a sort key:     token  "orders/256"  0  name  0 1  sort key
+ * </pre>
+ *
+ * <p>In the second form, each zero within the name is written as the bytes 0 255. The slash is {@link Key#RECORD_MARK},
+ * and 256 is Q, the number of partitions, in decimal digits. Q is stored because the token of such a key depends on it.
+ * Below, "bucket" and "name" mean all that stands before and after the first zero that follows the token, except in
+ * {@link #bucket} and {@link #bucketEnd}, which stop at the slash.
+ *
+ * <p>"Record" has two meanings. In this class's name it is any entry of a file, and other storage classes call the
+ * encoded key itself a {@code record}. In {@code RECORD_MARK} it is a value with a sort key.
  *
  * <p>Neither a bucket nor a node id has a zero byte, so a zero ends each. As zero is the lowest byte, a bucket sorts
  * before longer ones that begin with it. So the partition files hold keys in the order of {@link Key#compareTo}, token
@@ -40,7 +53,7 @@ public final class RecordKeys {
         return ByteBuffer.wrap(bytes).getLong();
     }
 
-    /** The first record key that can follow {@code key}. */
+    /** The lowest bytes that sort after the encoding of {@code key}. */
     public static byte[] after(Key key) {
         byte[] bytes = of(key);
         return Arrays.copyOf(bytes, bytes.length + 1);
@@ -69,7 +82,7 @@ public final class RecordKeys {
         }
     }
 
-    /** The bucket in these bytes of {@link #of(Key)}. */
+    /** The bucket in these bytes of {@link #of(Key)}, without a slash and Q. */
     public static String bucket(byte[] bytes) {
         return new String(bytes, TOKEN_BYTES, bucketEnd(bytes) - TOKEN_BYTES, StandardCharsets.UTF_8);
     }
@@ -80,6 +93,10 @@ public final class RecordKeys {
         return end < bytes.length && bytes[end] == Key.RECORD_MARK;
     }
 
+    /**
+     * Returns the index of the slash if the key has a sort key, and otherwise that of the zero. The local variables of
+     * the same name are always the index of the zero.
+     */
     private static int bucketEnd(byte[] bytes) {
         int end = TOKEN_BYTES;
         while (end < bytes.length && bytes[end] != 0 && bytes[end] != Key.RECORD_MARK) {
