@@ -447,6 +447,19 @@ class LauncherTest {
     }
 
     @Test
+    void torture_makes_no_new_jar_that_would_outdate_the_native_executable() throws Exception {
+        gramme("status");
+        gramme("torture", "--minutes", "15");
+
+        assertLinesMatch(
+                List.of(
+                        ".* package -DskipTests -Dquick",
+                        "test-compile failsafe:integration-test failsafe:verify -Dquick -Dit.test=TortureIT"
+                                + " -Dgramme.torture.minutes=15"),
+                mavenArguments());
+    }
+
+    @Test
     void a_native_build_without_graalvm_says_what_to_install() throws Exception {
         variables.put("GRAALVM_HOME", temporary.toString());
 
