@@ -27,7 +27,7 @@ class MutantsTest {
             Map.entry(Mutant.POD_SHRINKS_WITHOUT_SIZE, 2L),
             Map.entry(Mutant.KEEPS_ACTORS_AFTER_CRASH, 49L),
             Map.entry(Mutant.DATES_FORWARDED_PUTS_ANEW, 41L),
-            Map.entry(Mutant.TRUSTS_STALE_PARTITIONS, 129L),
+            Map.entry(Mutant.TRUSTS_STALE_PARTITIONS, 177L),
             Map.entry(Mutant.DISCARDS_NEWER_WRITES, 9L),
             Map.entry(Mutant.TRUSTS_THE_FIRST_OWNER, 22L),
             Map.entry(Mutant.LOWERS_N_WITHOUT_MERGING, 4L),
