@@ -113,6 +113,8 @@ class TortureIT {
                     faults.happen(faults.draw());
                 }
             }
+            // The clients pause now, which must not count as an outage of the last fault.
+            service.begin("none, final reads after a pause");
             converge(stage);
             workloads.finish();
         } finally {
