@@ -163,7 +163,7 @@ class BackupResourceTest {
         get("/v1/backup/16", 400, "from 0 to 15");
         get("/v1/backup/x", 400, "from 0 to 15");
         get("/v1/backup/9999999999", 400, "from 0 to 15");
-        get("/v1/backup/" + owned() + "?part=all", 400, "states, digests, root or hints");
+        get("/v1/backup/" + owned() + "?part=all", 400, "states, snapshot, digests, root or hints");
         get("/v1/backup/" + owned() + "?after=!", 400, "Gramme-Next");
         get("/v1/backup/" + owned() + "?befor=x", 400, "befor");
         get("/v1/backup/pages", 400, "page must be given 1 to 64 times, not 0");
