@@ -29,7 +29,7 @@ public record DirectoryIdentity(
      * version of each file, and where it lies. Formats 14 and 15 may hold whatever messages of the same format carry.
      * Format 15 stores partitions as sorted runs.
      */
-    public static final int FORMAT = 15;
+    public static final int FORMAT = 16;
 
     /** The format of the first release. No directory in use has an older one. */
     static final int FIRST_RELEASED = 8;
