@@ -314,7 +314,9 @@ final class BucketRegistry {
                         + ", which the bucket " + bucket.bucket() + " has. Upgrade that node";
             }
             // A node that has a ring was here before, so N has not changed.
-            if (node.progress().settled() == 0 && bucket.hasQuorumsOfOtherReplicas(replicas.getAsInt())) {
+            if (node.wireFormat() < Formats.PLACEMENT
+                    && node.progress().settled() == 0
+                    && bucket.hasQuorumsOfOtherReplicas(replicas.getAsInt())) {
                 return "its version (" + node.program() + ") would use the quorums that the bucket " + bucket.bucket()
                         + " had before N was changed. Upgrade that node";
             }

@@ -116,6 +116,7 @@ class BucketConvergenceTest {
 
             assertEquals(atThree, registry.table().catalogue().get("accounts"));
             assertEquals(replicas != 3, registry.objectionTo(member(14)).contains("before N was changed"));
+            assertEquals("", registry.objectionTo(member(15)));
             assertTrue(set(registry, atThree.withRecords(), List.of(member(15)), new ArrayList<>()));
         }
     }

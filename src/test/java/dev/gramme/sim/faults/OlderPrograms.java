@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OlderPrograms {
     /** The newest message formats of the released programs. */
-    private static final List<Integer> RELEASED = List.of(MessageCodec.RELEASED_FORMAT, 12, 13, 14);
+    private static final List<Integer> RELEASED = List.of(MessageCodec.RELEASED_FORMAT, 12, 13, 14, 15);
 
     /** By node, the newest format that it understands. */
     private final SortedMap<NodeId, Integer> formats = new TreeMap<>();
