@@ -239,7 +239,7 @@ public record BucketProperties(
     }
 
     public long timeOf(Property property) {
-        return times.isEmpty() ? time : times.get(property.ordinal());
+        return property.ordinal() < times.size() ? times.get(property.ordinal()) : time;
     }
 
     /** Estimates how many bytes these properties take in a message. */

@@ -41,6 +41,12 @@ final class BucketTableCodec {
     private static final int STREAM = 64;
     private static final int ENDED_STREAMS = 128;
 
+    /**
+     * How many times follow the flag {@link #TIMES}. Stored catalogues do not record this number, so it can never change.
+     * The time of a further property needs a flag of its own, in a new format.
+     */
+    static final int PROPERTY_TIMES = 8;
+
     private static final ConflictPolicy[] POLICIES = ConflictPolicy.values();
 
     private BucketTableCodec() {}
@@ -81,7 +87,7 @@ final class BucketTableCodec {
                             writeStream(out, ended.stream()).int64(ended.time()).text(ended.table()));
         }
         out.int64(bucket.time());
-        bucket.times().forEach(out::int64);
+        bucket.times().stream().limit(PROPERTY_TIMES).forEach(out::int64);
     }
 
     private static int flagsOf(BucketProperties bucket) {
@@ -120,7 +126,7 @@ final class BucketTableCodec {
         ChangeStream stream = (flags & STREAM) == 0 ? null : readStream(in);
         List<EndedStream> ended = (flags & ENDED_STREAMS) == 0 ? List.of() : readEndedStreams(in);
         long time = in.int64("time");
-        List<Long> times = readNumbers(in, (flags & TIMES) == 0 ? 0 : BucketProperties.Property.values().length);
+        List<Long> times = readNumbers(in, (flags & TIMES) == 0 ? 0 : PROPERTY_TIMES);
         if (!times.isEmpty() && times.stream().allMatch(each -> each == time)) {
             throw in.malformed("the times of a bucket's properties only repeat the bucket's time");
         }

@@ -1,0 +1,44 @@
+package dev.gramme.project.released;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Files and messages identify these constants by their positions, so a new constant must go at the end of its enum. */
+class ReleasedOrdinalsTest {
+    @ParameterizedTest
+    @CsvSource({
+        "model.access.Right, READ WRITE ADMIN METRICS",
+        "model.bucket.BucketProperties$Property, POLICY R W TTL RESOLVE INDEXES QUORUM CHANGES",
+        "model.document.FieldCondition$Test, EQUALS NOT_EQUALS EXISTS LESS_THAN AT_MOST GREATER_THAN AT_LEAST "
+                + "CONTAINS LACKS",
+        "model.expression.Condition$Operator, EQUAL NOT_EQUAL LESS AT_MOST GREATER AT_LEAST BETWEEN IN EXISTS "
+                + "NOT_EXISTS HAS_TYPE BEGINS_WITH CONTAINS",
+        "model.expression.Update$Kind, SET REMOVE ADD DELETE",
+        "model.item.ItemWrite$Returned, NONE ALL_OLD UPDATED_OLD ALL_NEW UPDATED_NEW",
+        "model.request.Failure, UNAVAILABLE TIMEOUT OVERLOADED IMPOSSIBLE_QUORUM STORAGE_FULL STORAGE_BROKEN "
+                + "TOO_MANY_SIBLINGS IDEMPOTENCY_KEY_REUSED CHANGE_REFUSED CONDITION_FAILED LOCKED",
+        "model.request.Quorum, SLOPPY STRICT LOCAL",
+        "model.ring.Phase, PREPARED RECEIVED LOCKED READY",
+        "model.table.Value$Type, S N B BOOL NULL L M SS NS BS",
+        "model.version.ConflictPolicy, SIBLINGS LAST_WRITE_WINS MERGE STRONG",
+        "model.version.Visibility, VISIBLE HIDDEN UNCERTAIN",
+        "protocol.deletion.BackgroundDelete$State, RUNNING DONE CANCELLED",
+        "protocol.link.Lane, MEMBERS SMALL MEDIUM LARGE TRANSFERS",
+        "protocol.message.MemberRecord$Standing, SERVING IDLE LEAVING_FOR_RESTART",
+        "protocol.message.PodStatus$Stage, RUNNING LEAVING WAITING STOPPING",
+        "protocol.message.ReplicaStatus, OK OVERLOADED STORAGE_FULL STORAGE_BROKEN NOT_OWNER LACKING OUTDATED "
+                + "NOT_COLLECTING",
+        "protocol.message.StagedChange$Kind, NONE JOIN LEAVE REPLACE REMOVE WEIGHT ZONE REPLICAS",
+        "protocol.strong.RecentRequests$Result, DONE CONDITION_FAILED CHANGE_REFUSED",
+        "protocol.transaction.TransactionRecord$State, OPEN DECIDED ENDED",
+        "storage.run.RunEntry$Kind, REMOVAL PLAIN SPLIT OLD",
+        "storage.run.Section, STATES RECORDS NAMES PURGE_TIMES ITEM_TIMES BUCKETS LEAVES"
+    })
+    void released_constants_keep_their_positions(String type, String constants) throws ClassNotFoundException {
+        assertThat(Class.forName("dev.gramme." + type).getEnumConstants())
+                .extracting(constant -> ((Enum<?>) constant).name())
+                .startsWith(constants.split(" "));
+    }
+}
