@@ -33,6 +33,12 @@ final class NextSegment {
     /** The prepared file; null if there is none. */
     private SpareSegments.@Nullable Blank file;
 
+    /**
+     * Whether the log's thread is creating a segment itself. The following one must wait, because an end mark that names
+     * it vouches for all earlier ones too.
+     */
+    private boolean isLogCreating;
+
     private boolean closed;
 
     /** @param bytes the size of a new file */
@@ -49,7 +55,7 @@ final class NextSegment {
      * the file itself, and reports its own failure.
      */
     synchronized void prepare() {
-        if (file == null && !closed) {
+        if (file == null && !isLogCreating && !closed) {
             try {
                 file = create();
             } catch (IOException failure) {
@@ -86,33 +92,25 @@ final class NextSegment {
 
     /**
      * Hands over the file of segment {@code wanted}, which the caller then owns. Returns null if that segment is not
-     * prepared; the caller then creates the file itself.
+     * prepared; the caller then creates the file itself, and calls {@link #created} or {@link #giveBack}.
      */
     synchronized SpareSegments.@Nullable Blank take(long wanted) {
-        if (file == null) {
-            // Nothing is prepared. From now on prepare() must leave this segment to the caller.
-            number = wanted + 1;
-            return null;
-        }
-        // The caller is retrying a segment that it failed to create, and the one after it was prepared meanwhile. That
-        // file stays for the next call.
-        if (number != wanted) {
-            return null;
-        }
         SpareSegments.Blank taken = file;
+        isLogCreating = taken == null;
         file = null;
         number = wanted + 1;
         return taken;
     }
 
-    /**
-     * Undoes a {@link #take} that returned null: the log's thread could not create segment {@code refused}, so
-     * {@link #prepare} may try. Does nothing if the following segment was prepared meanwhile.
-     */
+    /** The segment that the log's thread has begun is durable, and the end mark names it. */
+    synchronized void created() {
+        isLogCreating = false;
+    }
+
+    /** The log's thread could not create segment {@code refused}, so {@link #prepare} may try. */
     synchronized void giveBack(long refused) {
-        if (file == null) {
-            number = refused;
-        }
+        number = refused;
+        isLogCreating = false;
     }
 
     /**

@@ -149,9 +149,8 @@ final class OpenSegment {
             // The file's name must be durable before the end mark names it, or a crash could look like a lost segment.
             if (!isPrepared) {
                 Disk.forceDirectory(directory);
-            }
-            if (endMark.lastSegment() < segment) {
                 endMark.write(segment);
+                nextSegment.created();
             }
             unavailableFiles.used(directory);
         }

@@ -17,6 +17,7 @@ import dev.gramme.storage.PersistCallback;
 import dev.gramme.storage.StorageSettings;
 import dev.gramme.storage.directory.DataDirectoryException;
 import dev.gramme.storage.directory.Disk;
+import dev.gramme.storage.directory.FaultyDisk;
 import dev.gramme.storage.directory.LogEndMark;
 import dev.gramme.storage.directory.LogSalt;
 import dev.gramme.storage.record.UnavailableFiles;
@@ -305,6 +306,24 @@ class LogTest {
         assertEquals(List.of(), result.damage());
         assertEquals(2, result.nextSegment());
         assertEquals(List.of(open), files(log, ".log"));
+        assertEquals(List.of(), recover(new ArrayList<>()).damage());
+    }
+
+    @Test
+    void a_checkpoint_while_the_log_fails_to_create_a_segment_leaves_no_gap() throws IOException {
+        FaultyDisk disk = new FaultyDisk();
+        LogWriter writer = writer(1 << 20, disk);
+        disk.creating = () -> {
+            disk.creating = () -> null;
+            writer.prepareSegment();
+            return new IOException("No space left on device");
+        };
+        ByteWriter bytes = encoded(mutation(0));
+        frame.begin();
+        frame.add(bytes.array(), bytes.size());
+
+        assertEquals(PersistCallback.Outcome.FULL, writer.commit(frame, true, false));
+
         assertEquals(List.of(), recover(new ArrayList<>()).damage());
     }
 
