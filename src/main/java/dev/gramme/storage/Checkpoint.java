@@ -8,6 +8,7 @@ import dev.gramme.storage.log.LogRecord;
 import dev.gramme.storage.log.LogRecovery;
 import dev.gramme.storage.log.LogWriter;
 import dev.gramme.storage.partition.MemtableFlusher;
+import dev.gramme.storage.record.ReadError;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.BitSet;
@@ -226,8 +227,8 @@ final class Checkpoint {
                 choice.written(partition, nextSegment);
             }
         }
-        Flushed hints =
-                flush(context.directory().hintsFile(), stores.hints()::flush, stores.hints()::quarantineUnwritable);
+        Flushed hints = flush(
+                context.directory().hintsFile(), stores.hints()::flush, stores.hints()::quarantineAfterFailedChange);
         all = all.and(note(partitions, nextSegment, hints));
         if (all == Flushed.NOT_YET || all == Flushed.UNAVAILABLE) {
             repeatChanges(nextSegment);
@@ -264,7 +265,7 @@ final class Checkpoint {
         Flushed flushed = flush(
                 context.partitionFile(partition),
                 () -> flusher.flush(partition),
-                failure -> stores.partitionFiles().quarantine().replaceUnwritable(partition, failure));
+                failure -> stores.partitionFiles().quarantine().replaceAfterFailedChange(partition, failure));
         flusher.setAvailable(partition, flushed != Flushed.UNAVAILABLE);
         return flushed;
     }
@@ -307,7 +308,7 @@ final class Checkpoint {
                 if (confirmation.isConfirmedBy(failure)) {
                     isNew = quarantine(file, quarantine, failure);
                     if (!isNew) {
-                        return Flushed.FAILED;
+                        return writer.isWritable() ? Flushed.UNAVAILABLE : Flushed.FAILED;
                     }
                 } else if (attempt >= DamageConfirmation.ATTEMPTS) {
                     context.unavailableFiles().report(file, failure);
@@ -338,8 +339,8 @@ final class Checkpoint {
                         what);
             }
             writer.setFull();
-        } else if (StoreFailure.of(failure) == StoreFailure.UNAVAILABLE) {
-            // The system refused access, so nothing was written. The next checkpoint tries again.
+        } else if (StoreFailure.of(failure) == StoreFailure.UNAVAILABLE || ReadError.in(failure, file) != null) {
+            // No write has failed. The next checkpoint tries again.
             context.unavailableFiles().report(file, failure);
         } else {
             // Also after a failed fsync: nobody knows what the file holds now, so nothing may rely on it.

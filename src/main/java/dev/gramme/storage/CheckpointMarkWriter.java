@@ -73,6 +73,7 @@ final class CheckpointMarkWriter {
 
     /** Writes the mark at the end of a checkpoint. */
     synchronized void write(NeededSegments nowNeeded) throws IOException {
+        context.directory().requireMounted();
         SortedMap<Integer, Long> purgedFences = flusher.purgedFences();
         // Read before the directory is fsynced: the mark must not name a file that is created in between, whose name
         // may still be lost.

@@ -4,6 +4,7 @@ import dev.gramme.storage.directory.AtomicFile;
 import dev.gramme.storage.directory.DamagedFileException;
 import dev.gramme.storage.directory.DataDirectory;
 import dev.gramme.storage.directory.DataDirectoryException;
+import dev.gramme.storage.directory.StoreFailure;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.SortedMap;
@@ -26,7 +27,7 @@ final class MetadataFiles {
         this.damageReport = damageReport;
     }
 
-    /** By name, the contents of all files that were saved or loaded since the node started. */
+    /** By name, the contents of all files that were saved or loaded in this run. Writing one needs this map's lock. */
     SortedMap<String, byte[]> contents() {
         return contents;
     }
@@ -34,8 +35,11 @@ final class MetadataFiles {
     /** @throws UncheckedIOException if the file can't be written. Then the old one stays */
     void save(String name, byte[] content) {
         try {
-            AtomicFile.write(directory.root().resolve(name), content);
-            contents.put(name, content.clone());
+            directory.requireMounted();
+            synchronized (contents) {
+                AtomicFile.write(directory.root().resolve(name), content);
+                contents.put(name, content.clone());
+            }
         } catch (IOException failure) {
             throw new UncheckedIOException(
                     "the file " + name + " could not be written in " + directory.root(), failure);
@@ -65,8 +69,8 @@ final class MetadataFiles {
 
     static DataDirectoryException unavailable(DataDirectory directory, Exception failure) {
         return new DataDirectoryException(
-                "The data directory " + directory.root() + " can't be read or written: " + failure
-                        + ". Check the disk, its free space, and the permissions of the files.",
+                "The data directory " + directory.root() + " can't be read or written: " + failure + ". "
+                        + StoreFailure.remedy(failure) + ".",
                 failure);
     }
 }

@@ -76,8 +76,8 @@ record StartFiles(IncompletePartitionsFile incomplete, LogEndMark logEnd, Checkp
      */
     private static List<Integer> files(DataDirectory directory, int partitions) {
         return IntStream.rangeClosed(0, partitions)
-                .filter(number ->
-                        Files.exists(number == partitions ? directory.hintsFile() : directory.partitionFile(number)))
+                .filter(number -> !Files.notExists(
+                        number == partitions ? directory.hintsFile() : directory.partitionFile(number)))
                 .boxed()
                 .toList();
     }

@@ -1,5 +1,6 @@
 package dev.gramme.storage;
 
+import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.directory.IncompletePartitionsFile;
 import dev.gramme.storage.hint.HintFile;
 import dev.gramme.storage.hint.HintStore;
@@ -43,8 +44,14 @@ public record StateAndHintStores(
         PartitionFiles files = new PartitionFiles(context, mark.extents(), startFiles.incomplete(), onDamagedPartition);
         StateStore states = new StateStore(files, context.settings(), memory, mark, writable);
         HintFile hintFile = new HintFile(context, mark.extents().get(context.partitions()), onDamagedHints);
-        HintStore hints = new HintStore(hintFile, context.partitions(), memory);
-        return new StateAndHintStores(context, states, files, hints, hintFile, startFiles.incomplete(), memory);
+        try {
+            HintStore hints = new HintStore(hintFile, context.partitions(), memory);
+            return new StateAndHintStores(context, states, files, hints, hintFile, startFiles.incomplete(), memory);
+        } catch (StoreBrokenException unavailable) {
+            hintFile.close();
+            context.unavailableFiles().close();
+            throw unavailable;
+        }
     }
 
     long unflushedBytes() {
@@ -55,5 +62,6 @@ public record StateAndHintStores(
     void close() {
         partitionFiles.close();
         hintFile.close();
+        context.unavailableFiles().close();
     }
 }

@@ -91,7 +91,7 @@ final class StorageEngine {
         this.checkpointThread = daemon(checkpointer, "gramme-checkpoint-" + settings.node());
         ScrubParts parts =
                 new ScrubParts(stores, writer, start.logEnd(), checkpointer, damageReport, metadataFiles.contents());
-        this.scrub = new Scrub(directory.root().resolve("scrub"), parts.count(), parts::exists, parts::task);
+        this.scrub = new Scrub(directory, parts.count(), parts::exists, parts::task);
         this.scrubThread = daemon(scrub, "gramme-scrub-" + settings.node());
     }
 

@@ -67,6 +67,7 @@ final class ArchitectureRules {
         rules.add(usesOnly("protocol.message", List.of("model")));
         STATE_MACHINES.forEach(name -> rules.add(stateMachineUses(name)));
         rules.add(stateMachineUses("bulk", "replica"));
+        rules.add(stateMachineUses("damage", "replica"));
         rules.add(stateMachineUses("antientropy", "bulk"));
         rules.add(stateMachineUses("transfer", "hints", "bulk", "antientropy"));
         rules.add(stateMachineUses("transaction", "strong", "outbox"));

@@ -152,16 +152,6 @@ class UnavailableFileTest {
     }
 
     @Test
-    void a_second_read_error_at_the_same_place_is_damage() {
-        try (NodeStorage storage = open()) {
-            findDamage(storage);
-            assertEquals(1, storage.status().damage().size());
-            assertTrue(Files.exists(directory.resolve("quarantine").resolve(FILE)));
-            assertEquals(state(1, "one"), read(storage, 1), "the file can be read under its new name");
-        }
-    }
-
-    @Test
     void a_checkpoint_skips_an_unavailable_file_and_the_next_one_writes_it() {
         try (NodeStorage storage = open()) {
             disk.opening =
@@ -408,7 +398,7 @@ class UnavailableFileTest {
             findDamage(storage);
             assertFalse(Files.exists(directory.resolve("partitions").resolve(FILE + ".whole.new")));
             disk.free.set(Long.MAX_VALUE);
-            disk.reading = (file, place) -> null;
+
             assertEquals(state(1, "one"), read(storage, 1));
             assertNothingLost(storage);
         }
@@ -438,28 +428,19 @@ class UnavailableFileTest {
         }
     }
 
-    /** Reads partition 1 from a file of which all but the start is damaged. */
+    /** Acts as a reader that finds wrong bytes in partition 1, outside its only record. */
     private void findDamage(NodeStorage storage) {
-        Object damaged = fileKey(storage);
-        disk.reading = (file, place) -> file.equals(FILE) && place > 0 && damaged.equals(fileKey(storage))
-                ? new IOException("Input/output error")
-                : null;
-        assertThrows(StoreBrokenException.class, () -> read(storage, 1));
+        assertThrows(
+                StoreBrokenException.class,
+                () -> Fixture.partitionFiles(storage).query(1, file -> {
+                    throw new StoreBrokenException("a page fails its checksum");
+                }));
     }
 
     private void assertWholeRecordIn(Path crashed) {
-        disk.reading = (file, place) -> null;
+
         try (NodeStorage again = NodeStorage.open(settings(crashed), disk)) {
             assertEquals(state(1, "one"), read(again, 1));
-        }
-    }
-
-    /** Tells the file from one that replaces it. */
-    private static Object fileKey(NodeStorage storage) {
-        try {
-            return Files.getAttribute(storage.engine.stores.context().partitionFile(1), "fileKey");
-        } catch (IOException failure) {
-            throw new UncheckedIOException(failure);
         }
     }
 }

@@ -137,5 +137,8 @@ public final class Formats {
     /** Indexes whose fields are made of several attributes. */
     static final int COMPOSITE_INDEXES = 15;
 
+    /** The question whether an owner's copy of a partition is complete and readable. */
+    public static final int WITNESSES = 16;
+
     private Formats() {}
 }

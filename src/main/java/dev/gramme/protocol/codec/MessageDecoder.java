@@ -5,6 +5,7 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.NodeLoad;
 import dev.gramme.protocol.message.ReplicaStatus;
+import dev.gramme.protocol.message.WitnessRequest;
 
 /**
  * Reads a message for {@link MessageCodec}, as {@link MessageEncoder} has written it. The bytes are not trusted: they
@@ -76,6 +77,8 @@ final class MessageDecoder {
             case MessageType.VOTE_REQUEST -> StrongCodec.readRequest(FieldCodec.readId(in), in);
             case MessageType.VOTE -> StrongCodec.readVote(FieldCodec.readId(in), in);
             case MessageType.PULL_PARTITION -> TransferCodec.readPullPartition(FieldCodec.readId(in), in, format);
+            case MessageType.WITNESS_REQUEST ->
+                new WitnessRequest(FieldCodec.readId(in), FieldCodec.readPartition(in), in.int64("a ring"));
             case MessageType.BULK_REQUEST -> TransferCodec.readBulkRequest(FieldCodec.readId(in), in);
             case MessageType.BULK_PIECE -> TransferCodec.readBulkPiece(FieldCodec.readId(in), in);
             case MessageType.PULL_KEYS -> TransferCodec.readPullKeys(FieldCodec.readId(in), in);

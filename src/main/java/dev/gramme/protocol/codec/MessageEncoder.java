@@ -17,6 +17,7 @@ import dev.gramme.protocol.message.TransactionMessage;
 import dev.gramme.protocol.message.TreeReply;
 import dev.gramme.protocol.message.Vote;
 import dev.gramme.protocol.message.VoteRequest;
+import dev.gramme.protocol.message.WitnessRequest;
 
 /**
  * Writes a message for {@link MessageCodec}: its format, its {@link MessageType}, and its fields. Each case has its
@@ -74,6 +75,10 @@ final class MessageEncoder {
                     out.list(m.knownLeaves(), out::int64);
                 }
             }
+            case WitnessRequest m ->
+                begin(out, MessageType.WITNESS_REQUEST, m.id())
+                        .count(m.partition())
+                        .int64(m.ring());
             case BulkRequest m -> TransferCodec.writeBulkRequest(begin(out, MessageType.BULK_REQUEST, m.id()), m);
             case BulkPiece m -> TransferCodec.writeBulkPiece(begin(out, MessageType.BULK_PIECE, m.id()), m);
             case Message.PullKeys m -> TransferCodec.writePullKeys(begin(out, MessageType.PULL_KEYS, m.id()), m);

@@ -34,6 +34,7 @@ import dev.gramme.protocol.message.TransactionMessage;
 import dev.gramme.protocol.message.TreeReply;
 import dev.gramme.protocol.message.Vote;
 import dev.gramme.protocol.message.VoteRequest;
+import dev.gramme.protocol.message.WitnessRequest;
 import java.util.List;
 
 /**
@@ -84,6 +85,7 @@ final class MessageFormats {
             case Message.Report m -> Formats.REPORTS;
             case Message.Load m -> Formats.LOADS;
             case Message.PullPartition m -> m.knownLeaves().isEmpty() ? ofFences(m.purgedFence()) : Formats.BULK_COPIES;
+            case WitnessRequest m -> Formats.WITNESSES;
             case BulkRequest m -> Formats.BULK_COPIES;
             case BulkPiece m -> Formats.BULK_COPIES;
             case Message.PullKeys m -> FIRST;

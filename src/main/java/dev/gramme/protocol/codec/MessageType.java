@@ -59,5 +59,7 @@ final class MessageType {
     static final int TRANSACTION = 55;
     static final int POD_POLL = 60;
 
+    static final int WITNESS_REQUEST = 76;
+
     private MessageType() {}
 }

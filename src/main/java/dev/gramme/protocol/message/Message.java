@@ -78,7 +78,7 @@ public sealed interface Message
 
     /** A request about one partition, handled by the loop that owns it. */
     sealed interface PartitionRequest extends Message
-            permits TransferRequest, BulkRequest, RepairRequest, PurgeRequest, ListRequest {
+            permits TransferRequest, BulkRequest, WitnessRequest, RepairRequest, PurgeRequest, ListRequest {
         long id();
 
         int partition();

@@ -7,6 +7,7 @@ import dev.gramme.protocol.coordinator.dispatch.Coordinator;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.core.pending.PendingRequests;
+import dev.gramme.protocol.damage.Witness;
 import dev.gramme.protocol.index.IndexUpkeep;
 import dev.gramme.protocol.message.BulkRequest;
 import dev.gramme.protocol.message.IndexRequest;
@@ -20,6 +21,7 @@ import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.message.ShardMessage;
 import dev.gramme.protocol.message.TransactionMessage;
 import dev.gramme.protocol.message.VoteRequest;
+import dev.gramme.protocol.message.WitnessRequest;
 import dev.gramme.protocol.replica.PeerRequestHandler;
 import dev.gramme.protocol.replica.Replica;
 import dev.gramme.protocol.strong.Acceptor;
@@ -46,6 +48,7 @@ final class DataMessageHandler {
     private final Coordinator coordinator;
     private final PartitionHandoffs handoffs;
     private final Exchanges exchanges;
+    private final Witness witness;
     private final TombstonePurge purge;
     private final IndexUpkeep indexes;
     private final Notices notices;
@@ -60,6 +63,7 @@ final class DataMessageHandler {
             Coordinator coordinator,
             PartitionHandoffs handoffs,
             Exchanges exchanges,
+            Witness witness,
             TombstonePurge purge,
             IndexUpkeep indexes,
             Notices notices,
@@ -72,6 +76,7 @@ final class DataMessageHandler {
         this.coordinator = coordinator;
         this.handoffs = handoffs;
         this.exchanges = exchanges;
+        this.witness = witness;
         this.purge = purge;
         this.indexes = indexes;
         this.notices = notices;
@@ -104,6 +109,7 @@ final class DataMessageHandler {
             }
             case RepairRequest request -> exchanges.responder().handle(from, request, context);
             case Message.TransferRequest request -> handoffs.transferSource().handle(from, request, context);
+            case WitnessRequest request -> witness.handle(from, request, context);
             case BulkRequest request -> handoffs.bulkSource().handle(from, request, context);
             case PurgeRequest request -> purge.handle(from, request, context);
             case IndexRequest request -> indexes.asked(from, request, context);

@@ -22,6 +22,8 @@ import dev.gramme.protocol.core.IncompletePartitions;
 import dev.gramme.protocol.core.WriteWaiters;
 import dev.gramme.protocol.core.pending.PendingRequests;
 import dev.gramme.protocol.core.reads.DiskReads;
+import dev.gramme.protocol.damage.BadSectorRepair;
+import dev.gramme.protocol.damage.Witness;
 import dev.gramme.protocol.hints.Hints;
 import dev.gramme.protocol.index.IndexUpkeep;
 import dev.gramme.protocol.node.admin.BackupReader;
@@ -85,6 +87,8 @@ final class PlaneComponents {
     final PartitionFences fences;
     final TombstonePurge purge;
     private final BulkCopies bulkCopies;
+    private final BadSectorRepair badSectors;
+    private final Witness witness;
     private final PendingRequests requests = new PendingRequests();
 
     // Work that follows from writes: indexes, change streams and abandoned transactions.
@@ -159,6 +163,8 @@ final class PlaneComponents {
         this.exchanges = Exchanges.of(settings, loop, stores, merkleTrees, bulkCopies, requests, budgets);
         this.partitionHandoffs = PartitionHandoffs.of(settings, loop, stores, exchanges, bulkCopies, requests, budgets);
         this.partitionHandoffs.topologyChanged(topology);
+        this.badSectors = new BadSectorRepair(self, loop, loops, store.unreadableFiles(), requests);
+        this.witness = new Witness(self, store, incompletePartitions, budgets.of(BackgroundWork.EXCHANGES));
 
         // Requests of operators. A snapshot consults the sweep for abandoned transactions.
         this.sweep = new Sweep(store::read);
@@ -197,6 +203,7 @@ final class PlaneComponents {
                 coordinator,
                 partitionHandoffs,
                 exchanges,
+                witness,
                 purge,
                 indexes,
                 notices,
@@ -234,6 +241,8 @@ final class PlaneComponents {
                 .add(partitionHandoffs::tick, partitionHandoffs::isBusy)
                 .add(exchanges::tick, exchanges.initiator()::isBusy)
                 .add(context -> backupReader.tick(context, effects.get()), backupReader::isBusy)
+                .add(badSectors::tick)
+                .add(witness::tick, witness::isBusy)
                 .add(snapshot::tick)
                 .add(restoreOperation::tick, restoreOperation::isBusy)
                 .add(purge::tick, purge::isBusy);

@@ -200,6 +200,10 @@ public interface ReplicaStore {
      */
     long restoreFence(int partition);
 
+    default UnreadableFiles unreadableFiles() {
+        return UnreadableFiles.NONE;
+    }
+
     default BulkStore bulk() {
         return BulkStore.NONE;
     }

@@ -49,8 +49,8 @@ public final class AtomicFile {
 
     /**
      * @return the content, or null if there is no such file
-     * @throws DamagedFileException if its checksum is wrong, or the disk fails to read it twice
-     * @throws IOException if the system refuses access for now
+     * @throws DamagedFileException if its checksum is wrong
+     * @throws IOException if it can't be read for now
      */
     public static byte @Nullable [] read(Path file) throws IOException {
         byte[] all = readAll(file);
@@ -98,19 +98,10 @@ public final class AtomicFile {
     }
 
     private static byte @Nullable [] readAll(Path file) throws IOException {
-        for (boolean again = false; ; again = true) {
-            try {
-                return Files.readAllBytes(file);
-            } catch (NoSuchFileException absent) {
-                return null;
-            } catch (IOException failure) {
-                if (StoreFailure.of(failure) != StoreFailure.UNREADABLE) {
-                    throw failure;
-                }
-                if (again) {
-                    throw new DamagedFileException(file + " is damaged: the disk can't read it: " + failure, failure);
-                }
-            }
+        try {
+            return Disk.readAll(file);
+        } catch (NoSuchFileException absent) {
+            return null;
         }
     }
 

@@ -20,7 +20,7 @@ record CleanShutdownMark(String inode, String changed, String born) {
     private static final CleanShutdownMark NONE = new CleanShutdownMark("", "", "");
 
     static CleanShutdownMark of(Path file) throws IOException {
-        if (!Files.exists(file)) {
+        if (!Disk.exists(file)) {
             return NONE;
         }
         try {

@@ -7,6 +7,7 @@ import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -95,8 +96,11 @@ public final class DataDirectory implements AutoCloseable {
             return directory;
         } catch (IOException failure) {
             throw new DataDirectoryException(
-                    "The data directory " + root + " can't be used: " + failure
-                            + ". Check that it is on a disk with free space, and that this user may write there.",
+                    "The data directory " + root + " can't be used: " + failure + ". "
+                            + (StoreFailure.of(failure) == StoreFailure.UNREADABLE
+                                    ? StoreFailure.remedy(failure)
+                                    : "Check that it is on a disk with free space, and that this user may write there")
+                            + ".",
                     failure);
         } finally {
             closeQuietly(lock);
@@ -157,7 +161,7 @@ public final class DataDirectory implements AutoCloseable {
             Files.createDirectories(root.resolve(name));
         }
         Path closed = root.resolve("closed");
-        if (Files.exists(closed)) {
+        if (Disk.exists(closed)) {
             disk.delete(closed);
         }
         boolean isFromCopy = found != null && found.shutdownMark().equals(FROM_COPY);
@@ -186,7 +190,7 @@ public final class DataDirectory implements AutoCloseable {
         boolean isCopy = false;
         try {
             content = AtomicFile.read(root.resolve("identity"));
-            if (content == null && Files.exists(root.resolve(IDENTITY_COPY))) {
+            if (content == null && Disk.exists(root.resolve(IDENTITY_COPY))) {
                 throw new DamagedFileException(root.resolve("identity") + " is missing");
             }
         } catch (DamagedFileException damaged) {
@@ -267,6 +271,16 @@ public final class DataDirectory implements AutoCloseable {
         return root;
     }
 
+    /**
+     * Fails if the volume has vanished under the running node. Its files then only seem to be missing, and new ones
+     * would be written to the empty mount point.
+     */
+    public void requireMounted() throws IOException {
+        if (!Disk.exists(logDirectory())) {
+            throw new NoSuchFileException(root.toString(), null, "the data directory has vanished");
+        }
+    }
+
     public Path identityFile() {
         return root.resolve("identity");
     }
@@ -315,6 +329,7 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     private void save(DirectoryIdentity next) throws IOException {
+        requireMounted();
         writeIdentity(root, next);
         identity = next;
     }
@@ -326,6 +341,7 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Marks a clean shutdown. Everything must be in the stores and fsynced. */
     public synchronized void markClosed() throws IOException {
+        requireMounted();
         Path closed = root.resolve("closed");
         AtomicFile.write(closed, "closed in order".getBytes(StandardCharsets.US_ASCII));
         save(identity.with(identity.actors(), CleanShutdownMark.of(closed).text()));

@@ -58,7 +58,7 @@ public final class Quarantine {
         Files.createDirectories(directory);
         String name = String.valueOf(file.getFileName());
         Path target = directory.resolve(name);
-        for (int n = 1; Files.exists(target); n++) {
+        for (int n = 1; Disk.exists(target); n++) {
             target = directory.resolve(name + "." + n);
         }
         return target;

@@ -7,6 +7,7 @@ import java.io.UncheckedIOException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
 import java.util.Locale;
 import org.h2.mvstore.DataUtils;
 import org.h2.mvstore.MVStoreException;
@@ -15,7 +16,7 @@ import org.h2.mvstore.MVStoreException;
 public enum StoreFailure {
     /** The file does not hold what was written. */
     DAMAGED,
-    /** The disk could not read. This is damage too if the same place can't be read a second time. */
+    /** The disk could not read. That may pass, and says nothing about the file's contents. */
     UNREADABLE,
     /** The disk could not write or fsync, so the file's contents are unknown. */
     UNWRITABLE,
@@ -61,7 +62,7 @@ public enum StoreFailure {
         return String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT);
     }
 
-    /** Says what the operator can do about a file that is {@link #UNAVAILABLE}. */
+    /** Says what the operator can do about a file that is {@link #UNAVAILABLE} or {@link #UNREADABLE}. */
     public static String remedy(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             String message = message(cause);
@@ -74,6 +75,9 @@ public enum StoreFailure {
             if (cause instanceof OutOfMemoryError) {
                 return "Give the node more memory";
             }
+            if (cause instanceof NoSuchFileException) {
+                return "Check that the volume is still mounted";
+            }
             if (message.contains("locked")) {
                 return "Stop the other program that has the file open";
             }
@@ -81,6 +85,9 @@ public enum StoreFailure {
                 return "Allow the user that runs the node to read and write the file";
             }
         }
-        return "Check the disk, and the permissions of the file";
+        return of(failure) == UNREADABLE
+                ? "Check the disk. If the error persists, stop the node and replace the file with a copy made by"
+                        + " 'dd bs=4096 conv=noerror,sync', which gives up the unreadable blocks"
+                : "Check the disk, and the permissions of the file";
     }
 }

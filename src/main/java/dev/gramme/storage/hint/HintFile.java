@@ -4,7 +4,9 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.StorageContext;
 import dev.gramme.storage.directory.DamageConfirmation;
+import dev.gramme.storage.directory.Disk;
 import dev.gramme.storage.memory.PackedMap;
+import dev.gramme.storage.record.BrokenFileException;
 import dev.gramme.storage.record.IndexKeys;
 import dev.gramme.storage.record.MemtableEntry;
 import dev.gramme.storage.record.RecordFile;
@@ -205,6 +207,11 @@ public final class HintFile {
 
     /** @throws StoreBrokenException if the file can't be opened, or has lost its end */
     private RecordFile openWhole() {
+        try {
+            context.directory().requireMounted();
+        } catch (IOException vanished) {
+            throw new BrokenFileException(path, "can't be opened", vanished);
+        }
         RecordFile.Extent expected = validExtent;
         if (expected == null) {
             return openNew();
@@ -249,23 +256,27 @@ public final class HintFile {
         return action.get();
     }
 
-    /** Moves the damaged file to the quarantine. */
+    /**
+     * Moves the damaged file to the quarantine.
+     *
+     * @throws StoreBrokenException if it can't be moved. Then it stays
+     */
     public synchronized void quarantine(StoreBrokenException broken) {
-        RecordFile file = open;
-        open = null;
+        close();
+        String fate;
+        try {
+            context.directory().requireMounted();
+            fate = Disk.exists(path)
+                    ? "kept as " + context.directory().quarantine().move(path)
+                    : "missing";
+        } catch (IOException failure) {
+            throw context.unavailableFiles().report(path, failure);
+        }
         validExtent = null;
         liveBytes = 0;
         records = 0;
         context.unavailableFiles().forget(path);
-        if (file != null) {
-            file.abandon();
-        }
-        try {
-            Path kept = context.directory().quarantine().move(path);
-            onDamage.accept(broken.getMessage() + " (the file is kept as " + kept + ")");
-        } catch (IOException failure) {
-            onDamage.accept(broken.getMessage() + " (and the file could not be quarantined: " + failure + ")");
-        }
+        onDamage.accept(broken.getMessage() + " (the file is " + fate + ")");
     }
 
     /** Writes these changes to the file, and fsyncs them. */

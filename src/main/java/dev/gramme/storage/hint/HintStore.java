@@ -357,8 +357,8 @@ public final class HintStore implements Hints {
         return true;
     }
 
-    /** Quarantines the damaged file, which a checkpoint could not change. */
-    public void quarantineUnwritable(Throwable failure) {
+    /** Quarantines the file, in which a checkpoint has read wrong bytes. */
+    public void quarantineAfterFailedChange(Throwable failure) {
         file.quarantine(new StoreBrokenException("the hint file can't be changed: " + failure, failure));
     }
 }

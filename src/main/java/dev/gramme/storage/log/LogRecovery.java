@@ -149,7 +149,7 @@ public final class LogRecovery {
 
     /** Whether the segment has no header yet. Behind that, a reused file has frames of an older segment. */
     private boolean isBlank(Path file) throws IOException {
-        ByteBuffer in = ByteBuffer.wrap(Files.readAllBytes(file));
+        ByteBuffer in = ByteBuffer.wrap(Disk.readAll(file));
         frames = LogFormat.framesWithoutHeader(in, salt, LogFormat.numberOf(file));
         return headerBytes(in) == 0 && search(in, LogFormat.HEADER_BYTES).equals(Remainder.NOTHING);
     }
@@ -167,7 +167,7 @@ public final class LogRecovery {
 
     /** @return whether the segment remains; one without a whole frame at the log's end is deleted */
     private boolean readSegment(Path file, long number, boolean last) throws IOException {
-        ByteBuffer in = ByteBuffer.wrap(Files.readAllBytes(file));
+        ByteBuffer in = ByteBuffer.wrap(Disk.readAll(file));
         LogFormat.Header header = LogFormat.header(in);
         if (header.valid() && header.version() > LogFormat.VERSION) {
             throw new DataDirectoryException("The log segment " + file + " has format " + header.version()

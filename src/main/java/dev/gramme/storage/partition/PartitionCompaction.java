@@ -6,6 +6,7 @@ import dev.gramme.storage.directory.DamageConfirmation;
 import dev.gramme.storage.directory.Disk;
 import dev.gramme.storage.directory.StoreFailure;
 import dev.gramme.storage.record.BrokenFileException;
+import dev.gramme.storage.record.ReadError;
 import dev.gramme.storage.record.RecordFile;
 import dev.gramme.storage.record.StoreCopy;
 import dev.gramme.storage.run.FileCopy;
@@ -236,6 +237,10 @@ public final class PartitionCompaction {
                 runOnce(task, file, progress);
                 return;
             } catch (StoreBrokenException | MVStoreException failure) {
+                Path path = context.partitionFile(task.partition);
+                if (ReadError.in(failure, path) != null) {
+                    throw context.unavailableFiles().report(path, failure);
+                }
                 if (attempt == DamageConfirmation.ATTEMPTS
                         || Disk.isFull(failure)
                         || StoreFailure.of(failure) == StoreFailure.UNWRITABLE
@@ -243,7 +248,7 @@ public final class PartitionCompaction {
                     throw failure;
                 }
                 if (confirmation.isConfirmedBy(failure)) {
-                    files.quarantine().replaceUnwritable(task.partition, failure);
+                    files.quarantine().replaceAfterFailedChange(task.partition, failure);
                     return;
                 }
                 open.close(task.partition, file);

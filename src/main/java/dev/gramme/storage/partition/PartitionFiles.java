@@ -1,8 +1,11 @@
 package dev.gramme.storage.partition;
 
+import dev.gramme.protocol.damage.OlderVersion;
 import dev.gramme.protocol.replica.StoreBrokenException;
+import dev.gramme.protocol.replica.UnreadableFiles;
 import dev.gramme.storage.StorageContext;
 import dev.gramme.storage.directory.DamageConfirmation;
+import dev.gramme.storage.directory.Disk;
 import dev.gramme.storage.directory.IncompletePartitionsFile;
 import dev.gramme.storage.directory.SavedRing;
 import dev.gramme.storage.directory.StoreFailure;
@@ -28,10 +31,9 @@ import org.jspecify.annotations.Nullable;
  * PartitionCompaction} merges and copies, {@link PartitionQuarantine} deals with damage, and {@link KnownFiles} answers
  * questions that need no open file.
  *
- * <p>An <em>extent</em> identifies one committed version of a file. A file is <em>damaged</em> if it fails in the same
- * way after it was reopened. After other repeated failures, such as a lack of file descriptors, it is only
- * <em>unavailable</em>, and is kept. A damaged file is moved aside (<em>quarantined</em>), and its partition is marked
- * <em>incomplete</em>, so that it is rebuilt from the other owners.
+ * <p>An <em>extent</em> identifies one committed version of a file. A file is <em>damaged</em> if its bytes are
+ * still wrong after it was reopened. After any other failure, such as an I/O error or a lack of file descriptors, it is
+ * only <em>unavailable</em>, and is kept.
  */
 public final class PartitionFiles {
     /** How many times a query starts again because another thread has closed its file. */
@@ -44,6 +46,7 @@ public final class PartitionFiles {
     private final PartitionCompaction compaction;
     private final PartitionQuarantine quarantine;
     private final PartitionWriter writer;
+    private final UnreadablePartitions unreadable;
     private volatile IntPredicate hasPurged = partition -> false;
     private volatile Runnable onChange = () -> {};
 
@@ -65,9 +68,14 @@ public final class PartitionFiles {
         this.compaction = new PartitionCompaction(this, context, open, known);
         this.quarantine = new PartitionQuarantine(context, open, known, onDamage);
         this.writer = new PartitionWriter(this, context, open, known);
+        this.unreadable = new UnreadablePartitions(context, quarantine);
     }
 
-    StorageContext context() {
+    UnreadableFiles unreadable() {
+        return unreadable;
+    }
+
+    public StorageContext context() {
         return context;
     }
 
@@ -120,6 +128,10 @@ public final class PartitionFiles {
      *     records. If the file is unavailable, each time until it can be used
      */
     public <T> @Nullable T query(int partition, Function<Snapshot, @Nullable T> query) {
+        return unreadable.unlessPaused(partition, () -> queryWithRetries(partition, query));
+    }
+
+    private <T> @Nullable T queryWithRetries(int partition, Function<Snapshot, @Nullable T> query) {
         DamageConfirmation confirmation = new DamageConfirmation();
         int attempts = 0;
         int reopenings = 0;
@@ -145,12 +157,17 @@ public final class PartitionFiles {
                 if (confirmation.isConfirmedBy(broken) && quarantine.replaceDamaged(partition, file, broken)) {
                     throw broken;
                 }
-                if (++attempts == DamageConfirmation.ATTEMPTS) {
+                if (++attempts == DamageConfirmation.ATTEMPTS || isKnownReadError(partition, broken)) {
                     throw context.unavailableFiles().report(context.partitionFile(partition), broken);
                 }
                 open.close(partition, file);
             }
         }
+    }
+
+    /** Whether the file is being retried in the background already, so that reopening it would be a waste. */
+    private boolean isKnownReadError(int partition, StoreBrokenException failure) {
+        return StoreFailure.of(failure) == StoreFailure.UNREADABLE && unreadable.contains(partition);
     }
 
     /**
@@ -233,7 +250,7 @@ public final class PartitionFiles {
                     quarantine.replaceDamaged(partition, null, broken);
                     throw broken;
                 }
-                if (attempt == DamageConfirmation.ATTEMPTS) {
+                if (attempt == DamageConfirmation.ATTEMPTS || isKnownReadError(partition, broken)) {
                     throw context.unavailableFiles().report(path, broken);
                 }
             }
@@ -251,18 +268,22 @@ public final class PartitionFiles {
         known.committed(partition, found);
     }
 
-    /**
-     * Handles a file that opens at an older version than the valid one. Normally the older version is used, and the
-     * partition is marked incomplete. But if tombstones were ever purged here, it may hold deleted values, which would
-     * spread to the other owners again; it is then treated as damaged. Without other owners it is used all the same,
-     * because it is all that is left.
-     */
+    /** Handles a file that opens at an older version than the valid one, as {@link OlderVersion} decides. */
     private void lostEnd(int partition, Path path, RunFile file, RecordFile.Extent validExtent) {
         String what = "the file " + path + " has lost its end: it has " + file.extent() + ", and should have at least "
                 + validExtent;
-        if (hasPurged.test(partition)
-                && SavedRing.hasOtherOwners(
-                        context.directory(), partition, context.settings().replicas())) {
+        boolean isUsable;
+        try {
+            isUsable = new OlderVersion(partition, file.endsBefore(validExtent), hasPurged.test(partition))
+                    .isUsable(
+                            context.settings().node(),
+                            SavedRing.read(context.directory()),
+                            context.settings().replicas());
+        } catch (IOException | StoreBrokenException unknown) {
+            file.abandon();
+            throw context.unavailableFiles().report(path, unknown);
+        }
+        if (!isUsable) {
             file.abandon();
             StoreBrokenException broken = new StoreBrokenException(what);
             quarantine.replaceDamaged(partition, null, broken);
@@ -278,11 +299,28 @@ public final class PartitionFiles {
     }
 
     /** Reports the partition's file as damaged if it should exist and does not. */
-    void reportMissing(int partition) {
+    public void reportMissing(int partition) {
         Path path = context.partitionFile(partition);
-        if (known.extent(partition) != null && Files.notExists(path)) {
-            known.recordLoss(partition, () -> known.forget(partition));
+        if (known.extent(partition) != null && isMissing(path)) {
+            known.recordLoss(partition, () -> {
+                open.close(partition);
+                known.forget(partition);
+            });
+            context.unavailableFiles().forget(path);
             onDamage.accept("the file " + path + " is missing");
+        }
+    }
+
+    private boolean isMissing(Path path) {
+        if (!Files.notExists(path)) {
+            return false;
+        }
+        try {
+            context.directory().requireMounted();
+            // The volume may have come back just now.
+            return !Disk.exists(path);
+        } catch (IOException vanished) {
+            throw context.unavailableFiles().report(path, vanished);
         }
     }
 

@@ -2,6 +2,7 @@ package dev.gramme.storage.partition;
 
 import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.StorageContext;
+import dev.gramme.storage.directory.Disk;
 import dev.gramme.storage.directory.Quarantine;
 import dev.gramme.storage.record.RecordFile;
 import dev.gramme.storage.record.StoreCopy;
@@ -37,8 +38,8 @@ public final class PartitionQuarantine {
         this.onDamage = onDamage;
     }
 
-    /** Replaces the partition's damaged file, which a checkpoint could not change. */
-    public void replaceUnwritable(int partition, Throwable failure) {
+    /** Replaces the partition's file, in which a checkpoint or a merge has read wrong bytes. */
+    public void replaceAfterFailedChange(int partition, Throwable failure) {
         String what = "the file " + context.partitionFile(partition) + " can't be changed: " + failure;
         replaceDamaged(partition, new StoreBrokenException(what, failure));
     }
@@ -56,17 +57,30 @@ public final class PartitionQuarantine {
      * @param file as it was open; null if it could not be opened
      * @return false if {@code file} was not the partition's any more: then another thread had closed it, which explains
      *     the failure
-     * @throws StoreBrokenException if there is no space for the intact records. Then the file stays, and all but the
-     *     damaged ones can be read
+     * @throws StoreBrokenException if the intact records can't be copied now, or the file can't be moved. Then it stays
      */
     boolean replaceDamaged(int partition, @Nullable RunFile file, StoreBrokenException broken) {
         synchronized (open.lock(partition)) {
             if (open.get(partition) != file) {
                 return false;
             }
-            RecordFile.Extent validExtent = known.extent(partition);
-            known.recordLoss(partition, () -> close(partition));
-            replaceClosed(partition, validExtent, broken);
+            replace(partition, String.valueOf(broken.getMessage()), /* skipsUnreadable= */ false);
+            return true;
+        }
+    }
+
+    /** See {@link dev.gramme.protocol.replica.UnreadableFiles#setAside}. */
+    boolean replaceUnreadable(int partition) {
+        Path path = context.partitionFile(partition);
+        String otherFile = context.disk().storeName(context.directory().identityFile());
+        synchronized (open.lock(partition)) {
+            if (!known.has(partition) || !context.unavailableFiles().hasBadSector(path, otherFile)) {
+                return false;
+            }
+            replace(
+                    partition,
+                    "the file " + path + " has a bad sector, and the other owners have readable copies",
+                    /* skipsUnreadable= */ true);
             return true;
         }
     }
@@ -76,8 +90,10 @@ public final class PartitionQuarantine {
         context.unavailableFiles().forget(context.partitionFile(partition));
     }
 
-    /** @param validExtent the file's last valid version; null if that is not known */
-    private void replaceClosed(int partition, RecordFile.@Nullable Extent validExtent, StoreBrokenException broken) {
+    /** The caller holds the partition's lock. */
+    private void replace(int partition, String what, boolean skipsUnreadable) {
+        RecordFile.Extent validExtent = known.extent(partition);
+        known.recordLoss(partition, () -> open.close(partition));
         Path path = context.partitionFile(partition);
         Path copy = StoreCopy.of(path.resolveSibling(path.getFileName() + ".whole"));
         // The version of the copy with the intact records. If it stays null, the partition is left without a file.
@@ -85,13 +101,14 @@ public final class PartitionQuarantine {
         if (validExtent != null) {
             // The damaged file keeps its name meanwhile, and checkpoints note it as before. So a start after a crash
             // finds the damage again, and starts over.
-            whole = salvage.newFile(partition, path, known.bytes(partition), validExtent, copy);
+            whole = salvage.newFile(partition, path, known.bytes(partition), validExtent, copy, skipsUnreadable);
         }
         try {
             Quarantine quarantine = context.directory().quarantine();
             // With a copy, a hard link is preferred to a move, so that the partition has a file at every moment.
             Path kept = whole == null ? quarantine.move(path) : quarantine.link(path);
-            onDamage.accept(broken.getMessage() + " (the file is kept as " + kept + ")");
+            context.unavailableFiles().forget(path);
+            onDamage.accept(what + " (the file is kept as " + kept + ")");
             if (whole != null) {
                 long size = Files.size(copy);
                 context.disk().replace(copy, path);
@@ -103,7 +120,8 @@ public final class PartitionQuarantine {
             if (whole != null) {
                 salvage.delete(copy);
             }
-            onDamage.accept(broken.getMessage() + " (and the file could not be quarantined: " + failure + ")");
+            // The file must stay known: an unknown one is deleted as the remains of a crash.
+            throw context.unavailableFiles().report(path, failure);
         }
         known.forget(partition);
     }
@@ -118,9 +136,8 @@ public final class PartitionQuarantine {
         Path path = context.partitionFile(partition);
         synchronized (open.lock(partition)) {
             close(partition);
-            known.forget(partition);
             try {
-                if (Files.exists(path)) {
+                if (Disk.exists(path)) {
                     LOG.log(
                             System.Logger.Level.WARNING,
                             "Partition {0} is outdated; its file is kept as {1}",
@@ -130,6 +147,7 @@ public final class PartitionQuarantine {
             } catch (IOException failure) {
                 throw new UncheckedIOException(path + " could not be quarantined", failure);
             }
+            known.forget(partition);
         }
     }
 }

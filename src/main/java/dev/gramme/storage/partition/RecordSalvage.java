@@ -3,6 +3,8 @@ package dev.gramme.storage.partition;
 import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.StorageContext;
 import dev.gramme.storage.directory.Disk;
+import dev.gramme.storage.directory.StoreFailure;
+import dev.gramme.storage.record.ReadError;
 import dev.gramme.storage.record.ReadOnlyStoreFile;
 import dev.gramme.storage.record.RecordFile;
 import dev.gramme.storage.run.FileCopy;
@@ -43,12 +45,18 @@ final class RecordSalvage {
      *
      * @param bytes that the copy will take, estimated
      * @param validExtent the last valid version of the damaged file
+     * @param skipsUnreadable whether to give up the parts that the disk can't read, too
      * @return the new file's version; null if nothing could be salvaged
-     * @throws StoreBrokenException if there is no room for the copy
+     * @throws StoreBrokenException if a later attempt may salvage more, for example after an I/O error
      */
     RecordFile.@Nullable Extent newFile(
-            int partition, Path damaged, long bytes, RecordFile.Extent validExtent, Path copy) {
-        try (ReadOnlyStoreFile source = ReadOnlyStoreFile.open(damaged, validExtent)) {
+            int partition,
+            Path damaged,
+            long bytes,
+            RecordFile.Extent validExtent,
+            Path copy,
+            boolean skipsUnreadable) {
+        try (ReadOnlyStoreFile source = ReadOnlyStoreFile.open(damaged, validExtent, context.disk())) {
             RunFile file = RunFile.openReadOnly(damaged, source, context.partitions());
             if (file == null || file.extent().isShorterThan(validExtent)) {
                 throw new StoreBrokenException(
@@ -62,6 +70,9 @@ final class RecordSalvage {
             try (Snapshot states = file.snapshot();
                     FileCopy intact = new FileCopy(copy, context)) {
                 copy(damaged, new IntactStates(states, partition, context.partitions()), intact);
+                if (!skipsUnreadable) {
+                    source.requireNoFailedRead();
+                }
                 return intact.finish(file.extent());
             }
         } catch (IOException | RuntimeException failure) {
@@ -78,6 +89,10 @@ final class RecordSalvage {
                                 + " is damaged, and stays until the disk has space for a copy of its intact"
                                 + " records",
                         failure);
+            }
+            if (StoreFailure.of(failure) != StoreFailure.DAMAGED
+                    && !(skipsUnreadable && ReadError.in(failure, damaged) != null)) {
+                throw context.unavailableFiles().report(damaged, failure);
             }
             return null;
         }

@@ -8,6 +8,7 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.replica.ReplicaStore;
 import dev.gramme.protocol.replica.ReplicaStore.Page;
 import dev.gramme.protocol.replica.StoreBrokenException;
+import dev.gramme.protocol.replica.UnreadableFiles;
 import dev.gramme.storage.CheckpointMark;
 import dev.gramme.storage.PromisedFences;
 import dev.gramme.storage.StorageSettings;
@@ -85,6 +86,11 @@ public final class StateStore implements ReplicaStore {
     @Override
     public BulkFiles bulk() {
         return bulk;
+    }
+
+    @Override
+    public UnreadableFiles unreadableFiles() {
+        return files.unreadable();
     }
 
     public StateUpdater updater() {

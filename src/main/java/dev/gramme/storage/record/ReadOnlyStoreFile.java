@@ -1,10 +1,10 @@
 package dev.gramme.storage.record;
 
+import dev.gramme.storage.directory.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
 import java.util.Map;
 import org.h2.mvstore.SFChunk;
@@ -32,12 +32,22 @@ public final class ReadOnlyStoreFile extends StoreFile implements AutoCloseable 
      * @throws IOException if it can't be opened; {@link java.nio.file.NoSuchFileException} if there is no such file
      */
     public static ReadOnlyStoreFile open(Path file, RecordFile.Extent version) throws IOException {
+        return open(file, version, Disk.REAL);
+    }
+
+    /** The same on a given disk. */
+    public static ReadOnlyStoreFile open(Path file, RecordFile.Extent version, Disk disk) throws IOException {
+        String name = disk.storeName(file);
         Map<String, Object> config = new HashMap<>();
         config.put("cacheSize", CACHE_MEGABYTES);
-        ReadOnlyStoreFile opened =
-                new ReadOnlyStoreFile(config, version.block(), FileChannel.open(file, StandardOpenOption.READ));
-        opened.open(file.toString(), true);
-        opened.setSize(opened.channel.size());
+        ReadOnlyStoreFile opened = new ReadOnlyStoreFile(config, version.block(), openChannel(name, "r"));
+        opened.open(name, true);
+        try {
+            opened.setSize(opened.channel.size());
+        } catch (IOException failure) {
+            opened.close();
+            throw failure;
+        }
         return opened;
     }
 

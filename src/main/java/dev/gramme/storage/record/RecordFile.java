@@ -3,6 +3,7 @@ package dev.gramme.storage.record;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.directory.Disk;
+import dev.gramme.storage.directory.StoreFailure;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.Files;
@@ -107,6 +108,9 @@ public final class RecordFile {
                 }
                 opened.abandon();
             } catch (StoreBrokenException foreign) {
+                if (StoreFailure.of(foreign) != StoreFailure.DAMAGED) {
+                    throw foreign;
+                }
                 // The block may belong to another version. If the file is damaged, this shows again.
             }
         }
@@ -286,6 +290,12 @@ public final class RecordFile {
     /** How many bytes were written to the file since it was opened. */
     public long writtenBytes() {
         return store.getFileStore() instanceof WritableStoreFile written ? written.writtenBytes() : 0;
+    }
+
+    /** Whether the file is too short to hold this version. True if the version's place is not known. */
+    public boolean endsBefore(Extent version) {
+        return version.block() == 0
+                || checked(() -> ((StoreFile) store.getFileStore()).endsBeforeChunk(version.block()));
     }
 
     /** Whether this file has replaced another one. */

@@ -1,6 +1,5 @@
 package dev.gramme.storage.record;
 
-import dev.gramme.storage.directory.StoreFailure;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -11,20 +10,16 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import org.h2.mvstore.DataUtils;
 import org.h2.mvstore.MVStore;
-import org.h2.mvstore.MVStoreException;
 import org.h2.mvstore.SFChunk;
 import org.h2.store.fs.FilePath;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The file beneath an H2 MVStore that is written to. It locks the file, and counts the bytes read and written.
- *
- * <p>While MVStore opens a file, it takes bytes that the disk can't read for bytes that were never written, and
- * continues from an older state. This class remembers such a failure, so that {@link #open} fails instead.
  */
 final class WritableStoreFile extends StoreFile {
     private final WriteBuffers buffers;
-    private volatile @Nullable MVStoreException unreadable;
+
     private final AtomicLong writtenBytes = new AtomicLong();
 
     private WritableStoreFile(Map<String, Object> config, long block, FileChannel channel, WriteBuffers buffers) {
@@ -51,11 +46,7 @@ final class WritableStoreFile extends StoreFile {
         WritableStoreFile file = new WritableStoreFile(config, block, openChannel(name), buffers);
         try {
             file.open(name, false, null);
-            MVStore store = file.openStore();
-            if (file.unreadable != null) {
-                throw file.unreadable;
-            }
-            return store;
+            return file.openStore();
         } catch (RuntimeException | OutOfMemoryError failure) {
             file.release(failure);
             throw failure;
@@ -68,7 +59,7 @@ final class WritableStoreFile extends StoreFile {
             if (path.exists() && !path.canWrite()) {
                 throw new AccessDeniedException(name);
             }
-            return path.open("rw");
+            return openChannel(name, "rw");
         } catch (IOException failure) {
             throw DataUtils.newMVStoreException(
                     DataUtils.ERROR_READING_FAILED, "Could not open file {0}", name, failure);
@@ -125,14 +116,7 @@ final class WritableStoreFile extends StoreFile {
     @Override
     public ByteBuffer readFully(SFChunk chunk, long offset, int length) {
         buffers.read(length);
-        try {
-            return super.readFully(chunk, offset, length);
-        } catch (MVStoreException failure) {
-            if (StoreFailure.of(failure) != StoreFailure.DAMAGED) {
-                unreadable = failure;
-            }
-            throw failure;
-        }
+        return super.readFully(chunk, offset, length);
     }
 
     @Override

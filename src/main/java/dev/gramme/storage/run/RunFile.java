@@ -114,6 +114,11 @@ public final class RunFile {
         return store.extent();
     }
 
+    /** Whether the file is too short to hold this version. */
+    public boolean endsBefore(RecordFile.Extent version) {
+        return store.endsBefore(version);
+    }
+
     /** The size of the file, including obsolete pages. */
     public long bytes() {
         return store.bytes();

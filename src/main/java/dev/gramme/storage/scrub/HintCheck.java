@@ -2,6 +2,7 @@ package dev.gramme.storage.scrub;
 
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.replica.StoreBrokenException;
+import dev.gramme.storage.StorageContext;
 import dev.gramme.storage.directory.DamageConfirmation;
 import dev.gramme.storage.hint.HintFile;
 import dev.gramme.storage.record.ReadOnlyStoreFile;
@@ -18,18 +19,19 @@ import java.util.Arrays;
 /**
  * The part of the scrub (the background search for damage on the disk) that reads the file of hints. It checks that
  * each hint has a well-formed key, and a state that matches its checksum and digest. Each call reads one <em>slice</em>
- * of about 2 MiB, through a second, read-only opening of the file, while nothing may write to it. If the same failure
- * occurs twice in a row, the file is damaged, and is moved to the quarantine directory.
+ * of about 2 MiB, through a second, read-only opening of the file, while nothing may write to it. If it reads wrong bytes twice in a row, the file is damaged, and is moved to the quarantine directory.
  */
 final class HintCheck implements ScrubTask {
     private final HintFile hints;
+    private final StorageContext context;
     private final Path path;
     /** Where the next slice begins. */
     private byte[] first = new byte[0];
 
-    HintCheck(HintFile hints, Path path) {
+    HintCheck(HintFile hints, StorageContext context) {
+        this.context = context;
         this.hints = hints;
-        this.path = path;
+        this.path = context.directory().hintsFile();
     }
 
     @Override
@@ -45,7 +47,7 @@ final class HintCheck implements ScrubTask {
         }
         try {
             for (int attempt = 1; ; attempt++) {
-                ReadOnlyStoreFile bytes = ReadOnlyStoreFile.open(path, version);
+                ReadOnlyStoreFile bytes = ReadOnlyStoreFile.open(path, version, context.disk());
                 try (bytes) {
                     RecordFile file = RecordFile.openReadOnly(path, bytes, HintFile.RECORDS);
                     return file == null ? ScrubSlice.sound(0, bytes.bytesRead(), false) : read(file, bytes);
@@ -54,7 +56,7 @@ final class HintCheck implements ScrubTask {
                         return quarantine(bytes, broken);
                     }
                     if (attempt == DamageConfirmation.ATTEMPTS) {
-                        throw broken;
+                        throw context.unavailableFiles().report(path, broken);
                     }
                 }
             }

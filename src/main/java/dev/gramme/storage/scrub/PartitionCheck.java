@@ -4,6 +4,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.protocol.antientropy.MerkleTree;
 import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.directory.DamageConfirmation;
+import dev.gramme.storage.directory.Disk;
 import dev.gramme.storage.directory.StoreFailure;
 import dev.gramme.storage.partition.PartitionFiles;
 import dev.gramme.storage.record.ReadOnlyStoreFile;
@@ -63,7 +64,7 @@ final class PartitionCheck implements ScrubTask {
             // Opens the file, if it is closed, as any reader does. That reports damage by itself.
             files.query(partition, file -> file);
         } catch (StoreBrokenException reported) {
-            if (StoreFailure.of(reported) == StoreFailure.UNAVAILABLE) {
+            if (StoreFailure.of(reported) != StoreFailure.DAMAGED && !Disk.isFull(reported)) {
                 throw reported;
             }
             return ScrubSlice.damaged(0, ScrubFinding.now(path, -1, String.valueOf(reported.getMessage())));
@@ -77,8 +78,10 @@ final class PartitionCheck implements ScrubTask {
         RecordFile.Extent validExtent = files.known().extent(partition);
         try {
             for (int attempt = 1; ; attempt++) {
-                ReadOnlyStoreFile bytes =
-                        ReadOnlyStoreFile.open(path, validExtent == null ? RecordFile.Extent.UNKNOWN : validExtent);
+                ReadOnlyStoreFile bytes = ReadOnlyStoreFile.open(
+                        path,
+                        validExtent == null ? RecordFile.Extent.UNKNOWN : validExtent,
+                        files.context().disk());
                 try (bytes) {
                     return read(bytes, validExtent);
                 } catch (RuntimeException broken) {
@@ -89,20 +92,21 @@ final class PartitionCheck implements ScrubTask {
                         return quarantine(bytes.bytesRead(), bytes.lastOffset(), what, broken);
                     }
                     if (attempt == DamageConfirmation.ATTEMPTS) {
-                        throw broken;
+                        throw files.context().unavailableFiles().report(path, broken);
                     }
                 }
             }
         } catch (NoSuchFileException missing) {
-            return quarantine(/* bytesRead= */ 0, /* offset= */ -1, "the file " + path + " is missing", missing);
+            files.reportMissing(partition);
+            return ScrubSlice.damaged(0, ScrubFinding.now(path, -1, "the file " + path + " is missing"));
         } catch (IOException failure) {
             throw new UncheckedIOException(path + " could not be opened for the scrub", failure);
         }
     }
 
-    /** @param offset where in the file the damage is; -1 if that is not known */
+    /** @param offset where in the file the damage is */
     private ScrubSlice quarantine(long bytesRead, long offset, String what, Exception cause) {
-        String where = offset < 0 ? "" : " (found by the scrub at byte " + offset + ")";
+        String where = " (found by the scrub at byte " + offset + ")";
         files.quarantine().replaceDamaged(partition, new StoreBrokenException(what + where, cause));
         return ScrubSlice.damaged(bytesRead, ScrubFinding.now(path, offset, what));
     }

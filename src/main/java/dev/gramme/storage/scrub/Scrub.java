@@ -1,6 +1,7 @@
 package dev.gramme.storage.scrub;
 
 import dev.gramme.protocol.core.BackgroundBudget;
+import dev.gramme.storage.directory.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -33,6 +34,7 @@ public final class Scrub implements Runnable {
     /** How long the thread sleeps at most, because somebody may set the clock meanwhile. */
     private static final long POLL_MILLIS = 30_000;
 
+    private final DataDirectory directory;
     private final Path file;
     private final int parts;
     private final IntPredicate exists;
@@ -64,13 +66,14 @@ public final class Scrub implements Runnable {
     private volatile @Nullable Thread thread;
 
     /**
-     * @param file that keeps the progress
+     * @param directory whose file {@code scrub} keeps the progress
      * @param parts how many there are
      * @param exists whether there is anything to read in a part
      * @param tasks makes the task that reads a part
      */
-    public Scrub(Path file, int parts, IntPredicate exists, IntFunction<ScrubTask> tasks) {
-        this.file = file;
+    public Scrub(DataDirectory directory, int parts, IntPredicate exists, IntFunction<ScrubTask> tasks) {
+        this.directory = directory;
+        this.file = directory.root().resolve("scrub");
         this.parts = parts;
         this.exists = exists;
         this.tasks = tasks;
@@ -196,6 +199,7 @@ public final class Scrub implements Runnable {
         }
         saved = mark;
         try {
+            directory.requireMounted();
             saved.write(file);
         } catch (IOException failure) {
             LOG.log(

@@ -11,6 +11,7 @@ import dev.gramme.storage.log.LogRecovery;
 import dev.gramme.storage.log.LogWriter;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -77,7 +78,7 @@ public final class ScrubParts {
                     stores.context().partitions());
         }
         return switch (Other.values()[part - stores.context().partitions()]) {
-            case HINTS -> new HintCheck(stores.hintFile(), directory.hintsFile());
+            case HINTS -> new HintCheck(stores.hintFile(), stores.context());
             case LOG -> new LogCheck(undamagedSegments(), directory.identity().logSalt(), this::logDamaged);
             case SMALL_FILES -> new SmallFilesCheck(directory, smallFiles(directory), damageReport::reportHarmless);
         };
@@ -103,8 +104,13 @@ public final class ScrubParts {
         if (checkpointer.hasMark()) {
             all.put("checkpoint", checkpointer::request);
         }
-        saved.forEach((name, content) ->
-                all.put(name, () -> AtomicFile.write(directory.root().resolve(name), content)));
+        saved.keySet()
+                .forEach(name -> all.put(name, () -> {
+                    // The node may have saved a newer version since this task was made.
+                    synchronized (saved) {
+                        AtomicFile.write(directory.root().resolve(name), Objects.requireNonNull(saved.get(name)));
+                    }
+                }));
         return all;
     }
 }

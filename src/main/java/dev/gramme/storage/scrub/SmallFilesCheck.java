@@ -3,9 +3,10 @@ package dev.gramme.storage.scrub;
 import dev.gramme.storage.directory.AtomicFile;
 import dev.gramme.storage.directory.DamagedFileException;
 import dev.gramme.storage.directory.DataDirectory;
+import dev.gramme.storage.directory.Disk;
+import dev.gramme.storage.directory.StoreFailure;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +17,7 @@ import java.util.function.Consumer;
 /**
  * The part of the scrub (the background search for damage on the disk) that verifies the checksums of the small
  * metadata files, all in one step. A damaged one is copied to the quarantine directory for an operator to inspect, and
- * written again from memory. A missing one is written again too.
+ * written again from memory. So is a missing or unreadable one.
  */
 final class SmallFilesCheck implements ScrubTask {
     private final DataDirectory directory;
@@ -52,24 +53,29 @@ final class SmallFilesCheck implements ScrubTask {
                 bytes += content.length;
             } catch (DamagedFileException damaged) {
                 String what = String.valueOf(damaged.getMessage());
-                replace(file, entry.getValue());
+                replace(file, entry.getValue(), /* keepsCopy= */ true);
                 onDamage.accept(what);
                 found.add(ScrubFinding.now(file, -1, what));
             } catch (IOException unavailable) {
-                throw new UncheckedIOException(file + " could not be opened for the scrub", unavailable);
+                if (StoreFailure.of(unavailable) != StoreFailure.UNREADABLE) {
+                    throw new UncheckedIOException(file + " could not be opened for the scrub", unavailable);
+                }
+                // This loses nothing, and moves the file off a bad sector.
+                replace(file, entry.getValue(), /* keepsCopy= */ false);
             }
         }
         return new ScrubSlice(files.size() - found.size(), bytes, false, found);
     }
 
-    private void replace(Path file, Rewrite rewrite) {
+    private void replace(Path file, Rewrite rewrite, boolean keepsCopy) {
         try {
-            if (Files.exists(file)) {
+            directory.requireMounted();
+            if (keepsCopy && Disk.exists(file)) {
                 directory.quarantine().copy(file);
             }
             rewrite.run();
         } catch (IOException failure) {
-            throw new UncheckedIOException(file + " is damaged, and could not be written again", failure);
+            throw new UncheckedIOException(file + " could not be written again", failure);
         }
     }
 }

@@ -69,6 +69,7 @@ import dev.gramme.protocol.message.TransitionProgress;
 import dev.gramme.protocol.message.TreeReply;
 import dev.gramme.protocol.message.Vote;
 import dev.gramme.protocol.message.VoteRequest;
+import dev.gramme.protocol.message.WitnessRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -231,7 +232,10 @@ final class RandomMessages {
             }
             case 45 -> new Message.Fragment(number(), random.nextInt(5), count(), count(), Bytes.utf8(text()));
             case 49 ->
-                new BulkRequest(number(), count() % 64, number(), number(), Bytes.utf8(text()), count(), number());
+                random.nextBoolean()
+                        ? new WitnessRequest(number(), count() % 64, number())
+                        : new BulkRequest(
+                                number(), count() % 64, number(), number(), Bytes.utf8(text()), count(), number());
             case 50 ->
                 new BulkPiece(
                         number(),

@@ -45,7 +45,7 @@ class HintStoreTest {
         for (int i = LOST; i < LOST + KEPT; i++) {
             set(i);
         }
-        hints.quarantineUnwritable(new IOException("damaged"));
+        hints.quarantineAfterFailedChange(new IOException("damaged"));
     }
 
     @AfterEach

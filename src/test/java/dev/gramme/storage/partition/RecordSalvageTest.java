@@ -39,7 +39,7 @@ class RecordSalvageTest {
         log.addHandler(ear);
         try (DataDirectory data = DataDirectory.open(Fixture.settings(directory.resolve("data")), Disk.REAL)) {
             new RecordSalvage(new StorageContext(Fixture.settings(data.root()), data, Disk.REAL), 0)
-                    .newFile(1, damaged, 1, RecordFile.Extent.UNKNOWN, directory.resolve("new.mv"));
+                    .newFile(1, damaged, 1, RecordFile.Extent.UNKNOWN, directory.resolve("new.mv"), false);
         } finally {
             log.removeHandler(ear);
         }

@@ -24,6 +24,8 @@ import dev.gramme.storage.Fixture;
 import dev.gramme.storage.NodeStorage;
 import dev.gramme.storage.PersistCallback;
 import dev.gramme.storage.directory.AtomicFile;
+import dev.gramme.storage.directory.DataDirectory;
+import dev.gramme.storage.directory.Disk;
 import dev.gramme.storage.directory.LogSalt;
 import dev.gramme.storage.log.LogFormat;
 import dev.gramme.storage.log.LogRecovery;
@@ -130,9 +132,15 @@ class ScrubTest {
         }
     }
 
+    private DataDirectory emptyDirectory() {
+        try (DataDirectory created = DataDirectory.open(Fixture.settings(directory), Disk.REAL)) {
+            return created;
+        }
+    }
+
     @Test
     void an_event_loop_that_asks_for_the_state_does_not_wait_while_the_progress_is_saved() throws Exception {
-        Scrub scrub = new Scrub(directory.resolve("scrub"), 1, part -> true, part -> () -> ScrubSlice.NOTHING);
+        Scrub scrub = new Scrub(emptyDirectory(), 1, part -> true, part -> () -> ScrubSlice.NOTHING);
         Thread thread = new Thread(scrub, "scrub");
         scrub.readAllNow();
         ScrubStatus status;
@@ -387,7 +395,7 @@ class ScrubTest {
 
     @Test
     void a_scrub_that_could_not_read_a_part_is_not_complete() throws InterruptedException {
-        Scrub scrub = new Scrub(directory.resolve("scrub"), 2, part -> true, part -> () -> {
+        Scrub scrub = new Scrub(emptyDirectory(), 2, part -> true, part -> () -> {
             if (part == 0) {
                 throw new UncheckedIOException(new IOException("Too many open files"));
             }

@@ -1,0 +1,39 @@
+package dev.gramme.protocol.damage;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Proposal;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.protocol.message.RingSnapshot;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A partition's file that opens only at an older version than the one that was last fsynced. The partition becomes
+ * incomplete in any case. This decides whether the node goes on with that version, or quarantines the whole file.
+ *
+ * @param isTruncated whether the file is too short for the newer version. Otherwise that is still there, but corrupt
+ * @param hasPurged whether this node has ever purged tombstones of the partition
+ */
+public record OlderVersion(int partition, boolean isTruncated, boolean hasPurged) {
+    /**
+     * Corruption never uncovers older values. What is left of a truncated file is used, unless it could spread deleted
+     * values whose tombstones are gone to other owners.
+     *
+     * @param saved the ring on this node's disk; null if there is none
+     * @param firstReplicas the N that counts without a saved ring
+     */
+    public boolean isUsable(NodeId self, @Nullable RingSnapshot saved, int firstReplicas) {
+        boolean isOnlyCopy = saved == null ? firstReplicas == 1 : isOnlyOwner(self, saved);
+        return isTruncated && (!hasPurged || isOnlyCopy);
+    }
+
+    /** The owner in a proposed ring with N = 1 does not count, because it can get the data only from this node. */
+    private boolean isOnlyOwner(NodeId self, RingSnapshot rings) {
+        List<NodeId> alone = List.of(self);
+        boolean gainsOwners = rings.proposal() instanceof Proposal proposal
+                && proposal.target() instanceof Ring target
+                && target.replicas() > 1
+                && !target.owners(partition).equals(alone);
+        return rings.settled().owners(partition).equals(alone) && !gainsOwners;
+    }
+}

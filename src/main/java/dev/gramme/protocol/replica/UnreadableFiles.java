@@ -1,0 +1,38 @@
+package dev.gramme.protocol.replica;
+
+/**
+ * The partitions in whose files a read has failed with an I/O error. The store retries that read with a backoff, and
+ * lists the partition until it succeeds. It never gives such a file up by itself. Any thread may call this.
+ */
+public interface UnreadableFiles {
+    UnreadableFiles NONE = new UnreadableFiles() {
+        @Override
+        public boolean mayHaveAny() {
+            return false;
+        }
+
+        @Override
+        public boolean contains(int partition) {
+            return false;
+        }
+
+        @Override
+        public boolean setAside(int partition) {
+            return false;
+        }
+    };
+
+    /** False if no partition is listed. Never waits for the disk. */
+    boolean mayHaveAny();
+
+    /** Never waits for the disk. */
+    boolean contains(int partition);
+
+    /**
+     * Marks the partition incomplete, and then replaces its file by the records that can be read. Waits for the disk.
+     *
+     * @return false, with nothing changed, if a last retry succeeds, or if the disk fails as a whole
+     * @throws StoreBrokenException if the file can't be replaced now
+     */
+    boolean setAside(int partition);
+}
