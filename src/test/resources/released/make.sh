@@ -1,17 +1,17 @@
 #!/usr/bin/env bash
-# Makes the fixtures in the directory 70e39fcb beside this script with the program of that commit:
+# Makes the fixtures in the directory 3c9524ec beside this script with the program of that commit:
 #
-#   git worktree add --detach ../released 70e39fcb && ../released/gramme --version     # builds it
+#   git worktree add --detach ../released 3c9524ec && ../released/gramme --version     # builds it
 #   src/test/resources/released/make.sh ../released
 #
-# This takes three minutes, and needs the ports 22501 to 22514 of loopback, git, curl 7.75 or later, zip and unzip.
-# The fixtures of 8d6e875 are from the script in commit 85476ebd, those of 4312e567 from the one in 976330dd, and those
-# of 976330dd from the one in 70e39fcb.
+# This takes three minutes, and needs the ports 23601 to 23614 of loopback, git, curl 7.75 or later, zip and unzip.
+# The fixtures of 8d6e875 are from the script in commit 85476ebd, those of 4312e567 from the one in 976330dd, those of
+# 976330dd from the one in 70e39fcb, and those of 70e39fcb from the one in 3c9524ec.
 set -eu
 unset CDPATH
 
 released=$(cd "$1" && pwd)
-here=$(cd "$(dirname "$0")" && pwd)/70e39fcb
+here=$(cd "$(dirname "$0")" && pwd)/3c9524ec
 mkdir -p "$here"
 work=$(mktemp -d)
 export JAVA_HOME=$("$released/gramme" jdk)
@@ -24,9 +24,9 @@ declare -A pid
 stop_all() { for each in "${pid[@]}"; do kill -9 "$each" 2>/dev/null || true; done; }
 trap stop_all EXIT
 
-members=n1=127.0.0.1:22511/east,n2=127.0.0.1:22512/west,n3=127.0.0.1:22513/north
-peers=(-- "--members $members" "--members $members" "--members $members" "--seeds 127.0.0.1:22511 --zone east")
-url() { echo "http://127.0.0.1:2250$1"; }
+members=n1=127.0.0.1:23611/east,n2=127.0.0.1:23612/west,n3=127.0.0.1:23613/north
+peers=(-- "--members $members" "--members $members" "--members $members" "--seeds 127.0.0.1:23611 --zone east")
+url() { echo "http://127.0.0.1:2360$1"; }
 
 # start NUMBER FLAGS...
 start() {
@@ -34,7 +34,7 @@ start() {
   shift
   # shellcheck disable=SC2086
   "$released/gramme" server --node-id "n$n" --cluster released --partitions 8 --replicas 3 --loops 1 --data "$work/n$n" \
-    --dynamodb --zone-round-trip 20ms --http "127.0.0.1:2250$n" --bridge "127.0.0.1:2251$n" ${peers[$n]} "$@" \
+    --dynamodb --zone-round-trip 20ms --http "127.0.0.1:2360$n" --bridge "127.0.0.1:2361$n" ${peers[$n]} "$@" \
     >>"$work/n$n.out" 2>&1 &
   pid[$n]=$!
 }
@@ -63,13 +63,15 @@ table() {
   dynamodb 1 CreateTable '{"TableName":"'"$1"'","BillingMode":"PAY_PER_REQUEST",'"${3-}"'
     "Tags":[{"Key":"gramme:always-writable","Value":"'"$2"'"}],
     "AttributeDefinitions":[{"AttributeName":"id","AttributeType":"S"},{"AttributeName":"nr","AttributeType":"N"},
-      {"AttributeName":"city","AttributeType":"S"}],
+      {"AttributeName":"city","AttributeType":"S"},{"AttributeName":"hits","AttributeType":"N"}],
     "KeySchema":[{"AttributeName":"id","KeyType":"HASH"},{"AttributeName":"nr","KeyType":"RANGE"}],
     "GlobalSecondaryIndexes":[{"IndexName":"by-city","KeySchema":[{"AttributeName":"city","KeyType":"HASH"}],
-      "Projection":{"ProjectionType":"ALL"}}]}'
+      "Projection":{"ProjectionType":"ALL"}},
+      {"IndexName":"composite","Projection":{"ProjectionType":"ALL"},"KeySchema":[
+        {"AttributeName":"city","KeyType":"HASH"},{"AttributeName":"nr","KeyType":"HASH"},
+        {"AttributeName":"hits","KeyType":"RANGE"},{"AttributeName":"id","KeyType":"RANGE"}]}]}'
 }
 many() { printf "$1%.0s" $(seq "$2"); }
-files_bytes() { du -sb "$work/n$1/partitions" | cut -f 1; }
 
 # write NAME NODE NODE: writes values of each kind, through both nodes, under keys with NAME in them
 write() {
@@ -131,6 +133,9 @@ write_strong_keys() {
   patch "$b" "$key" '{"if":{"/seats":{"atLeast":1}},"increment":{"/seats":-1}}' -H 'Idempotency-Key: sold once'
   put "$a" "$key-deleted" 'soon gone' >/dev/null
   delete "$b" "$key-deleted"
+  # The value is stored outside the runs, and the log has only deltas for the refused write.
+  put "$a" "$key-large" "$(many 'large ' 3000)" >/dev/null
+  put "$b" "$key-large" refused -H 'If-None-Match: *' -H 'Idempotency-Key: refused' >/dev/null
   put "$a" "$key-lease" worker -H 'If-None-Match: *' -H 'Gramme-Ttl: 315360000' >/dev/null
 }
 
@@ -196,13 +201,16 @@ keep() {
 mkdir "$work/classes" "$work/sources"
 root=$(git -C "$here" rev-parse --show-toplevel)
 added=$(git -C "$here" log --diff-filter=A --format=%h -1 -- killed.zip)
-for file in project/released/{Listing,Release}.java cli/backup/BackupListing.java; do
+for file in project/released/{Listing,Release}.java cli/backup/{Archives,BackupListing}.java \
+  protocol/codec/MessageListing.java; do
   path=src/test/java/dev/gramme/$file
   copy=$work/sources/${file##*/}
   if [ -n "$added" ]; then git -C "$root" show "$added:$path"; else cat "$root/$path"; fi >"$copy"
 done
 classes="$work/classes:$released/target/quarkus-app/app/gramme.jar:$released/target/quarkus-app/lib/main/*"
-"$JAVA_HOME/bin/javac" -proc:none -d "$work/classes" -cp "$classes" "$work"/sources/*.java
+"$JAVA_HOME/bin/javac" -proc:none -d "$work/classes" -cp "$classes" "$work"/sources/*.java \
+  "$released/src/test/java/dev/gramme/protocol/codec/RandomMessages.java"
+"$JAVA_HOME/bin/java" -cp "$classes" dev.gramme.protocol.codec.MessageListing >"$here/messages.txt"
 
 # Prints the help of a command and of those below it.
 help() {
@@ -237,6 +245,7 @@ bucket 1 bank '{"consistency":"strong"}'
 bucket 2 ledger '{"consistency":"strong","changes":"history","shards":4}'
 bucket 3 posts '{"conflictPolicy":"merge","changes":"keys","indexes":{"tag":["/tags/~*"]}}'
 bucket 1 nearby '{"quorum":"local"}'
+bucket 1 ended '{"changes":"keys","w":3}'
 table stock false '"StreamSpecification":{"StreamEnabled":true,"StreamViewType":"NEW_AND_OLD_IMAGES"},'
 table visits true
 start 4 --collect-after 2
@@ -244,7 +253,9 @@ until gramme cluster commit --yes --watch --url "$(url 1)"; do sleep 0.5; done
 ready 4
 for i in 1 2 3 4 5 6 7 8; do put 1 "plain/forgotten-$i" gone >/dev/null; delete 2 "plain/forgotten-$i"; done
 until [ $(($(metric 1 gramme_collection_keys) + $(metric 2 gramme_collection_keys) + $(metric 3 gramme_collection_keys) + $(metric 4 gramme_collection_keys))) -ge 8 ]; do sleep 0.5; done
-for i in $(seq 16); do put 1 "bulk/$i" "$(many 'deleted in the background ' 4000)" >/dev/null; done
+# These values can't be compressed, so their files are compacted once they are deleted. The other files keep their runs.
+for i in 1 2 3; do head -c 1000000 /dev/urandom | put 1 "bulk/$i" @- >/dev/null; done
+for i in $(seq 16); do put 1 "latest/overwritten-$i" "in an older run" >/dev/null; done
 
 # After this restart everything is in the partitions' files. From here on no tombstones are purged.
 for n in 1 2 3 4; do stop $n; done
@@ -252,14 +263,19 @@ for n in 1 2 3 4; do start $n --collect-after 0; done
 for n in 1 2 3 4; do ready $n; done
 for n in 1 2; do until curl -sf -o /dev/null "$(url $n)/v1/kv/orders?index=city&equals=Rome"; do sleep 0.2; done; done
 for n in 1 2; do until [ "$(curl -s -o /dev/null -w '%{http_code}' "$(url $n)/v1/kv/accounts/none")" = 404 ]; do sleep 0.2; done; done
-full=$(files_bytes 1)
 gramme delete bulk --all --yes --url "$(url 2)"
 write early 1 2
+for i in $(seq 16); do put 1 "latest/overwritten-$i" "in a newer run" >/dev/null; done
+bucket 1 ended '{"changes":"none","w":0}'
 put 1 "bytes/large" "$(many 'so large that a backup reads only what has changed beside it ' 2000)" >/dev/null
 sleep 2 # until the second of "for a second" is over
 for n in 1 2 3 4; do until [ "$(metric $n gramme_index_debts)" = 0 ]; do sleep 0.2; done; done
 gramme backup --to "$work/backup" --url "$(url 1)"
 for i in $(seq 16); do put 1 "plain/between-backups-$i" "a change" >/dev/null; done
+printf %s 'a key for fixtures, not a secret' | base64 >"$work/backup.key"
+chmod 600 "$work/backup.key"
+gramme backup --to "$work/encrypted" --consistent --encryption-key-file "$work/backup.key" --url "$(url 1)"
+keep encrypted "$work/encrypted" dev.gramme.cli.backup.BackupListing "$work/backup.key"
 start_transactions 4
 gramme backup --to "$work/backup" --url "$(url 1)"
 stop_transactions 4
@@ -275,7 +291,7 @@ grep -q ' | locked ' "$here/backup.txt"
 stop 1
 start 1 --collect-after 0
 ready 1
-until [ "$(files_bytes 1)" -lt $((full / 2)) ]; do sleep 0.5; done
+until [ "$(du -sk "$work/n1/partitions" | cut -f 1)" -lt 900 ]; do sleep 0.5; done
 crash 4
 write late 1 2
 start_transactions 16

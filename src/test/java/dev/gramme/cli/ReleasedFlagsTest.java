@@ -21,7 +21,7 @@ import picocli.CommandLine.Model.OptionSpec;
 /** Each flag in the help of the released programs still exists, and means the same. */
 class ReleasedFlagsTest {
     private static final Pattern COMMAND = Pattern.compile("\\$ gramme(.*) --help");
-    private static final Pattern OPTION = Pattern.compile(" {2}(?:(-\\w), | {4})(--[a-z-]+)([=\\[]?).*");
+    private static final Pattern OPTION = Pattern.compile(" {2}(?:(-\\w), | {4})(--[a-z0-9-]+)([=\\[]?).*");
     private static final Pattern DEFAULT = Pattern.compile(".*\\(default: (\\S+)\\)\\.");
 
     @ParameterizedTest

@@ -176,6 +176,10 @@ class PackagedIT {
     @Test
     void metrics_of_every_part_are_served() {
         given().body("v").put("/v1/kv/smoke/measured").then().statusCode(204);
+        try (DynamoDbClient client =
+                DynamoDb.builder(server.toString(), "any", "any").build()) {
+            client.listTables();
+        }
         String metrics =
                 given().get("/q/metrics").then().statusCode(200).extract().asString();
         assertThat(metrics)

@@ -34,7 +34,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Upgrades a cluster from a released program to this build, node by node and under load. Between the steps, old and
@@ -51,8 +51,13 @@ class RollingUpgradeIT {
     @TempDir
     private Path directory;
 
+    /** Earlier releases are part of the release check in CONTRIBUTING.md, because each takes a cluster of JVMs. */
+    static List<Release> releases() {
+        return Boolean.getBoolean("upgrade.all") ? List.of(Release.values()) : List.of(Release.latest());
+    }
+
     @ParameterizedTest
-    @EnumSource
+    @MethodSource("releases")
     void a_cluster_is_upgraded_node_by_node_under_load_without_losing_a_write(Release release) throws Exception {
         Program.Build released = ReleasedProgram.unpack(release, directory.resolve("released"));
         boolean hasEveryKind = release.compareTo(Release.THIRD) >= 0;
@@ -88,7 +93,7 @@ class RollingUpgradeIT {
                     } else if (!hasFeaturesOf04) {
                         assertTransactionsAndStreamsAreRefused(node);
                     } else {
-                        assertDoctorWorksThroughBothVersions(cluster);
+                        assertDoctorWorksThroughBothVersions(cluster, release);
                     }
                 }
                 int requestsSoFar = (int) upgrade.operations();
@@ -109,10 +114,13 @@ class RollingUpgradeIT {
         }
     }
 
-    private void assertDoctorWorksThroughBothVersions(TestCluster cluster) throws Exception {
+    private void assertDoctorWorksThroughBothVersions(TestCluster cluster, Release release) throws Exception {
         for (TestNode asked : List.of(cluster.node("n1"), cluster.node("n2"))) {
             Program.Run run = Program.run(directory, "doctor", "--url", asked.url());
-            assertThat(run.out()).as(run.err()).contains("run different versions", "could not be checked fully");
+            assertThat(run.out()).as(run.err()).contains("run different versions");
+            assertThat(run.out().contains("could not be checked fully"))
+                    .as(run.out())
+                    .isEqualTo(release == Release.FOURTH);
         }
     }
 

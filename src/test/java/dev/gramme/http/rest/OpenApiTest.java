@@ -97,7 +97,7 @@ class OpenApiTest {
                         ".* (application/octet-stream|multipart/mixed|\\*/\\*) (is|has) .*");
             case SECOND -> Set.of(quorum, values, "patch /v1/kv/\\{bucket}/\\{key} is called renew");
             case THIRD -> Set.of(quorum, values);
-            case FOURTH -> Set.of();
+            case FOURTH, FIFTH -> Set.of();
         };
     }
 

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The partition files of the released programs serve at once, and are converted in the background. */
+/** The partition files from before sorted runs serve at once, and are converted in the background. */
 class ConversionTest {
     @TempDir
     private Path directory;
@@ -46,7 +46,7 @@ class ConversionTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(to = "FOURTH")
     void all_files_are_converted_once_the_first_is_opened(Release release) {
         release.unpack("closed", directory);
         try (NodeStorage storage = Listing.open(directory, "n1")) {
@@ -65,7 +65,7 @@ class ConversionTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(to = "FOURTH")
     void an_old_file_takes_writes_and_purges_and_survives_faults_during_its_conversion(Release release)
             throws IOException {
         release.unpack("closed", directory);

@@ -144,6 +144,8 @@ public final class Listing {
             if (stream != null) {
                 lines.add("stream " + stream.id() + " " + stream.kind() + " shards=" + stream.shards());
             }
+            each.endedStreams()
+                    .forEach(ended -> lines.add("ended stream " + ended.stream().id() + " time=" + ended.time()));
             for (Index index : each.indexes().all()) {
                 lines.add("index " + index.name() + " " + index.fields() + " time=" + index.createdTime() + " built="
                         + index.isBuilt());

@@ -16,7 +16,8 @@ public enum Release {
     FIRST("8d6e875"),
     SECOND("4312e567"),
     THIRD("976330dd"),
-    FOURTH("70e39fcb");
+    FOURTH("70e39fcb"),
+    FIFTH("3c9524ec");
 
     /** The settings with which each released program wrote its fixtures. */
     public static final String CLUSTER = "released";
@@ -28,6 +29,10 @@ public enum Release {
 
     Release(String commit) {
         this.commit = commit;
+    }
+
+    public static Release latest() {
+        return List.of(values()).getLast();
     }
 
     /** Unpacks {@code name}.zip into {@code target}. */

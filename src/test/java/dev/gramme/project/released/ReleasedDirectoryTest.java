@@ -81,6 +81,16 @@ class ReleasedDirectoryTest {
         assertThat(expected).isNotEmpty();
     }
 
+    @ParameterizedTest
+    @EnumSource(from = "FIFTH")
+    void files_of_several_sorted_runs_need_no_conversion(Release release) {
+        try (NodeStorage storage = Listing.open(release.unpack("closed", directory), "n1")) {
+            storage.openFiles();
+            assertThat(storage.fileStatus().oldFiles()).isZero();
+            assertThat(storage.fileStatus().runs()).isGreaterThan(Release.PARTITIONS);
+        }
+    }
+
     private static Set<Key> listed(NodeStorage storage, int partition, Set<String> buckets) {
         Set<Key> listed = new TreeSet<>();
         for (String bucket : buckets) {

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Set;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,15 +41,20 @@ class ReleasedMetricsTest {
                 freeAddress());
         NodeConfig config = new NodeConfig(setting -> NodeConfig.Given.of(settings.get(setting.name()), "test"));
         PrometheusMeterRegistry meters = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-        new RequestRunner(meters, new AuditLog());
+        AuditLog auditLog = new AuditLog();
+        auditLog.bindTo(meters);
+        new RequestRunner(meters, auditLog);
         Vertx vertx = Vertx.vertx();
         try (InProcessNode node = new InProcessNode(config, freeAddress(), vertx, meters)) {
             node.awaitReady();
             Awaitility.await().until(() -> meters.scrape().contains("gramme_zone_lag_seconds"));
             for (Release release : Release.values()) {
+                Set<String> released = PublishedNames.ofMetrics(release.text("metrics.txt"));
+                // These appear with the first request to DynamoDB's API. PackagedIT covers them.
+                released.removeIf(name -> name.startsWith("gramme_dynamodb_request_"));
                 assertThat(PublishedNames.ofMetrics(meters.scrape()))
                         .as("with all metrics of the %s release", release)
-                        .containsAll(PublishedNames.ofMetrics(release.text("metrics.txt")));
+                        .containsAll(released);
             }
         } finally {
             vertx.close().toCompletionStage().toCompletableFuture().join();

@@ -172,7 +172,13 @@ class ReleasedValuesTest {
             }
         });
         assertThat(derived).isEqualTo(stored);
-        assertThat(derived.stream().map(Key::bucket).distinct()).hasSize(release == Release.THIRD ? 3 : 4);
+        assertThat(derived.stream().map(Key::bucket).distinct())
+                .hasSize(
+                        switch (release) {
+                            case THIRD -> 3;
+                            case FOURTH -> 4;
+                            default -> 6;
+                        });
     }
 
     @Test

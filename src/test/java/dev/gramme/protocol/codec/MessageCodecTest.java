@@ -1,5 +1,6 @@
 package dev.gramme.protocol.codec;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -7,12 +8,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.encoding.MalformedException;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.project.released.Release;
 import dev.gramme.protocol.message.Message;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class MessageCodecTest {
     private final SplittableRandom random = new SplittableRandom(20_261_121);
@@ -134,5 +139,14 @@ class MessageCodecTest {
     private static String complaint(Bytes bytes) {
         return String.valueOf(assertThrows(MalformedException.class, () -> MessageCodec.decode(bytes))
                 .getMessage());
+    }
+
+    @ParameterizedTest
+    @EnumSource(from = "FIFTH")
+    void the_messages_of_a_release_are_decoded_and_encoded_as_it_did(Release release) {
+        assertThat(release.lines("messages")).isNotEmpty().allSatisfy(line -> {
+            Bytes sent = Bytes.of(HexFormat.of().parseHex(line.substring(line.indexOf(' ') + 1)));
+            assertEquals(line, MessageListing.line(MessageCodec.decode(sent)));
+        });
     }
 }
