@@ -155,6 +155,16 @@ public final class SimCluster {
                 .orElseThrow();
     }
 
+    /** Returns three nodes, not yet started, that have no faults and no clients of their own, and keep their hints. */
+    public static SimCluster ofThree(Randomness dice, Tampering tampering) {
+        Scenario scenario = Scenario.of("three nodes").withNodes(3, 3).with(Workload.CHANGED_KEYS);
+        return LongStream.generate(dice::next)
+                .mapToObj(seed -> new SimCluster(scenario, seed, tampering, new Trace(null)))
+                .filter(cluster -> cluster.hintLimits.equals(HintLimits.DEFAULT))
+                .findFirst()
+                .orElseThrow();
+    }
+
     /** Returns a cluster, not yet started, that has no faults and no clients of its own, and purges nothing. */
     public static SimCluster withoutPurges(Randomness dice) {
         return withoutPurges(dice, 4);

@@ -95,6 +95,16 @@ public record Topology(
         return target != null && RingDiff.regroups(settled, target, partition);
     }
 
+    /** Whether the transition takes the partition from a majority of its owners. */
+    public boolean losesMostOwners(int partition) {
+        Ring target = target();
+        return target != null
+                && settled.owners(partition).stream()
+                                .filter(owner -> !target.owns(owner, partition))
+                                .count()
+                        >= settled.majority();
+    }
+
     /**
      * Whether {@code node} must copy the partition before it is {@link Phase#RECEIVED}: it gains the partition, or
      * stays in a set of owners that {@linkplain #regroups regroups}.

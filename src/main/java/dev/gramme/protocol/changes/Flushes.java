@@ -183,7 +183,7 @@ public final class Flushes {
             List<Key> entries = outbox.list(partition, flush.searchedEntry, PAGE);
             readsLeft -= entries.size();
             for (Key entry : entries) {
-                if (Notices.isAbout(entry, flush.request.shard().bucket())) {
+                if (Notice.isDueFor(entry, flush.request.shard().bucket())) {
                     flush.awaited.put(entry, partition);
                 }
             }

@@ -3,14 +3,12 @@ package dev.gramme.protocol.changes;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.bucket.ChangeStream;
-import dev.gramme.model.encoding.ByteReader;
-import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Topology;
 import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.VersionSet;
-import dev.gramme.protocol.codec.FieldCodec;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.Mutation;
@@ -38,7 +36,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reports changed keys to the change streams of their buckets. A stream is split by partition into <em>shards</em>, and
@@ -82,6 +79,7 @@ public final class Notices implements OutboxConsumer {
         }
     }
 
+    private final NodeId self;
     private final Expiries expiries;
     private final Flushes flushes;
     private final DeliveryQueue queue;
@@ -106,8 +104,9 @@ public final class Notices implements OutboxConsumer {
      */
     private boolean isTransfer;
 
-    public Notices(Expiries expiries, Flushes flushes, OutboxStore outbox, PendingRequests requests) {
-        this.queue = new DeliveryQueue(outbox, entry -> entry.bucket().equals(ChangeStream.PAGES));
+    public Notices(NodeId self, Expiries expiries, Flushes flushes, OutboxStore outbox, PendingRequests requests) {
+        this.self = self;
+        this.queue = new DeliveryQueue(outbox, Notice::isOne);
         this.requests = requests.newGroup(MAX_BYTES_IN_FLIGHT);
         this.flushes = flushes;
         this.expiries = expiries;
@@ -137,35 +136,49 @@ public final class Notices implements OutboxConsumer {
     public List<Mutation> entriesFor(
             Mutation.SetState set, Supplier<VersionSet> before, long token, EventContext event) {
         BucketProperties bucket = event.cluster().buckets().get(set.key().bucket());
-        Key entry = bucket == null ? null : entryFor(set, bucket, before, event);
-        if (entry == null) {
-            return List.of();
-        }
+        return bucket != null && needsNotice(set, bucket, before, event)
+                ? add(set.partition(), set.key(), token, event)
+                : List.of();
+    }
+
+    /** A former owner never gets the write in its hint, so this node sends the notice that the delivery would have caused. */
+    @Override
+    public List<Mutation> entriesForDropped(Mutation.DropHint hint, long token, EventContext event) {
+        return hasStreamOfKeys(hint.key(), event) && !event.cluster().owns(hint.owner(), hint.partition())
+                ? add(hint.partition(), hint.key(), token, event)
+                : List.of();
+    }
+
+    private List<Mutation> add(int partition, Key key, long token, EventContext event) {
+        Topology topology = event.cluster().view().topology();
+        long wallMillis = event.now().wallMillis();
         DeliveryQueue.Additions added = queue.additions();
-        added.add(set.partition(), entry, event.now().wallMillis());
+        added.add(partition, new Notice(key, /* isDeferred= */ false).entry(), wallMillis);
+        if (topology.losesMostOwners(partition)
+                && topology.latest().owns(self, partition)
+                && hasStreamOfKeys(key, event)) {
+            added.add(partition, new Notice(key, /* isDeferred= */ true).entry(), wallMillis);
+        }
         return added.joinRecord(token, event.out());
     }
 
-    /**
-     * Returns the notice's key in the outbox; null if no notice is needed. Its bucket {@code PAGES} only tells notices
-     * from other entries of the outbox, and its name is the encoded changed key.
-     */
-    private @Nullable Key entryFor(
+    private static boolean hasStreamOfKeys(Key key, EventContext event) {
+        BucketProperties bucket = event.cluster().buckets().get(key.bucket());
+        return bucket != null && bucket.stream() instanceof ChangeStream stream && !stream.isHistory();
+    }
+
+    private boolean needsNotice(
             Mutation.SetState set, BucketProperties bucket, Supplier<VersionSet> before, EventContext event) {
         ChangeStream stream = bucket.latestStream();
         boolean hasEnded = bucket.stream() == null;
         // Changes from before the end of a history may still come with a transfer or a repair.
         if (stream == null || (hasEnded && !stream.isHistory())) {
-            return null;
+            return false;
         }
         if (stream.isHistory() && !hasEnded) {
             expiries.stored(set, event);
         }
-        return isNews(stream, before.get(), set.state())
-                ? new Key(
-                        ChangeStream.PAGES,
-                        FieldCodec.writeKey(new ByteWriter(64), set.key()).toBytes())
-                : null;
+        return isNews(stream, before.get(), set.state());
     }
 
     /**
@@ -185,17 +198,13 @@ public final class Notices implements OutboxConsumer {
         return !isTransfer && !staysEmpty && !before.siblings().equals(after.siblings());
     }
 
-    /** Whether an entry of the outbox is a notice about a key of this bucket. */
-    static boolean isAbout(Key entry, String bucket) {
-        return entry.bucket().equals(ChangeStream.PAGES)
-                && keyOf(entry).bucket().equals(bucket);
-    }
-
-    private static Key keyOf(Key entry) {
-        return FieldCodec.readKey(new ByteReader(entry.name()));
-    }
-
     private void deliver(PendingUpdate update, EventContext event) {
+        Notice notice = Notice.of(update.id().entry());
+        if (notice.isDeferred()
+                && event.cluster().view().topology().losesMostOwners(update.id().partition())) {
+            queue.putOff(update, /* isSoon= */ false);
+            return;
+        }
         EntryState state = update.takeUnsent();
         Consumer<Boolean> done = isDelivered -> {
             if (isDelivered) {
@@ -204,11 +213,12 @@ public final class Notices implements OutboxConsumer {
                 queue.putOff(update, /* isSoon= */ true);
             }
         };
-        addToBatch(update.id().entry(), HybridLogicalClock.millis(state.time()), done, event);
+        // The wait for a ring change does not count as lag.
+        long sinceMillis = notice.isDeferred() ? event.now().wallMillis() : HybridLogicalClock.millis(state.time());
+        addToBatch(update.id().entry(), notice.key(), sinceMillis, done, event);
     }
 
-    private void addToBatch(Key entry, long sinceMillis, Consumer<Boolean> done, EventContext event) {
-        Key key = keyOf(entry);
+    private void addToBatch(Key entry, Key key, long sinceMillis, Consumer<Boolean> done, EventContext event) {
         ChangeStream stream = event.cluster().bucket(key.bucket()).latestStream();
         if (stream == null) {
             stalledSinceMillis.remove(entry);

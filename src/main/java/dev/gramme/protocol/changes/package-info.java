@@ -32,6 +32,14 @@
  * missed the only owner with the write. And notices carry no values, because an owner that returns after an hour would
  * undo a delete.
  *
+ * <h2>When most owners depart</h2>
+ *
+ * <p>Departing owners may answer that read without a write, and then never get it. If they are a majority, no later
+ * notice would correct the event. So during such a ring change, the new ring's owners also keep a <em>deferred</em>
+ * {@link Notice} of each change, and send it when the ring has settled and all reads ask them. What a transfer brings
+ * from a second source counts as a change, because the first source has missed it. And a hint that ends because its
+ * owner has departed causes a notice, which covers the changes in which a departing owner has no successor.
+ *
  * <h2>History</h2>
  *
  * <p>The proposer of a strong key adds each change to the key's {@linkplain dev.gramme.protocol.core.UnsentChanges

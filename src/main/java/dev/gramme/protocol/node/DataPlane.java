@@ -3,6 +3,7 @@ package dev.gramme.protocol.node;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Topology;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.antientropy.MerkleTrees;
 import dev.gramme.protocol.core.ClusterState;
@@ -18,6 +19,7 @@ import dev.gramme.protocol.node.reads.ParkedEvents;
 import dev.gramme.protocol.outbox.OutboxStore;
 import dev.gramme.protocol.replica.DotSource;
 import dev.gramme.protocol.replica.ReplicaStore;
+import dev.gramme.protocol.transfer.IncomingTransfers;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -240,7 +242,8 @@ public final class DataPlane {
 
     /**
      * Whether the event has a page of a partition that this node gains or rebuilds. An owner that stays also gets
-     * transfers, but these bring only the writes that it has missed.
+     * transfers, but these bring only the writes that it has missed. Likewise, a further source brings only those that
+     * the first has missed, which matters if most owners depart without them.
      */
     private boolean bringsPartition(Event event) {
         if (!(event instanceof Event.Received(NodeId from, Message.StatesPage page))
@@ -248,9 +251,13 @@ public final class DataPlane {
             return false;
         }
         int partition = clusterState.partitionOf(page.entries().getFirst().key());
+        IncomingTransfers transfers = parts.partitionHandoffs.incomingTransfers();
+        Topology topology = clusterState.view().topology();
+        if (transfers.isAtFurtherSource(partition) && topology.losesMostOwners(partition)) {
+            return false;
+        }
         return incompletePartitions.isIncomplete(partition)
-                || (parts.partitionHandoffs.incomingTransfers().awaits(page.id())
-                        && clusterState.view().topology().gains(self, partition));
+                || (transfers.awaits(page.id()) && topology.gains(self, partition));
     }
 
     private List<Effect> eventEnds(Event event, boolean isBundle, EventContext context, PlaneEffects out) {

@@ -183,7 +183,7 @@ final class PlaneComponents {
         // The outbox and its consumers.
         this.expiries = new Expiries(self);
         Flushes flushes = new Flushes(self, loop, loops, outboxStore, incompletePartitions::isIncomplete);
-        this.notices = new Notices(expiries, flushes, outboxStore, requests);
+        this.notices = new Notices(self, expiries, flushes, outboxStore, requests);
         LocalIndexStore indexStore = new LocalIndexStore(replica, store, coordinator, incompletePartitions);
         this.indexes = new IndexUpkeep(
                 self, loop, loops, partitions, indexStore, outboxStore, requests, budgets.of(BackgroundWork.INDEXES));

@@ -64,6 +64,8 @@ public final class Outbox {
         for (Mutation mutation : record) {
             if (mutation instanceof Mutation.SetState set) {
                 addEntries(set, token, entries, event);
+            } else if (mutation instanceof Mutation.DropHint hint) {
+                consumers.forEach(consumer -> entries.addAll(consumer.entriesForDropped(hint, token, event)));
             }
         }
         return entries.isEmpty()

@@ -24,6 +24,11 @@ public interface OutboxConsumer {
      */
     List<Mutation> entriesFor(Mutation.SetState set, Supplier<VersionSet> before, long token, EventContext event);
 
+    /** Like {@link #entriesFor}, for a hint that ends. */
+    default List<Mutation> entriesForDropped(Mutation.DropHint hint, long token, EventContext event) {
+        return List.of();
+    }
+
     /** Returns the receiver of this consumer's entries when they are read back from disk, as after a restart. */
     ScanTarget scanTarget();
 }

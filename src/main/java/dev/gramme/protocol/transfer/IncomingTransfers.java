@@ -231,6 +231,11 @@ public final class IncomingTransfers {
         return pulls.contains(id);
     }
 
+    /** Whether one source of the partition has been copied, so that the pages bring only what that one lacked. */
+    public boolean isAtFurtherSource(int partition) {
+        return active.get(partition) instanceof PartitionTransfer transfer && !transfer.isAtFirstSource();
+    }
+
     private final class Pull implements Requester {
         private final PartitionTransfer transfer;
 

@@ -114,6 +114,10 @@ final class PartitionTransfer {
         return sources.current();
     }
 
+    boolean isAtFirstSource() {
+        return sources.isAtFirst();
+    }
+
     boolean isDone() {
         return step == Step.DONE;
     }

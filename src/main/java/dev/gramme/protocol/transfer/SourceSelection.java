@@ -128,4 +128,8 @@ final class SourceSelection {
                 .distinct()
                 .toList();
     }
+
+    boolean isAtFirst() {
+        return position == 0;
+    }
 }

@@ -1,0 +1,38 @@
+package dev.gramme.protocol.changes;
+
+import dev.gramme.model.bucket.ChangeStream;
+import dev.gramme.model.encoding.ByteReader;
+import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.model.ring.Key;
+import dev.gramme.protocol.codec.FieldCodec;
+
+/**
+ * The entry in the outbox that says that a key has changed.
+ *
+ * @param isDeferred whether it is sent only after the ring change that takes the key from most of its owners
+ */
+record Notice(Key key, boolean isDeferred) {
+    /** The bucket of an entry only tells notices from the outbox's other entries. */
+    static boolean isOne(Key entry) {
+        return entry.bucket().equals(ChangeStream.PAGES);
+    }
+
+    /** Whether the entry is a notice about this bucket that does not wait for a ring change. */
+    static boolean isDueFor(Key entry, String bucket) {
+        return isOne(entry)
+                && of(entry) instanceof Notice(Key key, boolean isDeferred)
+                && !isDeferred
+                && key.bucket().equals(bucket);
+    }
+
+    static Notice of(Key entry) {
+        ByteReader in = new ByteReader(entry.name());
+        return new Notice(FieldCodec.readKey(in), in.remaining() > 0);
+    }
+
+    /** The name of the entry is the encoded key, followed by one byte if the notice is deferred. */
+    Key entry() {
+        ByteWriter name = FieldCodec.writeKey(new ByteWriter(64), key);
+        return new Key(ChangeStream.PAGES, (isDeferred ? name.flag(true) : name).toBytes());
+    }
+}
