@@ -99,6 +99,9 @@ export async function useAll(baseUrl: string): Promise<string> {
   const scrub = await client.GET("/v1/cluster/scrub");
   await client.POST("/v1/cluster/scrub");
   await client.DELETE("/v1/cluster/scrub");
+  const losses = await client.GET("/v1/cluster/losses");
+  const accepted = await client.DELETE("/v1/cluster/losses");
+  check(losses.data?.partitions.length === 0 && accepted.data?.partitions.length === 0, "losses");
   check(owners?.length === 3 && repairs.data?.collection.keys === 0 && scrub.data?.left === 0 && !moved, "cluster");
 
   const plan = await client.GET("/v1/cluster/plan");

@@ -105,6 +105,14 @@ groups:
           summary: "{{ $labels.instance }} holds back writes because its merges are behind"
           runbook_url: docs/alerts.md#merges-behind
 
+      - alert: GrammeDataLost
+        expr: gramme_partitions_lost > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "All owners of some partitions of {{ $labels.instance }} have lost data; restore it, and run gramme accept-loss"
+          runbook_url: docs/alerts.md#data-lost
+
       - alert: GrammeRebuildStalled
         expr: gramme_partitions_lacking > 0 and increase(gramme_partition_mended_total[30m]) == 0
         for: 30m

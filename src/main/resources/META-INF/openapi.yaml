@@ -1040,6 +1040,34 @@ paths:
               example: {node: n1, left: 384, exchanges: {equal: 0, repaired: 0, refused: 0, silent: 0, busy: 0, broken: 0, full: 0}, keysCompared: 0, keysRepairedHere: 0, keysRepairedThere: 0, bytes: 0}
         "400": {$ref: "#/components/responses/bad"}
         "503": {$ref: "#/components/responses/unavailable"}
+  /v1/cluster/losses:
+    get:
+      tags: [cluster]
+      operationId: losses
+      summary: Show this node's lost partitions
+      description: A partition is lost if none of its owners has an intact copy. Missing keys, listings and strong keys get 503 there.
+      responses:
+        "200":
+          description: The lost partitions that this node owns.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Losses"}
+              example: {partitions: [3, 17]}
+        "503": {$ref: "#/components/responses/unavailable"}
+    delete:
+      tags: [cluster]
+      operationId: acceptLosses
+      summary: Accept the loss in this node's lost partitions
+      description: Keys that are still missing count as never written from now on. The other owners follow within seconds. This can't be undone, so restore what you can first.
+      responses:
+        "200":
+          description: The partitions whose loss was accepted.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Losses"}
+              example: {partitions: [3, 17]}
+        "400": {$ref: "#/components/responses/bad"}
+        "503": {$ref: "#/components/responses/unavailable"}
   /v1/cluster/scrub:
     get:
       tags: [cluster]

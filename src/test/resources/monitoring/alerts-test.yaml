@@ -246,6 +246,20 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'gramme_partitions_lost{job="gramme",instance="a"}', values: 0+0x4 2+0x10}
+      - {series: 'gramme_partitions_lost{job="gramme-healthy",instance="a"}', values: 0+0x15}
+    alert_rule_test:
+      - {alertname: GrammeDataLost, eval_time: 5m}
+      - alertname: GrammeDataLost
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: gramme, instance: a}
+            exp_annotations:
+              summary: All owners of some partitions of a have lost data; restore it, and run gramme accept-loss
+              runbook_url: docs/alerts.md#data-lost
+
+  - interval: 1m
+    input_series:
       - {series: 'gramme_ring_changing{job="gramme",instance="a"}', values: 1+0x120}
       - {series: 'gramme_transfer_bytes_received{job="gramme",instance="a"}', values: 500+0x120}
       - {series: 'gramme_ring_changing{job="gramme-healthy",instance="a"}', values: 1+0x120}

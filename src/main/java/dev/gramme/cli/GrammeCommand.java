@@ -7,6 +7,7 @@ import dev.gramme.cli.bucket.BucketGroup;
 import dev.gramme.cli.bulk.ExportCommand;
 import dev.gramme.cli.bulk.ImportCommand;
 import dev.gramme.cli.capacity.CapacityCommand;
+import dev.gramme.cli.cluster.AcceptLossCommand;
 import dev.gramme.cli.cluster.ClusterGroup;
 import dev.gramme.cli.cluster.RepairCommand;
 import dev.gramme.cli.cluster.ScrubCommand;
@@ -60,6 +61,7 @@ import picocli.CommandLine.Model.CommandSpec;
             TopCommand.class,
             RepairCommand.class,
             ScrubCommand.class,
+            AcceptLossCommand.class,
             ClusterGroup.class,
             TlsGroup.class,
             CompletionCommand.class,

@@ -135,6 +135,11 @@ public enum ProblemKind {
             "Too few nodes can be reached",
             "Try again soon, or ask for fewer replicas with a lower r or w. /q/health/group/cluster shows which nodes"
                     + " are down."),
+    DATA_LOST(
+            503,
+            "Data of this partition is lost",
+            "Ask an operator to run gramme doctor. Unless an intact owner returns, they must restore the data"
+                    + " or accept the loss."),
     OVERLOADED(503, "The node is overloaded", "Retry after the time in Retry-After, or use another node."),
     NOT_READY(503, "The node is starting or stopping", "Try again soon, or use another node."),
     INDETERMINATE(

@@ -82,6 +82,7 @@ public final class ProblemReply {
     public static Problem of(Failure failure, String detail) {
         ProblemKind kind = switch (failure) {
             case UNAVAILABLE -> ProblemKind.UNAVAILABLE;
+            case DATA_LOST -> ProblemKind.DATA_LOST;
             case TIMEOUT -> ProblemKind.TIMEOUT;
             case OVERLOADED -> ProblemKind.OVERLOADED;
             case IMPOSSIBLE_QUORUM -> ProblemKind.BAD_PARAMETER;

@@ -3,6 +3,7 @@ package dev.gramme.runtime;
 import dev.gramme.api.cluster.Scrub;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
+import dev.gramme.model.ring.Topology;
 import dev.gramme.protocol.antientropy.RebuildStatus;
 import dev.gramme.protocol.node.DataPlane;
 import dev.gramme.protocol.node.Event;
@@ -16,6 +17,9 @@ import dev.gramme.storage.NodeStorage;
 import dev.gramme.storage.scrub.ScrubFinding;
 import dev.gramme.storage.scrub.ScrubStatus;
 import java.time.Instant;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  * and a partition is <em>incomplete</em> while this node may lack some of its data.
  */
 final class LocalAntiEntropy implements AntiEntropy {
+    private static final Logger LOG = Logger.getLogger("gramme");
+
     private final NodeId self;
     private final RingAdmin ring;
     private final DataLoops loops;
@@ -81,6 +87,25 @@ final class LocalAntiEntropy implements AntiEntropy {
             }
         }
         return incomplete;
+    }
+
+    @Override
+    public List<Integer> lostPartitions() {
+        Topology topology = ring.view().topology();
+        return IntStream.range(0, topology.settled().partitions())
+                .filter(p -> storage.incompletePartitions().isLost(p) && topology.owns(self, p))
+                .boxed()
+                .toList();
+    }
+
+    @Override
+    public List<Integer> acceptLoss() {
+        List<Integer> lost = lostPartitions();
+        lost.forEach(storage.incompletePartitions()::acceptLoss);
+        if (!lost.isEmpty()) {
+            LOG.warnf("an operator has accepted the loss of data in partitions %s", lost);
+        }
+        return lost;
     }
 
     @Override

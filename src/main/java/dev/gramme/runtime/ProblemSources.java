@@ -66,6 +66,9 @@ final class ProblemSources {
         if (!ofDisk.isEmpty()) {
             problems.add(ofDisk);
         }
+        if (!antiEntropy.lostPartitions().isEmpty()) {
+            problems.add(AntiEntropy.DATA_LOST);
+        }
         antiEntropy.rebuild().obstacle().ifPresent(problems::add);
         problems.addAll(seeds.problems());
         problems.addAll(settingsWatch.problems());
@@ -92,6 +95,9 @@ final class ProblemSources {
 
     /** Finds the rule for one of the {@link #problems} by its source. */
     private Rule ruleOf(String problem) {
+        if (problem.equals(AntiEntropy.DATA_LOST)) {
+            return Rule.DATA_LOST;
+        }
         if (problem.equals(NodeHealth.DISK_FULL)) {
             return Rule.DISK_FULL;
         }

@@ -49,6 +49,10 @@ final class StorageMetrics {
                 "Partitions of this node that may have lost data; they do not count towards read quorums until they"
                         + " have been compared with all other owners",
                 antiEntropy::partitionsIncomplete);
+        metrics.gauge(
+                "gramme.partitions.lost",
+                "Partitions of this node of which all owners have lost data, until an operator accepts the loss",
+                () -> antiEntropy.lostPartitions().size());
         counter("gramme.log.forces", "Fsyncs of the commit log", StorageStatus::logForces);
         counter(
                 "gramme.checkpoints",

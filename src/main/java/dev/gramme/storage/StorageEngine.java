@@ -113,12 +113,12 @@ final class StorageEngine {
                         replay)
                 .recover(needed.first());
         if (!result.damage().isEmpty()) {
-            stores.incomplete().markAllIncomplete();
+            stores.incomplete().markAllDamaged();
             result.damage().forEach(this::dataDamaged);
         }
         stores.states().reportMissingFiles();
         for (int partition : replay.partitionsWithLostBases()) {
-            stores.incomplete().markIncomplete(partition);
+            stores.incomplete().markDamaged(partition);
             dataDamaged("the log changes a key of partition " + partition + " whose earlier state is lost");
         }
         if (result.mutations() > 0 || result.cutBytes() > 0) {

@@ -707,6 +707,16 @@ public class MemoryNode
     }
 
     @Override
+    public List<Integer> lostPartitions() {
+        return List.of();
+    }
+
+    @Override
+    public List<Integer> acceptLoss() {
+        return List.of();
+    }
+
+    @Override
     public RebuildStatus rebuild() {
         return RebuildStatus.of(id(), view(), partition -> isFirstRun() && incomplete > 0);
     }

@@ -61,4 +61,15 @@ final class RecordingIncompletePartitions implements IncompletePartitions {
             node.cluster().readability().becameComplete(node.id(), partition);
         }
     }
+
+    @Override
+    public boolean isDamaged(int partition) {
+        return onDisk().isDamaged(partition);
+    }
+
+    @Override
+    public void setDamaged(int partition, long loss, boolean isDamaged) {
+        node.disk().quickEvents().diskUsed("records whether partition " + partition + " is lost");
+        onDisk().setDamaged(partition, loss, isDamaged);
+    }
 }

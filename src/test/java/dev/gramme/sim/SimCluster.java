@@ -196,6 +196,15 @@ public final class SimCluster {
         return new SimCluster(scenario, dice.next(), tampering, new Trace(null));
     }
 
+    /** Like {@link #withPurges}, with this N and up to two more nodes. */
+    public static SimCluster withReplicas(int replicas, Randomness dice, Tampering tampering) {
+        Scenario scenario = Scenario.of("losses")
+                .withReplicas(replicas)
+                .withNodes(replicas, replicas + 2)
+                .with(Workload.STRONG);
+        return new SimCluster(scenario, dice.next(), tampering, new Trace(null));
+    }
+
     public Scenario scenario() {
         return scenario;
     }

@@ -109,6 +109,7 @@ public final class Routes {
         declare("/v1/cluster/commit", Map.of("POST", Need.ADMIN));
         declare("/v1/cluster/cancel", Map.of("POST", Need.ADMIN));
         declare("/v1/cluster/repair", Map.of("GET", Need.METRICS, "POST", Need.ADMIN));
+        declare("/v1/cluster/losses", Map.of("GET", Need.METRICS, "DELETE", Need.ADMIN));
         declare("/v1/cluster/scrub", Map.of("GET", Need.METRICS, "POST", Need.ADMIN, "DELETE", Need.ADMIN));
 
         declare("/v1/backup", Map.of("GET", Need.ADMIN));

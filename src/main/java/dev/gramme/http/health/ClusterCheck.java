@@ -51,6 +51,7 @@ public final class ClusterCheck implements HealthCheck {
                 view, 1, BucketProperties.defaultQuorum(view.ring().replicas()));
         RingStatus ring = ringAdmin.cluster().ring();
         int incomplete = antiEntropy.partitionsIncomplete();
+        boolean isDataLost = !antiEntropy.lostPartitions().isEmpty();
         long hints = node.hints().values().stream().mapToLong(Long::longValue).sum();
         return HealthCheckResponse.named("cluster")
                 .withData("seenBy", node.id().name())
@@ -67,6 +68,7 @@ public final class ClusterCheck implements HealthCheck {
                 .withData("ownersPerPartition", view.ring().ownersPerPartition())
                 .withData("partitionsBelowN", quorums.belowN())
                 .withData("partitionsLacking", incomplete)
+                .withData("lost", isDataLost ? AntiEntropy.DATA_LOST : "")
                 .withData("hints", hints)
                 .status(!state.draining()
                         && !view.topology().requiredMembers().isEmpty()
@@ -74,6 +76,7 @@ public final class ClusterCheck implements HealthCheck {
                         && quorums.readOnly().isEmpty()
                         && quorums.belowN() == 0
                         && quorums.unwritable() == 0
+                        && !isDataLost
                         && incomplete == 0)
                 .build();
     }

@@ -18,6 +18,7 @@ import dev.gramme.model.table.Item;
 import dev.gramme.model.table.Refusal;
 import dev.gramme.model.table.StoredItems;
 import dev.gramme.model.table.Value;
+import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.VersionSet;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -55,7 +56,22 @@ public final class MergedItemWrite {
                 new GetCommand(call.key(), MAJORITY),
                 first -> first instanceof GetOutcome.Read || first.equals(GetOutcome.NO_MEMORY)
                         ? decide(ItemCall.readOf(first))
-                        : new ItemStep.Get(new GetCommand(call.key(), ANY_NODE), any -> decide(ItemCall.readOf(any))));
+                        : new ItemStep.Get(new GetCommand(call.key(), ANY_NODE), this::decideAfterLastRead));
+    }
+
+    /** A put without a condition needs no earlier item, so it also goes ahead if that may be lost. */
+    private ItemStep decideAfterLastRead(GetOutcome outcome) {
+        boolean isLost = outcome instanceof GetOutcome.Failed failed && failed.failure() == Failure.DATA_LOST;
+        if (isLost
+                && write.condition() == null
+                && write.update() == null
+                && write.appliedTo(null) instanceof Item item) {
+            Action put = Change.patch(StoredItems.bytes(operations(null, item))).asPatch(call.idempotencyKey());
+            return store(
+                    new PutCommand(call.key(), CausalContext.EMPTY, 0, put, MAJORITY),
+                    () -> new ItemStep.Done(ItemResult.of(write, null, item)));
+        }
+        return decide(ItemCall.readOf(outcome));
     }
 
     private ItemStep decide(GetOutcome.Read read) {
@@ -91,11 +107,14 @@ public final class MergedItemWrite {
         return store(change.asPatch(call.idempotencyKey()), read, () -> done);
     }
 
-    /** Writes to a majority if it can. Otherwise any two nodes suffice, or one that can reach no other. */
     private ItemStep store(Action action, GetOutcome.Read read, Supplier<ItemStep> then) {
         VersionSet seen = read.versions();
-        PutCommand command =
-                new PutCommand(call.key(), seen.context(), seen.latestTime(), action, MAJORITY).withFound(read);
+        return store(
+                new PutCommand(call.key(), seen.context(), seen.latestTime(), action, MAJORITY).withFound(read), then);
+    }
+
+    /** Writes to a majority if it can. Otherwise any two nodes suffice, or one that can reach no other. */
+    private ItemStep store(PutCommand command, Supplier<ItemStep> then) {
         return new ItemStep.Put(command, first -> {
             if (first.equals(PutOutcome.NO_MEMORY)) {
                 // No reason to settle for fewer replicas.

@@ -27,7 +27,9 @@ public enum Failure {
     /** A condition of a write in a strong bucket does not hold. Since format 13. */
     CONDITION_FAILED,
     /** Another transaction holds the key. Only {@link Action.Lock} fails so; writes wait. Since format 14. */
-    LOCKED;
+    LOCKED,
+    /** The owners that can be reached have lost part of the key's partition. Since format 16. */
+    DATA_LOST;
 
     /** Whether every node would give the same answer, because the reason is the request and not the node. */
     public boolean isSameEverywhere() {
@@ -38,7 +40,7 @@ public enum Failure {
                     CHANGE_REFUSED,
                     CONDITION_FAILED,
                     LOCKED -> true;
-            case UNAVAILABLE, TIMEOUT, OVERLOADED, STORAGE_FULL, STORAGE_BROKEN -> false;
+            case UNAVAILABLE, TIMEOUT, OVERLOADED, STORAGE_FULL, STORAGE_BROKEN, DATA_LOST -> false;
         };
     }
 }

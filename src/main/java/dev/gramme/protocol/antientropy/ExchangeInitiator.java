@@ -42,6 +42,7 @@ public final class ExchangeInitiator {
     private final ExchangeSchedule schedule;
     private final IncompletePartitions incompletePartitions;
     private final PartitionRebuild partitionRebuild;
+    private final LossCheck lossCheck;
     private final BulkCopies bulkCopies;
     private final PendingRequests requests;
     private final BackgroundBudget backgroundBudget;
@@ -70,10 +71,15 @@ public final class ExchangeInitiator {
         this.treeBuildQueue = treeBuildQueue;
         this.schedule = new ExchangeSchedule(self, loop, loops, limits.intervalMillis());
         this.incompletePartitions = incompletePartitions;
-        this.partitionRebuild = new PartitionRebuild(self, loop, loops, incompletePartitions, ownedStates);
+        this.lossCheck = new LossCheck(self, loop, loops, incompletePartitions, requests);
+        this.partitionRebuild = new PartitionRebuild(self, loop, loops, incompletePartitions, ownedStates, lossCheck);
         this.bulkCopies = bulkCopies;
         this.requests = requests;
         this.backgroundBudget = backgroundBudget;
+    }
+
+    public LossCheck lossCheck() {
+        return lossCheck;
     }
 
     /** Passes a new view to the schedule, and ends the exchanges that the ring no longer permits. */
@@ -127,6 +133,7 @@ public final class ExchangeInitiator {
 
     public void tick(EventContext event) {
         adoptView(event.cluster().view(), event.nanos());
+        lossCheck.tick(event);
         treeBuildQueue.tick(event);
         for (Exchange exchange : active) {
             exchange.proceedIfDurable();
@@ -139,8 +146,7 @@ public final class ExchangeInitiator {
     /** Begins the exchanges that rebuild incomplete partitions. They come before all others. */
     private void beginRebuilds(EventContext event) {
         for (int i = 0; i < limits.atOnce() && hasRoom(); i++) {
-            PartitionPeer next =
-                    partitionRebuild.next(event.cluster(), this::isBeingCompared, event.nanos(), event.out());
+            PartitionPeer next = partitionRebuild.next(this::isBeingCompared, event);
             if (next == null) {
                 return;
             }

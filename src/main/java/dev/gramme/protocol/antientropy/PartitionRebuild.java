@@ -6,6 +6,7 @@ import dev.gramme.model.ring.Topology;
 import dev.gramme.protocol.core.Backoff;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.Effects;
+import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.ExchangeStatus;
 import dev.gramme.protocol.core.IncompletePartitions;
 import dev.gramme.protocol.core.MetricEvent;
@@ -41,7 +42,8 @@ import org.jspecify.annotations.Nullable;
  * new owner once only excluded owners are missing ({@link #isComparedWithAllButExcluded}).
  *
  * <ul>
- *   <li>Owners that are incomplete too are compared like others. Nobody else has more of their data.
+ *   <li>Owners that are incomplete too are compared like others. Nobody else has more of their data. If all
+ *       are, the {@link LossCheck} decides whether the partition is lost.
  *   <li>An owner with a full disk is compared to the end. It does not matter here if it can't store some states.
  *   <li>A node that is the only owner is complete at once. But if it lost its disk while others are joining it, it
  *       waits until they are owners, and compares with them.
@@ -94,23 +96,30 @@ final class PartitionRebuild {
     private final int loops;
     private final IncompletePartitions incompletePartitions;
     private final OwnedStates ownedStates;
+    private final LossCheck lossCheck;
     private final SortedMap<Integer, Rebuild> rebuilds = new TreeMap<>();
     /**
-     * The partitions that were fetched as a whole file (a <i>bulk copy</i>). They come first, because little is left to
-     * do for them.
+     * The partitions that were fetched as a whole file or only wait for the {@link LossCheck}. They come
+     * first, because little is left to do for them.
      */
-    private final SortedSet<Integer> copied = new TreeSet<>();
+    private final SortedSet<Integer> nearlyDone = new TreeSet<>();
 
     /** The partition that is checked next. */
     private int next;
 
     PartitionRebuild(
-            NodeId self, int loop, int loops, IncompletePartitions incompletePartitions, OwnedStates ownedStates) {
+            NodeId self,
+            int loop,
+            int loops,
+            IncompletePartitions incompletePartitions,
+            OwnedStates ownedStates,
+            LossCheck lossCheck) {
         this.self = self;
         this.loop = loop;
         this.loops = loops;
         this.incompletePartitions = incompletePartitions;
         this.ownedStates = ownedStates;
+        this.lossCheck = lossCheck;
         this.next = loop;
     }
 
@@ -128,11 +137,11 @@ final class PartitionRebuild {
      * @param isBeingCompared whether an exchange of the partition is running
      */
     @Nullable
-    PartitionPeer next(ClusterState cluster, IntPredicate isBeingCompared, long nowNanos, Effects out) {
-        Topology topology = cluster.view().topology();
-        copied.removeIf(partition -> !needsRebuild(partition, topology));
-        for (int partition : copied) {
-            PartitionPeer due = check(partition, cluster, nowNanos, out);
+    PartitionPeer next(IntPredicate isBeingCompared, EventContext event) {
+        Topology topology = event.cluster().view().topology();
+        nearlyDone.removeIf(partition -> !needsRebuild(partition, topology));
+        for (int partition : nearlyDone) {
+            PartitionPeer due = check(partition, event);
             if (due != null && !isBeingCompared.test(partition)) {
                 return due;
             }
@@ -141,7 +150,7 @@ final class PartitionRebuild {
         for (int looked = 0; looked < PARTITIONS_PER_CALL && looked * loops + loop < partitions; looked++) {
             int partition = next < partitions ? next : loop;
             if (needsRebuild(partition, topology)) {
-                PartitionPeer due = check(partition, cluster, nowNanos, out);
+                PartitionPeer due = check(partition, event);
                 if (due != null && !isBeingCompared.test(partition)) {
                     return due;
                 }
@@ -162,7 +171,8 @@ final class PartitionRebuild {
      * Returns the owner to compare with now; null if there is none. Once all are compared, it writes a barrier to the
      * log, whose end marks the partition as complete.
      */
-    private @Nullable PartitionPeer check(int partition, ClusterState cluster, long nowNanos, Effects out) {
+    private @Nullable PartitionPeer check(int partition, EventContext event) {
+        ClusterState cluster = event.cluster();
         ClusterView view = cluster.view();
         Rebuild rebuild = rebuild(partition, view.topology());
         boolean complete = true;
@@ -174,7 +184,9 @@ final class PartitionRebuild {
                 complete = false;
                 boolean isNear = view.sites().isNear(peer);
                 awaitsNear |= isNear && view.isReadable(peer);
-                if (view.isReadable(peer) && (isNear || !awaitsNear) && isDue(rebuild.backoffs.get(peer), nowNanos)) {
+                if (view.isReadable(peer)
+                        && (isNear || !awaitsNear)
+                        && isDue(rebuild.backoffs.get(peer), event.nanos())) {
                     return new PartitionPeer(partition, peer);
                 }
             }
@@ -186,13 +198,21 @@ final class PartitionRebuild {
                 && !cluster.mustStayIncomplete(partition)
                 && rebuild.barrierToken == 0
                 && ownedStates.isWritable()) {
-            // The log is ordered: when this write is durable, so are all earlier ones.
-            rebuild.barrierToken = out.persist(List.of(new Mutation.Barrier(partition)));
-            out.await(
-                    rebuild.barrierToken,
-                    (token, status, event) -> barrierEnded(partition, token, status, event.out()));
+            finish(partition, rebuild, event);
         }
         return null;
+    }
+
+    private void finish(int partition, Rebuild rebuild, EventContext event) {
+        nearlyDone.add(partition);
+        if (lossCheck.decide(partition, event)) {
+            // The log is ordered: when this write is durable, so are all earlier ones.
+            rebuild.barrierToken = event.out().persist(List.of(new Mutation.Barrier(partition)));
+            event.out()
+                    .await(
+                            rebuild.barrierToken,
+                            (token, status, at) -> barrierEnded(partition, token, status, at.out()));
+        }
     }
 
     /**
@@ -229,7 +249,7 @@ final class PartitionRebuild {
             rebuild(partition, topology)
                     .askedForBulkCopy
                     .addAll(topology.settled().owners(partition));
-            copied.add(partition);
+            nearlyDone.add(partition);
         }
     }
 

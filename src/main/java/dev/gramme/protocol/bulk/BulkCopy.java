@@ -187,7 +187,7 @@ final class BulkCopy implements Requester {
             case OK -> write(piece, event);
             case OVERLOADED, NOT_OWNER -> askAgain(event);
             case STORAGE_BROKEN, OUTDATED -> startOver(event);
-            case LACKING, STORAGE_FULL, NOT_COLLECTING -> giveUp(event);
+            case LACKING, DAMAGED, STORAGE_FULL, NOT_COLLECTING -> giveUp(event);
         }
     }
 

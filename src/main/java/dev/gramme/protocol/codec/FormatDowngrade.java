@@ -6,7 +6,9 @@ import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.Terms;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.message.IndexRequest;
+import dev.gramme.protocol.message.ListReply;
 import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.message.ShardMessage;
 import dev.gramme.protocol.message.TransactionMessage;
 import java.util.List;
@@ -24,6 +26,7 @@ import java.util.function.UnaryOperator;
  *       covers beyond its version vector, the digests of replaced values, the time at which a put was requested, and
  *       the failure for a reused idempotency key.
  *   <li>Long ranges of such dots ({@link Formats#RANGES}).
+ *   <li>That an owner has lost data. To an older member it is only incomplete, or unavailable.
  * </ul>
  *
  * <p>The result claims less than the original, and nothing wrong: a node that does not know that a version was replaced
@@ -38,6 +41,37 @@ public final class FormatDowngrade {
      * @return an equal message if nothing can be left out
      */
     public static Message of(Message message, int understands) {
+        Message plain = understands < Formats.LOST_PARTITIONS ? withoutLosses(message) : message;
+        return withOlderContents(plain, understands);
+    }
+
+    private static Message withoutLosses(Message message) {
+        return switch (message) {
+            case Message.ReplicaGetReply m
+            when m.status() == ReplicaStatus.DAMAGED ->
+                new Message.ReplicaGetReply(
+                        m.id(),
+                        ReplicaStatus.LACKING,
+                        m.unchanged(),
+                        m.hinted(),
+                        m.state(),
+                        m.fence(),
+                        m.purgedFence());
+            case ListReply.Keys m
+            when m.status() == ReplicaStatus.DAMAGED ->
+                new ListReply.Keys(m.id(), ReplicaStatus.LACKING, m.page(), m.fence());
+            case Message.CoordinatePutReply(long id, PutOutcome.Failed failed)
+            when failed.failure() == Failure.DATA_LOST ->
+                new Message.CoordinatePutReply(id, new PutOutcome.Failed(Failure.UNAVAILABLE, failed.detail()));
+            case Message.Replies m ->
+                new Message.Replies(m.all().stream()
+                        .map(each -> (Message.KeyReply) withoutLosses(each))
+                        .toList());
+            default -> message;
+        };
+    }
+
+    private static Message withOlderContents(Message message, int understands) {
         if (message instanceof Message.Exchange exchange
                 && exchange.accessKeys() != null
                 && understands < AccessKeyCodec.formatOf(exchange.accessKeys())) {

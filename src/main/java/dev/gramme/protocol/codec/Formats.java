@@ -140,5 +140,8 @@ public final class Formats {
     /** The question whether an owner's copy of a partition is complete and readable. */
     public static final int WITNESSES = 16;
 
+    /** Asking whether a copy is intact, and the answers of owners that have lost data. */
+    public static final int LOST_PARTITIONS = 16;
+
     private Formats() {}
 }

@@ -2,6 +2,8 @@ package dev.gramme.protocol.codec;
 
 import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.message.IntactReply;
+import dev.gramme.protocol.message.IntactRequest;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.NodeLoad;
 import dev.gramme.protocol.message.ReplicaStatus;
@@ -79,6 +81,9 @@ final class MessageDecoder {
             case MessageType.PULL_PARTITION -> TransferCodec.readPullPartition(FieldCodec.readId(in), in, format);
             case MessageType.WITNESS_REQUEST ->
                 new WitnessRequest(FieldCodec.readId(in), FieldCodec.readPartition(in), in.int64("a ring"));
+
+            case MessageType.INTACT_REQUEST -> new IntactRequest(FieldCodec.readId(in), FieldCodec.readPartition(in));
+            case MessageType.INTACT_REPLY -> new IntactReply(FieldCodec.readId(in), FieldCodec.readStatus(in));
             case MessageType.BULK_REQUEST -> TransferCodec.readBulkRequest(FieldCodec.readId(in), in);
             case MessageType.BULK_PIECE -> TransferCodec.readBulkPiece(FieldCodec.readId(in), in);
             case MessageType.PULL_KEYS -> TransferCodec.readPullKeys(FieldCodec.readId(in), in);

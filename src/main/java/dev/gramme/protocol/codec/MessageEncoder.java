@@ -5,6 +5,8 @@ import dev.gramme.protocol.message.BulkPiece;
 import dev.gramme.protocol.message.BulkRequest;
 import dev.gramme.protocol.message.IndexReply;
 import dev.gramme.protocol.message.IndexRequest;
+import dev.gramme.protocol.message.IntactReply;
+import dev.gramme.protocol.message.IntactRequest;
 import dev.gramme.protocol.message.ListReply;
 import dev.gramme.protocol.message.ListRequest;
 import dev.gramme.protocol.message.Message;
@@ -81,6 +83,10 @@ final class MessageEncoder {
                         .int64(m.ring());
             case BulkRequest m -> TransferCodec.writeBulkRequest(begin(out, MessageType.BULK_REQUEST, m.id()), m);
             case BulkPiece m -> TransferCodec.writeBulkPiece(begin(out, MessageType.BULK_PIECE, m.id()), m);
+            case IntactRequest m ->
+                begin(out, MessageType.INTACT_REQUEST, m.id()).count(m.partition());
+            case IntactReply m ->
+                begin(out, MessageType.INTACT_REPLY, m.id()).u8(m.status().ordinal());
             case Message.PullKeys m -> TransferCodec.writePullKeys(begin(out, MessageType.PULL_KEYS, m.id()), m);
             case Message.StatesPage m -> {
                 TransferCodec.writePage(begin(out, MessageType.STATES_PAGE, m.id()), m);

@@ -21,6 +21,8 @@ import dev.gramme.protocol.message.BulkPiece;
 import dev.gramme.protocol.message.BulkRequest;
 import dev.gramme.protocol.message.IndexReply;
 import dev.gramme.protocol.message.IndexRequest;
+import dev.gramme.protocol.message.IntactReply;
+import dev.gramme.protocol.message.IntactRequest;
 import dev.gramme.protocol.message.ListReply;
 import dev.gramme.protocol.message.ListRequest;
 import dev.gramme.protocol.message.Message;
@@ -89,6 +91,8 @@ final class MessageFormats {
             case BulkRequest m -> Formats.BULK_COPIES;
             case BulkPiece m -> Formats.BULK_COPIES;
             case Message.PullKeys m -> FIRST;
+            case IntactRequest m -> Formats.LOST_PARTITIONS;
+            case IntactReply m -> Formats.LOST_PARTITIONS;
             case Message.StatesPage m ->
                 max(ofStates(m.entries()), ofStatus(m.status()), ofFences(m.fence() | m.purgedFence()));
             case RepairRequest.TreeNodes m -> max(Formats.EXCHANGES, ofFences(m.purgedFence()));
@@ -101,7 +105,8 @@ final class MessageFormats {
             case PurgeRequest m -> Formats.FENCES;
             case PurgeReply m -> Formats.FENCES;
             case ListRequest.Keys m -> m.range().hasRecords() ? Formats.RECORDS : Formats.LISTINGS;
-            case ListReply.Keys m -> m.fence() != 0 || m.page().hasRecords() ? Formats.RECORDS : Formats.LISTINGS;
+            case ListReply.Keys m ->
+                max(ofStatus(m.status()), m.fence() != 0 || m.page().hasRecords() ? Formats.RECORDS : Formats.LISTINGS);
             case ListRequest.Buckets m -> Formats.LISTINGS;
             case ListReply.Buckets m -> Formats.LISTINGS;
             case ListRequest.Dots m -> Formats.LAST_DOTS;
@@ -161,9 +166,10 @@ final class MessageFormats {
     }
 
     private static int ofStatus(ReplicaStatus status) {
-        return status == ReplicaStatus.OUTDATED
-                ? Formats.FENCES
-                : when(status == ReplicaStatus.LACKING, Formats.INCOMPLETE_PARTITIONS);
+        return max(
+                when(status == ReplicaStatus.DAMAGED, Formats.LOST_PARTITIONS),
+                when(status == ReplicaStatus.OUTDATED, Formats.FENCES),
+                when(status == ReplicaStatus.LACKING, Formats.INCOMPLETE_PARTITIONS));
     }
 
     private static int ofContext(CausalContext context) {
@@ -230,13 +236,20 @@ final class MessageFormats {
                         when(written.shown() != null, Formats.STRONG_BUCKETS),
                         ofContext(written.context()),
                         when(written.expiresMillis() != 0, Formats.EXPIRY));
-            case PutOutcome.Failed failed ->
-                max(
-                        when(failed.failure() == Failure.LOCKED, Formats.TRANSACTIONS),
-                        when(failed.failure() == Failure.CONDITION_FAILED, Formats.STRONG_BUCKETS),
-                        when(failed.failure() == Failure.CHANGE_REFUSED, Formats.DOCUMENTS),
-                        when(failed.failure() == Failure.IDEMPOTENCY_KEY_REUSED, Formats.DOTS));
+            case PutOutcome.Failed failed -> ofFailure(failed.failure());
             case PutOutcome.Indeterminate unknown -> FIRST;
+        };
+    }
+
+    private static int ofFailure(Failure failure) {
+        return switch (failure) {
+            case DATA_LOST -> Formats.LOST_PARTITIONS;
+            case LOCKED -> Formats.TRANSACTIONS;
+            case CONDITION_FAILED -> Formats.STRONG_BUCKETS;
+            case CHANGE_REFUSED -> Formats.DOCUMENTS;
+            case IDEMPOTENCY_KEY_REUSED -> Formats.DOTS;
+            case UNAVAILABLE, TIMEOUT, OVERLOADED, IMPOSSIBLE_QUORUM, STORAGE_FULL, STORAGE_BROKEN, TOO_MANY_SIBLINGS ->
+                FIRST;
         };
     }
 

@@ -58,6 +58,8 @@ final class MessageType {
     static final int BULK_PIECE = 54;
     static final int TRANSACTION = 55;
     static final int POD_POLL = 60;
+    static final int INTACT_REQUEST = 61;
+    static final int INTACT_REPLY = 62;
 
     static final int WITNESS_REQUEST = 76;
 

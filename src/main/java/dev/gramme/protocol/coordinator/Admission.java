@@ -89,6 +89,12 @@ public final class Admission {
                         + " other owners, as in a new cluster or after the loss of a disk: try again";
     }
 
+    /** Words the detail of {@link Failure#DATA_LOST}. */
+    public static String lost(int partition, String consequence) {
+        return "partition " + partition + " has lost data, and no owner with an intact copy can be reached, so "
+                + consequence;
+    }
+
     /** Why no node can coordinate the put now; null if one may. */
     public static PutOutcome.@Nullable Failed refusal(PutRequest request, ClusterState cluster) {
         // An objection names the members that must be upgraded before a feature can be used. It is empty if none must.

@@ -1,5 +1,7 @@
 package dev.gramme.protocol.core;
 
+import dev.gramme.protocol.message.ReplicaStatus;
+
 /**
  * Records the partitions that are <em>incomplete</em> at this node, because it may have lost some of what it had stored
  * and acknowledged as an owner. All others are complete.
@@ -10,6 +12,11 @@ package dev.gramme.protocol.core;
  * <p>A <i>rebuild</i> compares the partition with all its other owners, and then marks it complete. Each loss has a
  * number, so a rebuild that repairs one loss does not mark the partition complete if there was another loss meanwhile.
  * A new data directory marks every partition incomplete, because the node may have lost an earlier disk.
+ *
+ * <p>A copy is <i>damaged</i> if its loss is certain, as after a failed checksum, and not merely possible, as in a
+ * copied directory. A complete copy without damage is <i>intact</i>. If no owner's copy is intact, the damage outlasts
+ * the rebuild, and the partition is <i>lost</i>: the owners hold all that is left, but a key that they lack may have
+ * existed.
  *
  * <p>Contract: a partition is marked incomplete, here and on the disk, before any read can find that something is
  * missing. If the mark can't be written, the lost data must not look empty: reads fail as from a broken store.
@@ -56,4 +63,32 @@ public interface IncompletePartitions {
      * @param epoch of the topology whose owners the partition was compared with
      */
     void markComplete(int partition, long loss, long epoch);
+
+    /** May be called from any thread, and never blocks. Damage is marked no later than the loss that it causes. */
+    boolean isDamaged(int partition);
+
+    default boolean isLost(int partition) {
+        return isDamaged(partition) && !isIncomplete(partition);
+    }
+
+    /** Returns {@code OK} for an intact copy, and otherwise {@code DAMAGED} or {@code LACKING}. */
+    default ReplicaStatus statusOf(int partition) {
+        if (isDamaged(partition)) {
+            return ReplicaStatus.DAMAGED;
+        }
+        return isIncomplete(partition) ? ReplicaStatus.LACKING : ReplicaStatus.OK;
+    }
+
+    /**
+     * Sets or clears the mark of damage, unless {@link #lossOf} is no longer {@code loss}. The change is on the disk when
+     * this returns, except that a crash may bring back the mark of an incomplete partition.
+     *
+     * @throws RuntimeException as {@link #markIncomplete}
+     */
+    void setDamaged(int partition, long loss, boolean isDamaged);
+
+    /** Lets what is left of a lost partition count as intact, on an operator's word. Affects no other partition. */
+    default void acceptLoss(int partition) {
+        setDamaged(partition, NONE, false);
+    }
 }

@@ -83,7 +83,7 @@ public final class Witness {
         if (store.unreadableFiles().contains(request.partition())) {
             return ReplicaStatus.STORAGE_BROKEN;
         }
-        return incomplete.isIncomplete(request.partition()) ? ReplicaStatus.LACKING : ReplicaStatus.OK;
+        return incomplete.statusOf(request.partition());
     }
 
     public boolean isBusy() {

@@ -2,6 +2,7 @@ package dev.gramme.protocol.link;
 
 import dev.gramme.protocol.message.BulkPiece;
 import dev.gramme.protocol.message.IndexRequest;
+import dev.gramme.protocol.message.IntactRequest;
 import dev.gramme.protocol.message.ListRequest;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ShardMessage;
@@ -48,6 +49,7 @@ enum Lane {
             case TreeReply m -> TRANSFERS;
             case BulkPiece m -> TRANSFERS;
             case ListRequest m -> bySize;
+            case IntactRequest m -> bySize;
             case IndexRequest m -> bySize;
             case ShardMessage m -> bySize;
             case TransactionMessage m -> bySize;

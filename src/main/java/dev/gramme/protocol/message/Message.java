@@ -67,6 +67,7 @@ public sealed interface Message
                     ReplicaGetReply,
                     Vote,
                     StatesPage,
+                    IntactReply,
                     BulkPiece,
                     TreeReply,
                     PurgeReply,
@@ -78,7 +79,14 @@ public sealed interface Message
 
     /** A request about one partition, handled by the loop that owns it. */
     sealed interface PartitionRequest extends Message
-            permits TransferRequest, BulkRequest, WitnessRequest, RepairRequest, PurgeRequest, ListRequest {
+            permits TransferRequest,
+                    IntactRequest,
+                    BulkRequest,
+                    WitnessRequest,
+                    RepairRequest,
+                    PurgeRequest,
+                    ListRequest {
+
         long id();
 
         int partition();

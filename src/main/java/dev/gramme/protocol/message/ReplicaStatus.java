@@ -26,5 +26,7 @@ public enum ReplicaStatus {
      */
     OUTDATED,
     /** The node is configured never to purge tombstones. */
-    NOT_COLLECTING
+    NOT_COLLECTING,
+    /** Like {@link #LACKING}, but the loss is certain, so a key that the answer lacks may well have existed. */
+    DAMAGED
 }

@@ -11,6 +11,7 @@ import dev.gramme.protocol.damage.Witness;
 import dev.gramme.protocol.index.IndexUpkeep;
 import dev.gramme.protocol.message.BulkRequest;
 import dev.gramme.protocol.message.IndexRequest;
+import dev.gramme.protocol.message.IntactRequest;
 import dev.gramme.protocol.message.ListReply;
 import dev.gramme.protocol.message.ListRequest;
 import dev.gramme.protocol.message.Message;
@@ -108,6 +109,7 @@ final class DataMessageHandler {
                 }
             }
             case RepairRequest request -> exchanges.responder().handle(from, request, context);
+            case IntactRequest request -> exchanges.initiator().lossCheck().answer(from, request, context);
             case Message.TransferRequest request -> handoffs.transferSource().handle(from, request, context);
             case WitnessRequest request -> witness.handle(from, request, context);
             case BulkRequest request -> handoffs.bulkSource().handle(from, request, context);

@@ -15,6 +15,7 @@ import dev.gramme.protocol.core.reads.DiskReads;
 import dev.gramme.protocol.core.reads.ReadLane;
 import dev.gramme.protocol.hints.Hints;
 import dev.gramme.protocol.message.KeyDigest;
+import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.replica.DotSource;
 import dev.gramme.protocol.replica.Replica;
 import dev.gramme.protocol.replica.ReplicaStore;
@@ -111,7 +112,8 @@ final class LocalPurgeStore implements PurgeStore {
 
     @Override
     public boolean isIncomplete(int partition) {
-        return incompletePartitions.isIncomplete(partition);
+        // A purge in a lost partition would make its backups too old to restore.
+        return incompletePartitions.statusOf(partition) != ReplicaStatus.OK;
     }
 
     @Override

@@ -87,6 +87,7 @@ final class PartitionHandoffs {
                         stores,
                         bulkCopies,
                         exchanges.trees(),
+                        exchanges.initiator().lossCheck(),
                         requests,
                         taken),
                 new TransferSource(

@@ -61,7 +61,7 @@ final class ListResponder {
                 read(
                         request,
                         () -> store.list(partition, keys.range(), keys.maxKeys(), keys.withStates(), wallMillis),
-                        page -> new ListReply.Keys(keys.id(), status(partition), page, fence),
+                        page -> new ListReply.Keys(keys.id(), incompletePartitions.statusOf(partition), page, fence),
                         event,
                         then);
             }
@@ -69,7 +69,7 @@ final class ListResponder {
                 read(
                         request,
                         () -> store.buckets(partition, buckets.after()),
-                        page -> new ListReply.Buckets(buckets.id(), status(partition), page),
+                        page -> new ListReply.Buckets(buckets.id(), statusOfSizes(partition), page),
                         event,
                         then);
             case ListRequest.Dots last ->
@@ -107,7 +107,8 @@ final class ListResponder {
 
     /**
      * Reads a page, possibly on another thread, and replies with it. If the ring changes meanwhile, or the partition is
-     * dropped, loses data or becomes complete, the request is handled again from the start.
+     * dropped, loses data or becomes complete, the request is handled again from the start. The reply is made
+     * after the read, when a loss that affected it is marked.
      */
     private <P> void read(
             ListRequest request,
@@ -174,8 +175,8 @@ final class ListResponder {
         formerMembers.left(from, last.last(), now.nanos());
     }
 
-    /** Call this after the read: a loss that affected it is marked by then. */
-    private ReplicaStatus status(int partition) {
+    /** Unlike its keys, the buckets of a lost partition are listed, so that operators see what is left. */
+    private ReplicaStatus statusOfSizes(int partition) {
         return incompletePartitions.isIncomplete(partition) ? ReplicaStatus.LACKING : ReplicaStatus.OK;
     }
 }

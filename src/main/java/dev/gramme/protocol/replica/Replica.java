@@ -24,6 +24,7 @@ import dev.gramme.protocol.core.ReadResult;
 import dev.gramme.protocol.core.WriteResult;
 import dev.gramme.protocol.message.ListReply;
 import dev.gramme.protocol.message.ListRequest;
+import dev.gramme.protocol.message.ReplicaStatus;
 import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -146,12 +147,14 @@ public final class Replica implements LocalReplica {
             PurgeFences purgeFences = clusterState.purgeFences();
             long fence = isHinted ? purgeFences.promisedFence(partition) : purgeFences.fence(partition);
             if (!clusterState.owns(self, partition)) {
-                return new ReadResult(hinted, isHinted, /* incomplete= */ false, fence);
+                return new ReadResult(hinted, isHinted, ReplicaStatus.OK, fence);
             }
             VersionSet owned = stateView.owned(partition, key);
+            VersionSet state = isHinted ? owned.mergeAndRemember(hinted) : owned;
             // Check this after the read: a loss that affected it is marked by now.
-            boolean incomplete = incompletePartitions.isIncomplete(partition);
-            return new ReadResult(isHinted ? owned.mergeAndRemember(hinted) : owned, isHinted, incomplete, fence);
+            boolean hasSurvived = !state.isEmpty() && incompletePartitions.isLost(partition);
+            return new ReadResult(
+                    state, isHinted, hasSurvived ? ReplicaStatus.OK : incompletePartitions.statusOf(partition), fence);
         } catch (StoreBrokenException e) {
             return null;
         }

@@ -101,6 +101,10 @@ public final class Acceptor {
         return dots.actor();
     }
 
+    boolean isLost(int partition) {
+        return incompletePartitions.isLost(partition);
+    }
+
     /** Returns the dot for a new version. */
     public Dot mint() {
         return dots.mint();

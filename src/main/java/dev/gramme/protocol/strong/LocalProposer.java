@@ -132,6 +132,9 @@ public final class LocalProposer implements Proposer {
         PutOutcome.Failed refusal = context.operations().isFull()
                 ? Admission.overloaded(event)
                 : refusal(request.partition(), event, context.self());
+        if (refusal == null) {
+            refusal = refusalIfLost(request);
+        }
         if (refusal != null) {
             return refusal;
         }
@@ -238,6 +241,22 @@ public final class LocalProposer implements Proposer {
             return abstention(status, self);
         }
         return Majority.of(view, partition).isReachedBy(view::mayAnswer) ? null : noMajority(partition, event);
+    }
+
+    /**
+     * Refuses clients' commands in a lost partition, where even a state that is left may not be the last one decided. A
+     * restore is the remedy, and may have to wait for a release or a trim, so these three go ahead.
+     */
+    PutOutcome.@Nullable Failed refusalIfLost(PutRequest request) {
+        Action action = ((PutCommand) request.write()).action();
+        if (!acceptor.isLost(request.partition())
+                || action instanceof Action.Restore
+                || action instanceof Action.Release
+                || action instanceof Action.Trim) {
+            return null;
+        }
+        return new PutOutcome.Failed(
+                Failure.DATA_LOST, Admission.lost(request.partition(), "its strong keys can't be used"));
     }
 
     @Override

@@ -126,6 +126,7 @@ final class StrongRead extends Operation {
         ClusterView view = event.cluster().view();
         if (context.operations().isFull()
                 || !view.isCurrent()
+                || proposer.refusalIfLost(request) != null
                 || !view.topology().settled().owns(context.self(), request.partition())) {
             return false;
         }

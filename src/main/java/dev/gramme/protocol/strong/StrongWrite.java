@@ -154,6 +154,10 @@ final class StrongWrite extends Operation {
                 && restore.fence() < event.cluster().purgeFences().minimumMergeFence(partition)) {
             return new PutOutcome.Failed(Failure.UNAVAILABLE, "tombstones were purged since the restore began");
         }
+        // The partition may have been lost while the command was parked.
+        if (proposer.refusalIfLost(request) instanceof PutOutcome.Failed lost) {
+            return lost;
+        }
         return event.nanos() < lateNanos ? decision.carryOut(command) : decision.carryOutLate(command);
     }
 

@@ -4,6 +4,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Topology;
+import dev.gramme.protocol.antientropy.LossCheck;
 import dev.gramme.protocol.antientropy.TreeBuildQueue;
 import dev.gramme.protocol.bulk.BulkCopies;
 import dev.gramme.protocol.core.BackgroundBudget;
@@ -45,6 +46,7 @@ public final class IncomingTransfers {
     private final TransferStore transferStore;
     private final BulkCopies bulkCopies;
     private final TreeBuildQueue trees;
+    private final LossCheck lossCheck;
     private final BackgroundBudget backgroundBudget;
     /** The ring change for which partitions are copied; null if none is in progress. */
     private Proposal.@Nullable Id proposal;
@@ -70,6 +72,7 @@ public final class IncomingTransfers {
             TransferStore transferStore,
             BulkCopies bulkCopies,
             TreeBuildQueue trees,
+            LossCheck lossCheck,
             PendingRequests requests,
             BackgroundBudget backgroundBudget) {
         this.self = self;
@@ -80,6 +83,7 @@ public final class IncomingTransfers {
         this.transferStore = transferStore;
         this.bulkCopies = bulkCopies;
         this.trees = trees;
+        this.lossCheck = lossCheck;
         this.pulls = requests.newGroup();
         this.backgroundBudget = backgroundBudget;
     }
@@ -169,7 +173,7 @@ public final class IncomingTransfers {
 
     /** Takes the next step of a transfer: ends it, or asks for more if that is possible now. */
     private void proceed(PartitionTransfer transfer, EventContext event) {
-        if (transfer.isDone()) {
+        if (transfer.tryToEnd(lossCheck, event)) {
             active.remove(transfer.partition);
             startTransfers(event);
         } else if (transfer.canAsk(event.nanos())) {

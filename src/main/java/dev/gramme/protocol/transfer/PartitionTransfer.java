@@ -5,6 +5,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Topology;
+import dev.gramme.protocol.antientropy.LossCheck;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.core.Backoff;
@@ -45,6 +46,8 @@ final class PartitionTransfer {
         WAITING_FOR_BULK_COPY,
         WAITING_FOR_SOURCE,
         WAITING_FOR_DISK,
+        /** All sources were read to the end. */
+        COPIED,
         DONE
     }
 
@@ -118,7 +121,17 @@ final class PartitionTransfer {
         return sources.isAtFirst();
     }
 
-    boolean isDone() {
+    /** Ends the transfer if all is copied, and a new owner knows whether the partition is lost. */
+    boolean tryToEnd(LossCheck lossCheck, EventContext event) {
+        if (step == Step.COPIED && !startsAgainAfterLoss()) {
+            boolean isNewOwner = event.cluster().view().topology().gains(self, partition);
+            if (!isNewOwner || lossCheck.decide(partition, event)) {
+                step = Step.DONE;
+                markReceived(self, partition, loss, transferStore.incompletePartitions(), event);
+                event.out().count(MetricEvent.RANGE_PULLED);
+                event.out().partitionReceived(proposal, partition, keys, bytes);
+            }
+        }
         return step == Step.DONE;
     }
 
@@ -376,20 +389,25 @@ final class PartitionTransfer {
         after = null;
         // The next source differs from this one in a few keys at most, so digests come first.
         digestsFirst = true;
-        if (sources.advance()) {
+        if (sources.advance() || startsAgainAfterLoss()) {
             return;
         }
-        if (transferStore.incompletePartitions().lossOf(partition) != loss) {
-            // Some of the received data was lost in the meantime.
-            sources.startAgain();
-            loss = transferStore.incompletePartitions().lossOf(partition);
-        } else if (mayHaveLostVotes(event)) {
+        if (mayHaveLostVotes(event)) {
             sources.addRemainingOwners();
         } else {
-            step = Step.DONE;
-            markReceived(self, partition, loss, transferStore.incompletePartitions(), event);
-            event.out().count(MetricEvent.RANGE_PULLED);
-            event.out().partitionReceived(proposal, partition, keys, bytes);
+            step = Step.COPIED;
         }
+    }
+
+    /** Returns to the first source if some of the received data was lost in the meantime. */
+    private boolean startsAgainAfterLoss() {
+        long latest = transferStore.incompletePartitions().lossOf(partition);
+        if (latest == loss) {
+            return false;
+        }
+        loss = latest;
+        sources.startAgain();
+        step = Step.READY_TO_ASK;
+        return true;
     }
 }

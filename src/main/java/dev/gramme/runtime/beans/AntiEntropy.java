@@ -4,6 +4,7 @@ import dev.gramme.api.cluster.Scrub;
 import dev.gramme.protocol.antientropy.RebuildStatus;
 import dev.gramme.runtime.metrics.ExchangeStatistics;
 import dev.gramme.runtime.metrics.PurgeStatistics;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +16,11 @@ import org.jspecify.annotations.Nullable;
  * reads this node's disk to find corruption.
  */
 public interface AntiEntropy {
+    /** The problem of a node with {@link #lostPartitions}, and its remedy. */
+    String DATA_LOST = "all owners of some partitions have lost data, so missing keys, listings and strong keys get 503"
+            + " there. Bring back what you can with `gramme restore`, from a backup or from quarantined files, and then"
+            + " run `gramme accept-loss`";
+
     /** The results of the exchanges that this node began. */
     ExchangeStatistics repairs();
 
@@ -30,6 +36,12 @@ public interface AntiEntropy {
      * their data. Its answers about them do not count for reads until it has compared them with every other owner.
      */
     int partitionsIncomplete();
+
+    /** The {@linkplain dev.gramme.protocol.core.IncompletePartitions lost} partitions that this node owns. */
+    List<Integer> lostPartitions();
+
+    /** Declares what is left of the {@link #lostPartitions} intact, and returns them. Waits for the disk. */
+    List<Integer> acceptLoss();
 
     /** How far this node is with the data that it lacked when it started. */
     RebuildStatus rebuild();

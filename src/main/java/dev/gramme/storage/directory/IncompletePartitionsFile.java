@@ -1,5 +1,6 @@
 package dev.gramme.storage.directory;
 
+import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.protocol.core.IncompletePartitions;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicLongArray;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the file {@code lacking}, which lists the <em>incomplete</em> partitions: those of which this node may have
@@ -25,7 +27,9 @@ import java.util.concurrent.atomic.AtomicLongArray;
 public final class IncompletePartitionsFile implements IncompletePartitions {
     private static final System.Logger LOG = System.getLogger(IncompletePartitionsFile.class.getName());
     public static final String NAME = "lacking";
-    private static final int FORMAT = 1;
+    private static final int FIRST_FORMAT = 1;
+    /** Adds the damaged partitions. */
+    private static final int FORMAT = 2;
 
     private final Path file;
     /** By partition, the number of its last loss; {@link #NONE} if it is complete. */
@@ -38,6 +42,10 @@ public final class IncompletePartitionsFile implements IncompletePartitions {
     /** See {@link #isAwaited}. */
     private final Set<Integer> awaited = ConcurrentHashMap.newKeySet();
 
+    private final Set<Integer> damaged = ConcurrentHashMap.newKeySet();
+    /** The damaged partitions in the file; null after a failed write, which may have left the old file or the new one. */
+    private @Nullable Set<Integer> writtenDamaged;
+
     /** Partitions that the file on the disk lists for certain. Marking them incomplete again needs no write. */
     private final BitSet certainlyListed = new BitSet();
 
@@ -49,8 +57,10 @@ public final class IncompletePartitionsFile implements IncompletePartitions {
 
     private long lastLoss;
 
-    private IncompletePartitionsFile(Path file, int partitions, BitSet incomplete) {
+    private IncompletePartitionsFile(Path file, int partitions, BitSet incomplete, BitSet damagedOnDisk) {
         this.file = file;
+        damagedOnDisk.stream().forEach(damaged::add);
+        this.writtenDamaged = Set.copyOf(damaged);
         this.losses = new AtomicLongArray(partitions);
         certainlyListed.or(incomplete);
         incomplete.stream().forEach(partition -> losses.set(partition, ++lastLoss));
@@ -66,27 +76,42 @@ public final class IncompletePartitionsFile implements IncompletePartitions {
     /** @throws DamagedFileException if it is damaged or missing: then nobody knows which partitions are incomplete */
     public static IncompletePartitionsFile read(Path root, int partitions) throws IOException {
         Path file = root.resolve(NAME);
-        return AtomicFile.decode(file, null, FORMAT, FORMAT, (in, format) -> {
-            BitSet incomplete = new BitSet();
-            int count = in.items("partitions", 1);
-            for (int i = 0; i < count; i++) {
-                incomplete.set(in.count("a partition", partitions - 1));
-            }
+        return AtomicFile.decode(file, null, FIRST_FORMAT, FORMAT, (in, format) -> {
+            BitSet incomplete = readPartitions(in, partitions);
+            BitSet damaged = format == FIRST_FORMAT ? new BitSet() : readPartitions(in, partitions);
             in.end("the file " + file);
-            return new IncompletePartitionsFile(file, partitions, incomplete);
+            return new IncompletePartitionsFile(file, partitions, incomplete, damaged);
         });
     }
 
-    /** Creates a file that lists every partition, in place of one that may be there. */
-    public static IncompletePartitionsFile createWithAll(Path root, int partitions) throws IOException {
-        write(root.resolve(NAME), all(partitions));
-        return new IncompletePartitionsFile(root.resolve(NAME), partitions, all(partitions));
+    private static BitSet readPartitions(ByteReader in, int partitions) {
+        BitSet listed = new BitSet();
+        int count = in.items("partitions", 1);
+        for (int i = 0; i < count; i++) {
+            listed.set(in.count("a partition", partitions - 1));
+        }
+        return listed;
     }
 
-    static void write(Path file, BitSet incomplete) throws IOException {
+    /** Creates a file that lists every partition, in place of one that may be there, whose marks of damage it keeps. */
+    public static IncompletePartitionsFile createWithAll(Path root, int partitions) throws IOException {
+        IncompletePartitionsFile created =
+                new IncompletePartitionsFile(root.resolve(NAME), partitions, all(partitions), new BitSet());
+        try {
+            created.damaged.addAll(read(root, partitions).damaged);
+        } catch (DamagedFileException noneToKeep) {
+            // The other owners know whether a partition is lost, and tell this node at the end of its rebuild.
+        }
+        created.rewrite();
+        return created;
+    }
+
+    static void write(Path file, BitSet incomplete, Set<Integer> damaged) throws IOException {
         ByteWriter out = new ByteWriter(8 + 2 * incomplete.cardinality());
         out.u8(FORMAT).count(incomplete.cardinality());
         incomplete.stream().forEach(out::count);
+        out.count(damaged.size());
+        damaged.stream().sorted().forEach(out::count);
         AtomicFile.write(file, out.toBytes().array());
     }
 
@@ -106,6 +131,45 @@ public final class IncompletePartitionsFile implements IncompletePartitions {
         BitSet incomplete = new BitSet();
         incomplete.set(partition);
         markIncomplete(incomplete);
+    }
+
+    /** Like {@link #markIncomplete(int)}, for a loss that is certain. */
+    public synchronized void markDamaged(int partition) {
+        damaged.add(partition);
+        markIncomplete(partition);
+    }
+
+    /** Like {@link #markAllIncomplete()}, when it is certain that some partitions have lost something. */
+    public synchronized void markAllDamaged() {
+        all(losses.length()).stream().forEach(damaged::add);
+        markAllIncomplete();
+    }
+
+    @Override
+    public boolean isDamaged(int partition) {
+        return !damaged.isEmpty() && damaged.contains(partition);
+    }
+
+    @Override
+    public synchronized void setDamaged(int partition, long loss, boolean isDamaged) {
+        if (lossOf(partition) != loss) {
+            return;
+        }
+        boolean isChanged = isDamaged ? damaged.add(partition) : damaged.remove(partition);
+        // At the end of a rebuild, the mark leaves the file with the partition, which saves an fsync for each.
+        boolean mustWrite = isDamaged ? hasUnwrittenDamage() : isChanged && loss == NONE;
+        if (mustWrite) {
+            try {
+                rewrite();
+            } catch (IOException failure) {
+                damaged.add(partition);
+                throw new UncheckedIOException(file + " could not be written", failure);
+            }
+        }
+    }
+
+    private boolean hasUnwrittenDamage() {
+        return !damaged.isEmpty() && (writtenDamaged == null || !writtenDamaged.containsAll(damaged));
     }
 
     /** Marks every partition incomplete, when it is unknown which ones have lost something. */
@@ -129,7 +193,7 @@ public final class IncompletePartitionsFile implements IncompletePartitions {
         more.stream().forEach(partition -> losses.set(partition, ++lastLoss));
         BitSet unwritten = (BitSet) more.clone();
         unwritten.andNot(certainlyListed);
-        if (!unwritten.isEmpty()) {
+        if (!unwritten.isEmpty() || hasUnwrittenDamage()) {
             try {
                 rewrite();
             } catch (IOException failure) {
@@ -143,7 +207,9 @@ public final class IncompletePartitionsFile implements IncompletePartitions {
         BitSet incomplete = toWrite();
         // If the write fails, the file may be the old one or the new one. Only what both list is certain.
         certainlyListed.and(incomplete);
-        write(file, incomplete);
+        writtenDamaged = null;
+        write(file, incomplete, damaged);
+        writtenDamaged = Set.copyOf(damaged);
         certainlyListed.or(incomplete);
     }
 
@@ -195,7 +261,7 @@ public final class IncompletePartitionsFile implements IncompletePartitions {
 
     /** Writes the file if it is not up to date. */
     public synchronized void rewriteIfChanged() throws IOException {
-        if (!toWrite().equals(certainlyListed)) {
+        if (!toWrite().equals(certainlyListed) || !damaged.equals(writtenDamaged)) {
             rewrite();
         }
     }

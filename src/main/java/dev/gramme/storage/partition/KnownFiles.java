@@ -217,7 +217,7 @@ public final class KnownFiles {
 
     private void markIncomplete(int partition) {
         try {
-            incomplete.markIncomplete(partition);
+            incomplete.markDamaged(partition);
         } catch (UncheckedIOException notWritten) {
             throw new StoreBrokenException(
                     "the file " + context.partitionFile(partition) + " is damaged: " + notWritten.getMessage(),

@@ -171,8 +171,9 @@ class OpenApiTest {
         schemas.check("post", "/v1/kv/{bucket}", ask("POST", "/v1/kv/b", "Gramme-Ttl: 60"));
         schemas.check("get", "/v1/buckets/{bucket}", ask("GET", "/v1/buckets/b"));
         schemas.check("post", "/v1/cluster/repair", ask("POST", "/v1/cluster/repair"));
+        schemas.check("delete", "/v1/cluster/losses", ask("DELETE", "/v1/cluster/losses"));
         schemas.check("post", "/v1/cluster/scrub", ask("POST", "/v1/cluster/scrub"));
-        for (String path : List.of("members", "status", "ring", "load", "repair", "scrub")) {
+        for (String path : List.of("members", "status", "ring", "load", "repair", "scrub", "losses")) {
             schemas.check("get", "/v1/cluster/" + path, ask("GET", "/v1/cluster/" + path));
         }
         schemas.check("get", "/v1/audit", ask("GET", "/v1/audit"));

@@ -11,10 +11,11 @@ import dev.gramme.model.ring.Sites;
 import dev.gramme.model.ring.Topologies;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.model.ring.claim.Claim;
-import dev.gramme.protocol.core.ClusterState;
+import dev.gramme.model.version.Now;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.ExchangeStatus;
 import dev.gramme.protocol.core.NoPurges;
+import dev.gramme.protocol.core.pending.PendingRequests;
 import dev.gramme.protocol.node.InMemoryIncompletePartitions;
 import java.util.ArrayList;
 import java.util.List;
@@ -92,11 +93,12 @@ class NearOwnersFirstTest {
         InMemoryIncompletePartitions incomplete = new InMemoryIncompletePartitions();
         incomplete.markIncomplete(partition);
         TwoOwners.Owner store = new TwoOwners().a;
-        PartitionRebuild rebuild = new PartitionRebuild(SELF, 0, 1, incomplete, store);
-        ClusterState cluster = NoPurges.cluster(view);
+        PartitionRebuild rebuild = new PartitionRebuild(
+                SELF, 0, 1, incomplete, store, new LossCheck(SELF, 0, 1, incomplete, new PendingRequests()));
+        EventContext event = new EventContext(NoPurges.cluster(view), new Now(0, 0), store);
         List<String> sites = new ArrayList<>();
         while (sites.size() < exchanges) {
-            PartitionPeer next = Objects.requireNonNull(rebuild.next(cluster, running -> false, 0, store));
+            PartitionPeer next = Objects.requireNonNull(rebuild.next(running -> false, event));
             sites.add(next.peer().name().substring(0, 4));
             rebuild.ended(next, incomplete.lossOf(partition), true, ExchangeStatus.REPAIRED, true, view.topology(), 0);
         }

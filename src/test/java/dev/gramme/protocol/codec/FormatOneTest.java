@@ -194,7 +194,8 @@ class FormatOneTest {
                         "NOT_OWNER",
                         "LACKING",
                         "OUTDATED",
-                        "NOT_COLLECTING"),
+                        "NOT_COLLECTING",
+                        "DAMAGED"),
                 names(ReplicaStatus.values()));
         assertEquals(
                 List.of(
@@ -208,7 +209,8 @@ class FormatOneTest {
                         "IDEMPOTENCY_KEY_REUSED",
                         "CHANGE_REFUSED",
                         "CONDITION_FAILED",
-                        "LOCKED"),
+                        "LOCKED",
+                        "DATA_LOST"),
                 names(Failure.values()));
         assertEquals(List.of("SIBLINGS", "LAST_WRITE_WINS", "MERGE", "STRONG"), names(ConflictPolicy.values()));
         assertEquals(List.of("SERVING", "IDLE", "LEAVING_FOR_RESTART"), names(MemberRecord.Standing.values()));

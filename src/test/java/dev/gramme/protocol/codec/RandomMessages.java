@@ -48,6 +48,8 @@ import dev.gramme.protocol.message.BulkRequest;
 import dev.gramme.protocol.message.Gossip;
 import dev.gramme.protocol.message.IndexReply;
 import dev.gramme.protocol.message.IndexRequest;
+import dev.gramme.protocol.message.IntactReply;
+import dev.gramme.protocol.message.IntactRequest;
 import dev.gramme.protocol.message.KeyDigest;
 import dev.gramme.protocol.message.ListReply;
 import dev.gramme.protocol.message.ListRequest;
@@ -81,7 +83,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Creates random messages of every type, with small and extreme values, from a seed. */
 final class RandomMessages {
-    static final int TYPES = 52;
+    static final int TYPES = 54;
 
     private final RandomGenerator random;
 
@@ -245,6 +247,8 @@ final class RandomMessages {
                         Bytes.utf8(text()),
                         fence(),
                         fence());
+            case 52 -> new IntactRequest(number(), count() % 64);
+            case 53 -> new IntactReply(number(), status());
             case 44 -> new Message.Progress(number());
             case 51 ->
                 new Message.PodPoll(

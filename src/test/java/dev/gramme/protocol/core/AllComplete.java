@@ -21,4 +21,14 @@ public final class AllComplete implements IncompletePartitions {
     public void markComplete(int partition, long loss, long epoch) {
         throw new IllegalStateException("partition " + partition + " was never incomplete");
     }
+
+    @Override
+    public boolean isDamaged(int partition) {
+        return false;
+    }
+
+    @Override
+    public void setDamaged(int partition, long loss, boolean isDamaged) {
+        throw new IllegalStateException("partition " + partition + " was never incomplete");
+    }
 }

@@ -1,11 +1,13 @@
 package dev.gramme.protocol.node;
 
 import dev.gramme.protocol.core.IncompletePartitions;
+import java.util.BitSet;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** The incomplete partitions of a node in memory: none, until a test marks some. */
 public final class InMemoryIncompletePartitions implements IncompletePartitions {
+    private final BitSet damaged = new BitSet();
     private final SortedMap<Integer, Long> losses = new TreeMap<>();
     private long last;
 
@@ -27,5 +29,23 @@ public final class InMemoryIncompletePartitions implements IncompletePartitions 
     @Override
     public void markComplete(int partition, long loss, long epoch) {
         losses.remove(partition, loss);
+    }
+
+    /** Marks a loss that is certain. */
+    public void markDamaged(int partition) {
+        damaged.set(partition);
+        markIncomplete(partition);
+    }
+
+    @Override
+    public boolean isDamaged(int partition) {
+        return damaged.get(partition);
+    }
+
+    @Override
+    public void setDamaged(int partition, long loss, boolean isDamaged) {
+        if (lossOf(partition) == loss) {
+            damaged.set(partition, isDamaged);
+        }
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.api.backup.LastBackup;
 import dev.gramme.api.cluster.Diagnosis.Finding;
+import dev.gramme.runtime.beans.AntiEntropy;
 import dev.gramme.runtime.metrics.DiskSpeed;
 import java.util.List;
 import java.util.stream.Stream;
@@ -97,6 +98,10 @@ class RulesTest {
             case DISK_DAMAGE, MIXED_SETTINGS, CERTIFICATE_EXPIRING, SCALING_BLOCKED, UNSECURED, NODE_PROBLEM -> {
                 cluster.problems.add(rule.problem("its own words"));
                 yield "Its own words.";
+            }
+            case DATA_LOST -> {
+                cluster.problems.add(rule.problem(AntiEntropy.DATA_LOST));
+                yield "gramme accept-loss";
             }
             case RESTARTING -> {
                 cluster.liveness = "down";

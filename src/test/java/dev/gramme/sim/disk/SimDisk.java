@@ -146,7 +146,7 @@ public final class SimDisk {
     /** Sets the damaged file of a partition aside. Only the records of the log that are not yet forced remain. */
     public void quarantine(int partition) {
         DiskContents before = visible.copy();
-        incompletePartitions.markIncomplete(partition);
+        incompletePartitions.markDamaged(partition);
         corruptRecords.removePartition(partition);
         nextGeneration(partition);
         durable.apply(new Mutation.QuarantinePartition(partition));

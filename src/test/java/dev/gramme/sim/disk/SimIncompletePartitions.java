@@ -2,9 +2,11 @@ package dev.gramme.sim.disk;
 
 import dev.gramme.protocol.core.IncompletePartitions;
 import java.util.Arrays;
+import java.util.BitSet;
 
 /** The incomplete partitions that one simulated disk records. On an empty disk all partitions are incomplete. */
 public final class SimIncompletePartitions implements IncompletePartitions {
+    private final BitSet damaged = new BitSet();
     private long[] byPartition = {};
     /** Applies to the partitions beyond the end of {@link #byPartition}. */
     private long defaultLoss = 1;
@@ -17,6 +19,7 @@ public final class SimIncompletePartitions implements IncompletePartitions {
         byPartition = other.byPartition.clone();
         defaultLoss = other.defaultLoss;
         lastLoss = other.lastLoss;
+        damaged.or(other.damaged);
     }
 
     SimIncompletePartitions copy() {
@@ -53,5 +56,23 @@ public final class SimIncompletePartitions implements IncompletePartitions {
             Arrays.fill(byPartition, before, partition, defaultLoss);
         }
         byPartition[partition] = loss;
+    }
+
+    /** Marks a loss that is certain. */
+    public void markDamaged(int partition) {
+        damaged.set(partition);
+        markIncomplete(partition);
+    }
+
+    @Override
+    public boolean isDamaged(int partition) {
+        return damaged.get(partition);
+    }
+
+    @Override
+    public void setDamaged(int partition, long loss, boolean isDamaged) {
+        if (lossOf(partition) == loss) {
+            damaged.set(partition, isDamaged);
+        }
     }
 }

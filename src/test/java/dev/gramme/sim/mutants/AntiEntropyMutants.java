@@ -131,6 +131,16 @@ public final class AntiEntropyMutants {
         public void markComplete(int partition, long loss, long epoch) {
             incompletePartitions.markComplete(partition, loss, epoch);
         }
+
+        @Override
+        public boolean isDamaged(int partition) {
+            return incompletePartitions.isDamaged(partition);
+        }
+
+        @Override
+        public void setDamaged(int partition, long loss, boolean isDamaged) {
+            incompletePartitions.setDamaged(partition, loss, isDamaged);
+        }
     }
 
     /** Exchanges ignore differences in every third leaf of the Merkle trees. */

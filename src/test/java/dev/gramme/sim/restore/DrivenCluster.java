@@ -127,7 +127,7 @@ final class DrivenCluster {
                 cluster.node(owner).process().backUp(partition, BackupSection.STATES, null, replies::add);
             }
         }
-        for (int i = 0; i < 1_000 && replies.size() < 3 * cluster.partitions(); i++) {
+        for (int i = 0; i < 1_000 && replies.size() < cluster.scenario().replicas() * cluster.partitions(); i++) {
             pass.accept(10);
         }
         SortedMap<Key, VersionSet> states = new TreeMap<>();
@@ -147,7 +147,7 @@ final class DrivenCluster {
                 outcome -> outcome.failure() == null || outcome.failure().isSameEverywhere());
     }
 
-    private <T> T ask(BiConsumer<NodeProcess, Consumer<T>> request, Predicate<T> isFinal) {
+    <T> T ask(BiConsumer<NodeProcess, Consumer<T>> request, Predicate<T> isFinal) {
         List<T> answers = List.of();
         for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
             answers = new ArrayList<>();

@@ -21,6 +21,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.IncompletePartitions;
 import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.Fixture;
 import dev.gramme.storage.NodeStorage;
@@ -72,6 +73,22 @@ class IncompletePartitionsFileTest {
     }
 
     @Test
+    void a_lost_partition_stays_lost_in_a_copied_directory_until_the_loss_is_accepted() throws IOException {
+        IncompletePartitionsFile.createWithAll(temporary, PARTITIONS).markDamaged(5);
+
+        IncompletePartitionsFile copied = IncompletePartitionsFile.createWithAll(temporary, PARTITIONS);
+        copied.acceptLoss(5);
+        copied.markComplete(5, copied.lossOf(5), 1);
+        copied.checkpointed(copied.rebuilt());
+        assertTrue(IncompletePartitionsFile.read(temporary, PARTITIONS).isLost(5), "accepted before it was lost");
+
+        copied.acceptLoss(5);
+        assertEquals(
+                ReplicaStatus.OK,
+                IncompletePartitionsFile.read(temporary, PARTITIONS).statusOf(5));
+    }
+
+    @Test
     void rebuilding_one_loss_does_not_make_up_for_a_later_one() {
         createComplete(directory());
         NodeStorage crashing = open();
@@ -114,7 +131,7 @@ class IncompletePartitionsFileTest {
     @Test
     void a_checkpoint_does_not_confirm_a_rebuild_that_came_after_its_beginning() throws IOException {
         Files.createDirectories(directory());
-        IncompletePartitionsFile.write(directory().resolve(IncompletePartitionsFile.NAME), new BitSet());
+        IncompletePartitionsFile.write(directory().resolve(IncompletePartitionsFile.NAME), new BitSet(), Set.of());
         IncompletePartitionsFile losses = IncompletePartitionsFile.read(directory(), PARTITIONS);
         losses.markIncomplete(4);
         losses.markComplete(4, losses.lossOf(4), 1);
@@ -279,7 +296,7 @@ class IncompletePartitionsFileTest {
     @Test
     void a_failed_write_of_the_file_is_repeated() throws IOException {
         Files.createDirectories(directory());
-        IncompletePartitionsFile.write(directory().resolve(IncompletePartitionsFile.NAME), new BitSet());
+        IncompletePartitionsFile.write(directory().resolve(IncompletePartitionsFile.NAME), new BitSet(), Set.of());
         IncompletePartitionsFile losses = IncompletePartitionsFile.read(directory(), PARTITIONS);
         losses.markIncomplete(4);
         Path blocked = directory().resolve(IncompletePartitionsFile.NAME + ".new");

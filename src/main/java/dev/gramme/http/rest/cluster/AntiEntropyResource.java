@@ -1,5 +1,6 @@
 package dev.gramme.http.rest.cluster;
 
+import dev.gramme.api.cluster.Losses;
 import dev.gramme.api.cluster.RepairSums;
 import dev.gramme.api.cluster.Repairs;
 import dev.gramme.http.KeyPath;
@@ -30,7 +31,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shows and starts the two background checks of this node's data.
+ * Shows and starts the two background checks of this node's data, and shows the losses that neither can repair.
  *
  * <p>A <i>repair</i> is the Dynamo paper's anti-entropy. It consists of <i>exchanges</i>, in each of which this node
  * and one other owner compare their Merkle trees of a partition and fix the differences. Its report also covers the
@@ -145,6 +146,29 @@ public class AntiEntropyResource {
             }
             change.run();
             return Uni.createFrom().item(Reply.json(status, antiEntropy.scrub()));
+        });
+    }
+
+    @GET
+    @Path("losses")
+    public Uni<Reply> losses(@Context RoutingContext http) {
+        return requestRunner.show(MeasuredOperation.CLUSTER, http, () -> new Losses(antiEntropy.lostPartitions()));
+    }
+
+    @DELETE
+    @Path("losses")
+    public Uni<Reply> acceptLosses(@Context RoutingContext http) {
+        return requestRunner.run(MeasuredOperation.CLUSTER_CHANGE, http, () -> {
+            String query = http.request().query();
+            if (query != null && !query.isEmpty()) {
+                throw ProblemKind.BAD_PARAMETER.failed(
+                        "all losses of a node are accepted together, so '" + query + "' is not valid");
+            }
+            return Uni.createFrom()
+                    .completionStage(http.vertx()
+                            .executeBlocking(antiEntropy::acceptLoss, false)
+                            .toCompletionStage())
+                    .map(accepted -> Reply.json(200, new Losses(accepted)));
         });
     }
 }

@@ -147,6 +147,9 @@ final class BackupPages {
             case STORAGE_BROKEN ->
                 throw ProblemKind.STORAGE_BROKEN.exception(
                         node.id() + " can't read its file of partition " + partition);
+            case DAMAGED ->
+                throw ProblemKind.DATA_LOST.exception(
+                        node.id() + " and all other owners have lost a part of partition " + partition);
             case LACKING ->
                 throw ProblemKind.PARTITION_LACKING.exception(
                         node.id() + " may have lost a part of partition " + partition);

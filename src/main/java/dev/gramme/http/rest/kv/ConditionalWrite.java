@@ -72,6 +72,11 @@ final class ConditionalWrite {
     Uni<Reply> check(PutCommand command, Function<PutCommand, Uni<Reply>> write) {
         long beganNanos = coordinator.nanoTime();
         return coordinator.get(new GetCommand(command.key(), command.options())).chain(outcome -> switch (outcome) {
+            // A sloppy write without conditions replaces whatever is left, and must not wait for an operator.
+            case GetOutcome.Failed failed
+            when failed.failure() == Failure.DATA_LOST
+                    && conditions.isEmpty()
+                    && !command.options().strict() -> write.apply(command.after(coordinator.nanoTime() - beganNanos));
             case GetOutcome.Failed failed ->
                 Uni.createFrom().item(ProblemReply.of(ProblemReply.of(failed.failure(), failed.detail()), uri));
             case GetOutcome.Read read -> check(command.after(coordinator.nanoTime() - beganNanos), read, write);

@@ -8,6 +8,7 @@ import dev.gramme.model.request.Quorum;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Ring;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.coordinator.Admission;
@@ -36,7 +37,8 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  *
  * <p>The answer of an incomplete replica, one that may have lost data, does not count. If R others can't be reached, a
- * sloppy get takes it all the same, rather than none. A strict get never does.
+ * sloppy get takes it all the same, rather than none. A strict get never does. No get reports a key as
+ * absent while that is {@linkplain ReadAttempts#isAbsenceInDoubt in doubt}.
  *
  * <p>This class makes the decisions. {@link ReplicaReader} sends the requests, {@link ReadAttempts} keeps the answers,
  * {@link GetSchedule} has the timers, and {@link ReadRepair} does the last step.
@@ -253,10 +255,18 @@ public final class GetOperation extends Operation {
 
     /** Answers the client if the get is decided, and finishes once it is answered and no replica is silent. */
     private void answerIfDecided(EventContext event) {
+        Ring ring = event.cluster().view().ring();
+        if (!isAnswered && attempts.isAbsenceInDoubt(ring)) {
+            replicas.askRemainingOwners(event);
+        }
         GetTracker tracker = attempts.tracker();
         if (!isAnswered) {
             if (!memory.reserve(tracker.merged())) {
                 abandon(event);
+            } else if (attempts.isAbsenceInDoubt(ring)) {
+                if (tracker.waiting() == 0) {
+                    answerFailed(whyAbsenceIsInDoubt(), event);
+                }
             } else if (tracker.isEnough() || isEnoughWithIncomplete(event)) {
                 answerRead(event);
             } else if (tracker.verdict() == GetTracker.Verdict.UNAVAILABLE) {
@@ -298,12 +308,28 @@ public final class GetOperation extends Operation {
         request.requester().answer(read, event);
     }
 
+    private GetOutcome.Failed whyAbsenceIsInDoubt() {
+        return attempts.isAnyDamaged()
+                ? new GetOutcome.Failed(Failure.DATA_LOST, Admission.lost(partition, "the key may have existed"))
+                : new GetOutcome.Failed(
+                        Failure.UNAVAILABLE,
+                        "no owner that can be reached can read its file of partition " + partition);
+    }
+
     private void answerFailed(Failure failure, String why, EventContext event) {
+        String detail = attempts.tracker().replies() + " of " + request.needed() + why;
+        answerFailed(new GetOutcome.Failed(failure, detail), event);
+    }
+
+    private void answerFailed(GetOutcome.Failed failed, EventContext event) {
         isAnswered = true;
         schedule.stop();
-        event.out().count(failure == Failure.TIMEOUT ? MetricEvent.REQUEST_TIMED_OUT : MetricEvent.GET_QUORUM_FAILED);
-        String detail = attempts.tracker().replies() + " of " + request.needed() + why;
-        request.requester().answer(new GetOutcome.Failed(failure, detail), event);
+        event.out()
+                .count(
+                        failed.failure() == Failure.TIMEOUT
+                                ? MetricEvent.REQUEST_TIMED_OUT
+                                : MetricEvent.GET_QUORUM_FAILED);
+        request.requester().answer(failed, event);
     }
 
     /** Ends at once and repairs nothing, so that the states are no longer held. */

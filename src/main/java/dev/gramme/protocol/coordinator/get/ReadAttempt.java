@@ -2,6 +2,8 @@ package dev.gramme.protocol.coordinator.get;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.message.ReplicaStatus;
+import org.jspecify.annotations.Nullable;
 
 /** One replica that a get has asked for its state of the key, and its answer. {@link ReadAttempts} updates it. */
 final class ReadAttempt {
@@ -18,6 +20,9 @@ final class ReadAttempt {
     final NodeId node;
     final long askedNanos;
     State state = State.WAITING;
+    /** Null unless the replica has answered. */
+    @Nullable
+    ReplicaStatus status;
     /** The versions of the key with which the replica has answered. */
     VersionSet found = VersionSet.EMPTY;
     /** How recent {@link #found} is, by a number that grows with each purge of tombstones. */

@@ -2,6 +2,7 @@ package dev.gramme.protocol.coordinator.get;
 
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Sites;
 import dev.gramme.model.version.Invariants;
 import dev.gramme.model.version.VersionSet;
@@ -9,6 +10,7 @@ import dev.gramme.protocol.coordinator.PeerLatency;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.ReadResult;
+import dev.gramme.protocol.message.ReplicaStatus;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +62,31 @@ final class ReadAttempts {
             expected += attempt.isWaiting() && view.isReadable(attempt.node) ? 1 : 0;
         }
         return expected < tracker.needed();
+    }
+
+    /**
+     * Whether nothing was found, but a disk may be to blame: an owner's copy is damaged or unreadable, and no intact
+     * one has confirmed that the key is absent. The empty answers of fallbacks confirm nothing.
+     */
+    boolean isAbsenceInDoubt(Ring ring) {
+        if (!tracker.merged().isEmpty()) {
+            return false;
+        }
+        boolean isInDoubt = false;
+        for (int i = 0; i < all.size(); i++) {
+            ReadAttempt attempt = all.get(i);
+            if (attempt.status != null && ring.owns(attempt.node, partition)) {
+                if (attempt.state == ReadAttempt.State.COMPLETE) {
+                    return false;
+                }
+                isInDoubt |= attempt.status == ReplicaStatus.DAMAGED || attempt.status == ReplicaStatus.STORAGE_BROKEN;
+            }
+        }
+        return isInDoubt;
+    }
+
+    boolean isAnyDamaged() {
+        return all.stream().anyMatch(attempt -> attempt.status == ReplicaStatus.DAMAGED);
     }
 
     /** Returns the merged state for the client. As a safety check, counts the answers again without the tracker. */

@@ -2,6 +2,7 @@ package dev.gramme.protocol.coordinator.get;
 
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Ring;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.coordinator.CoordinatorContext;
 import dev.gramme.protocol.coordinator.GetRequest;
@@ -95,7 +96,16 @@ final class ReplicaReader {
         send(node, event);
     }
 
+    void askRemainingOwners(EventContext event) {
+        Ring ring = event.cluster().view().ring();
+        candidates.subList(next, candidates.size()).sort(Comparator.comparing(node -> !ring.owns(node, partition)));
+        while (isAnyLeft() && ring.owns(candidates.get(next), partition)) {
+            askNext(event);
+        }
+    }
+
     private void takeOwn(ReadAttempt attempt, EventContext event) {
+        attempt.status = own == null ? ReplicaStatus.STORAGE_BROKEN : own.status();
         if (own == null) {
             attempts.refused(attempt);
             return;
@@ -118,7 +128,8 @@ final class ReplicaReader {
 
     /** Records the reply of another node, and how long it took. */
     void take(Message.ReplicaGetReply reply, ReadAttempt attempt, EventContext event) {
-        boolean incomplete = reply.status() == ReplicaStatus.LACKING;
+        attempt.status = reply.status();
+        boolean incomplete = reply.status() == ReplicaStatus.LACKING || reply.status() == ReplicaStatus.DAMAGED;
         if (reply.status() != ReplicaStatus.OK && !incomplete) {
             attempts.refused(attempt);
             return;
@@ -131,7 +142,7 @@ final class ReplicaReader {
             context.incompleteReplicas().add(attempt.node, partition, event.nanos());
         }
         VersionSet state = reply.unchanged() && own != null ? own.state() : reply.state();
-        attempts.read(attempt, new ReadResult(state, reply.hinted(), incomplete, reply.fence()), event);
+        attempts.read(attempt, new ReadResult(state, reply.hinted(), reply.status(), reply.fence()), event);
     }
 
     /** Adapts the candidates to a new view. A strict get adds no owners of another ring than it began with. */

@@ -77,6 +77,8 @@ public final class ListOperation extends Operation {
      */
     private boolean isAnyBuildingIndex;
 
+    private boolean isAnyDamaged;
+
     /** True during the call for this node's own page, which may call back before it returns. */
     private boolean isCallingOwnReplica;
 
@@ -206,7 +208,8 @@ public final class ListOperation extends Operation {
     private void take(NodeId from, ListReply reply, EventContext event) {
         switch (reply.status()) {
             case OK -> complete.add(reply);
-            case LACKING -> {
+            case LACKING, DAMAGED -> {
+                isAnyDamaged |= reply.status() == ReplicaStatus.DAMAGED;
                 if (!from.equals(context.self())) {
                     context.incompleteReplicas().add(from, partition, event.nanos());
                 }
@@ -257,7 +260,14 @@ public final class ListOperation extends Operation {
 
     /** A sloppy listing may do with fewer than R pages if it has at least one, and is not waiting for its own. */
     private boolean maySettleForFewerPages() {
-        return !strict && !waiting.contains(context.self()) && complete.size() + incomplete.size() > 0;
+        return !strict
+                && !waiting.contains(context.self())
+                && complete.size() + incomplete.size() > 0
+                && !mayLackLostKeys();
+    }
+
+    private boolean mayLackLostKeys() {
+        return isAnyDamaged && complete.isEmpty();
     }
 
     /** No further owner can be asked: a sloppy listing takes the pages that it has. */
@@ -265,11 +275,16 @@ public final class ListOperation extends Operation {
         List<ListReply> all = new ArrayList<>(complete);
         all.addAll(incomplete);
         // An owner that builds its index can be asked soon, and may have keys that these pages lack.
-        if (!strict && !all.isEmpty() && !isAnyBuildingIndex) {
+        if (!strict && !all.isEmpty() && !isAnyBuildingIndex && !mayLackLostKeys()) {
             merge(all, event);
         } else if (isAnyBuildingIndex) {
             String detail = "the index of partition " + partition + " is still being built: try again later";
             answer(new ListOutcome.Failed(Failure.OVERLOADED, detail), event);
+        } else if (mayLackLostKeys()) {
+            event.out().count(MetricEvent.GET_QUORUM_FAILED);
+            answer(
+                    new ListOutcome.Failed(Failure.DATA_LOST, Admission.lost(partition, "the page may lack keys")),
+                    event);
         } else {
             event.out().count(MetricEvent.GET_QUORUM_FAILED);
             answerFailed(Failure.UNAVAILABLE, " owners answered" + Admission.whyNoMore(incomplete.size()), event);

@@ -233,11 +233,14 @@ public final class BackupReader {
                 .with(isReady ? merkleTrees.root(partition) : null, leaves);
     }
 
-    /** Answers what an owner has read, unless the partition is incomplete: this node may have lost some of it. */
+    /** Answers what an owner has read, unless the partition is incomplete or lost. */
     private BackupReply complete(int partition, BackupPage page, long fence, EventContext context) {
         // Checked after the page was read, so that every earlier loss is known.
-        return incompletePartitions.isIncomplete(partition)
-                ? BackupReply.refused(ReplicaStatus.LACKING)
+        if (incompletePartitions.isIncomplete(partition)) {
+            return BackupReply.refused(ReplicaStatus.LACKING);
+        }
+        return incompletePartitions.isDamaged(partition)
+                ? BackupReply.refused(ReplicaStatus.DAMAGED)
                 : answer(partition, page, fence, context);
     }
 

@@ -283,7 +283,12 @@ public final class RestoreOperation {
             Message.KeyState record, Action.Restore restore, GetOutcome outcome, EventContext began) {
         Key key = record.key();
         if (outcome instanceof GetOutcome.Failed failed) {
-            return new RestoreOutcome(failed.failure(), key + ": " + failed.detail());
+            // Such a key can't be read until the loss is accepted, but a majority has acknowledged its restore.
+            boolean isWithheld =
+                    failed.failure() == Failure.DATA_LOST && began.cluster().policy(key) == ConflictPolicy.STRONG;
+            return isWithheld
+                    ? RestoreOutcome.RESTORED
+                    : new RestoreOutcome(failed.failure(), key + ": " + failed.detail());
         }
         VersionSet found = ((GetOutcome.Read) outcome).replicaState();
         ClusterState cluster = began.cluster();

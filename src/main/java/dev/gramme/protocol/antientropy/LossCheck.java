@@ -1,0 +1,185 @@
+package dev.gramme.protocol.antientropy;
+
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.protocol.codec.Formats;
+import dev.gramme.protocol.core.Backoff;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.IncompletePartitions;
+import dev.gramme.protocol.core.RequestOrigin;
+import dev.gramme.protocol.core.pending.PendingRequests;
+import dev.gramme.protocol.core.pending.Requester;
+import dev.gramme.protocol.message.IntactReply;
+import dev.gramme.protocol.message.IntactRequest;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.ReplicaStatus;
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Finds out whether a partition is {@linkplain IncompletePartitions lost}. Copying from other owners yields all that is
+ * left, but only an intact copy proves that nothing is missing. So before a rebuild or a transfer ends, this node asks
+ * the other owners about theirs:
+ *
+ * <ul>
+ *   <li>If one is intact, so is this node's. An owner with an older version can't be asked, and counts as intact.
+ *   <li>Otherwise, if any is damaged, the partition is lost, and this node marks its copy as damaged too.
+ *   <li>If all are merely incomplete, as in a new cluster or one that was restored from snapshots, nothing is known
+ *       to be missing.
+ * </ul>
+ *
+ * <p>The owners of a lost partition keep asking, so an operator's acceptance spreads from one of them to the rest.
+ */
+public final class LossCheck {
+    private static final System.Logger LOG = System.getLogger(LossCheck.class.getName());
+    private static final long RETRY_MILLIS = 1_000;
+
+    private final NodeId self;
+    private final int loop;
+    private final int loops;
+    private final IncompletePartitions partitions;
+    private final PendingRequests.Group requests;
+    private final SortedMap<Integer, Inquiry> inquiries = new TreeMap<>();
+    private final Backoff retries = new Backoff(RETRY_MILLIS, RETRY_MILLIS);
+
+    public LossCheck(NodeId self, int loop, int loops, IncompletePartitions partitions, PendingRequests requests) {
+        this.self = self;
+        this.loop = loop;
+        this.loops = loops;
+        this.partitions = partitions;
+        this.requests = requests.newGroup();
+    }
+
+    public void answer(NodeId from, IntactRequest request, EventContext event) {
+        int partition = request.partition();
+        boolean isOwner = partition < event.cluster().view().ring().partitions()
+                && event.cluster().owns(self, partition);
+        event.out()
+                .send(
+                        from,
+                        new IntactReply(
+                                request.id(), isOwner ? partitions.statusOf(partition) : ReplicaStatus.NOT_OWNER));
+    }
+
+    /**
+     * Returns true once the other owners have answered, and the partition is marked accordingly. Call this after the
+     * data has arrived, and repeat the call until then.
+     */
+    public boolean decide(int partition, EventContext event) {
+        Inquiry inquiry = inquiries.get(partition);
+        if (inquiry == null || inquiry.isOutdated(event)) {
+            inquiry = new Inquiry(partition, event);
+            inquiries.put(partition, inquiry);
+            inquiry.ask(event);
+        }
+        if (!inquiry.isConclusive() || !mark(inquiry, event)) {
+            return false;
+        }
+        inquiries.remove(partition);
+        return true;
+    }
+
+    /** Returns false if the mark can't be written. */
+    private boolean mark(Inquiry inquiry, EventContext event) {
+        int partition = inquiry.partition;
+        boolean wasOwner = event.cluster().view().topology().settled().owns(self, partition);
+        boolean isIntact = inquiry.answers.contains(ReplicaStatus.OK);
+        if (!isIntact && wasOwner && inquiry.loss == IncompletePartitions.NONE) {
+            // The partition stays lost, unless an operator has just accepted that.
+            return true;
+        }
+        // A new owner's own mark is about a copy that no read has relied on.
+        boolean isAnyDamaged =
+                inquiry.answers.contains(ReplicaStatus.DAMAGED) || (wasOwner && partitions.isDamaged(partition));
+        try {
+            partitions.setDamaged(partition, inquiry.loss, isAnyDamaged && !isIntact);
+            return true;
+        } catch (RuntimeException notWritten) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "can't record whether partition " + partition + " is lost",
+                    notWritten);
+            inquiry.hasFailed = true;
+            return false;
+        }
+    }
+
+    /** Lets failed inquiries begin again, and asks whether lost partitions still are. */
+    public void tick(EventContext event) {
+        if (!retries.isDue(event.nanos())) {
+            return;
+        }
+        retries.pause(RETRY_MILLIS, event.nanos());
+        inquiries.values().removeIf(inquiry -> inquiry.isOutdated(event) || inquiry.isInVain());
+        Ring settled = event.cluster().view().topology().settled();
+        for (int partition = loop; partition < settled.partitions(); partition += loops) {
+            if (partitions.isLost(partition) && settled.owns(self, partition)) {
+                decide(partition, event);
+            }
+        }
+    }
+
+    /** One attempt to hear from the other owners of a partition. */
+    private final class Inquiry implements Requester {
+        private final int partition;
+        private final long loss;
+        private final long epoch;
+        private final Set<ReplicaStatus> answers = EnumSet.noneOf(ReplicaStatus.class);
+        private int awaited;
+        private boolean isAnySilent;
+        private boolean hasFailed;
+
+        Inquiry(int partition, EventContext event) {
+            this.partition = partition;
+            this.loss = partitions.lossOf(partition);
+            this.epoch = event.cluster().view().topology().epoch();
+        }
+
+        void ask(EventContext event) {
+            ClusterView view = event.cluster().view();
+            for (NodeId owner : view.topology().remainingOwners(partition, self)) {
+                if (!view.understands(owner, Formats.LOST_PARTITIONS)) {
+                    answers.add(ReplicaStatus.OK);
+                } else if (view.mayAnswer(owner)) {
+                    long id = event.out().nextId(RequestOrigin.BACKGROUND);
+                    awaited++;
+                    requests.send(owner, id, new IntactRequest(id, partition), Exchange.TIMEOUT_MILLIS, this, event);
+                } else {
+                    isAnySilent = true;
+                }
+            }
+        }
+
+        boolean isOutdated(EventContext event) {
+            return loss != partitions.lossOf(partition)
+                    || epoch != event.cluster().view().topology().epoch();
+        }
+
+        boolean isConclusive() {
+            return !hasFailed && (answers.contains(ReplicaStatus.OK) || (awaited == 0 && !isAnySilent));
+        }
+
+        boolean isInVain() {
+            return awaited == 0 && !isConclusive();
+        }
+
+        @Override
+        public void replied(Message.KeyReply reply, EventContext event) {
+            awaited--;
+            if (reply instanceof IntactReply answer && answer.status() != ReplicaStatus.NOT_OWNER) {
+                answers.add(answer.status());
+            } else {
+                isAnySilent = true;
+            }
+        }
+
+        @Override
+        public void failed(long id, NoReply why, EventContext event) {
+            awaited--;
+            isAnySilent = true;
+        }
+    }
+}

@@ -1,0 +1,70 @@
+package dev.gramme.sim.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.message.IntactReply;
+import dev.gramme.protocol.message.ReplicaStatus;
+import dev.gramme.protocol.node.Event;
+import dev.gramme.sim.Tampering;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** All owners of a partition lose their copies. */
+class LossSimulationTest {
+    private static final long FIRST = Long.getLong("simulation.first", 1);
+    private static final int SEEDS = Integer.getInteger("simulation.loss.seeds", 20);
+    private static final int MAX_SEEDS_FOR_A_FLAW = 60;
+
+    @Test
+    void lost_data_is_an_error_until_it_is_restored_or_given_up() {
+        assertThat(LongStream.range(FIRST, FIRST + SEEDS)
+                        .parallel()
+                        .mapToObj(seed -> LossSimulation.run(seed, Tampering.NONE))
+                        .filter(findings -> !findings.isEmpty()))
+                .isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "is read as absent",
+                "a listing omits",
+                "a backup omits",
+                "given out twice",
+                "the backup is rejected"
+            })
+    void owners_that_take_each_other_for_intact_are_noticed(String finding) {
+        assertNoticed(mistaking(ReplicaStatus.DAMAGED, ReplicaStatus.OK), finding);
+    }
+
+    @Test
+    void an_owner_that_does_not_inherit_the_loss_is_noticed() {
+        assertNoticed(mistaking(ReplicaStatus.DAMAGED, ReplicaStatus.LACKING), "is read as absent");
+    }
+
+    @Test
+    void an_owner_that_overlooks_an_intact_copy_is_noticed() {
+        assertNoticed(mistaking(ReplicaStatus.OK, ReplicaStatus.LACKING), "stays lost");
+    }
+
+    private static void assertNoticed(Tampering flaw, String finding) {
+        assertThat(LongStream.rangeClosed(1, MAX_SEEDS_FOR_A_FLAW)
+                        .anyMatch(seed ->
+                                LossSimulation.run(seed, flaw).toString().contains(finding)))
+                .isTrue();
+    }
+
+    private static Tampering mistaking(ReplicaStatus sent, ReplicaStatus heard) {
+        return new Tampering() {
+            @Override
+            public Event event(NodeId self, Event event) {
+                return event instanceof Event.Received(NodeId from, IntactReply reply) && reply.status() == sent
+                        ? new Event.Received(from, new IntactReply(reply.id(), heard))
+                        : event;
+            }
+        };
+    }
+}
