@@ -89,6 +89,14 @@ groups:
           summary: "The disk of {{ $labels.instance }} takes over 100 ms for an fsync"
           runbook_url: docs/alerts.md#slow-disk
 
+      - alert: GrammeDiskRolledBack
+        expr: gramme_disk_rolled_back > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} was started on an older state of its disk"
+          runbook_url: docs/alerts.md#disk-rolled-back
+
       - alert: GrammeDiskDamage
         expr: gramme_damage > 0 or gramme_files_unavailable > 0
         for: 1m

@@ -188,6 +188,20 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'gramme_disk_rolled_back{job="gramme",instance="a"}', values: 1+0x60}
+      - {series: 'gramme_disk_rolled_back{job="gramme-healthy",instance="a"}', values: 0+0x60}
+    alert_rule_test:
+      - {alertname: GrammeDiskRolledBack, eval_time: 0m}
+      - alertname: GrammeDiskRolledBack
+        eval_time: 21m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: gramme, instance: a}
+            exp_annotations:
+              summary: a was started on an older state of its disk
+              runbook_url: docs/alerts.md#disk-rolled-back
+
+  - interval: 1m
+    input_series:
       - {series: 'gramme_damage{job="gramme",instance="a"}', values: 1+0x120}
       - {series: 'gramme_damage{job="gramme-healthy",instance="a"}', values: 0+0x120}
     alert_rule_test:

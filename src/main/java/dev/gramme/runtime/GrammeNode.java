@@ -22,6 +22,7 @@ import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Event;
 import jakarta.enterprise.event.Observes;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.locks.LockSupport;
 import org.eclipse.microprofile.config.Config;
@@ -252,6 +253,11 @@ public class GrammeNode implements LocalNode {
     @Override
     public long uptimeNanos() {
         return runningNode == null ? 0 : System.nanoTime() - startedNanos;
+    }
+
+    @Override
+    public Optional<String> rollback() {
+        return running().parts.environment.marks().rollback();
     }
 
     @Override

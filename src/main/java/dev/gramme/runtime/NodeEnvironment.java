@@ -50,6 +50,7 @@ final class NodeEnvironment implements LoopEnvironment, AutoCloseable {
     private final NodeId self;
     private final NodeStorage storage;
     private final PersistedBuckets persistedBuckets;
+    private final PersistedMarks persistedMarks;
     private final NodeMetrics metrics;
     private final BiConsumer<String, @Nullable Throwable> onStop;
     private final TopologyWriter topologyWriter;
@@ -92,6 +93,7 @@ final class NodeEnvironment implements LoopEnvironment, AutoCloseable {
         this.self = settings.self();
         this.storage = storage;
         this.persistedBuckets = persistedBuckets;
+        this.persistedMarks = new PersistedMarks(self, storage);
         this.metrics = metrics;
         this.siteMetrics = new SiteMetrics(metrics);
         this.memberMetrics = new MemberMetrics(metrics, view);
@@ -247,6 +249,25 @@ final class NodeEnvironment implements LoopEnvironment, AutoCloseable {
     @Override
     public long storedBytes() {
         return storage.storedBytes();
+    }
+
+    @Override
+    public long logFsyncs() {
+        return storage.logFsyncs();
+    }
+
+    @Override
+    public void saveMarks(Effect.SaveMarks write) {
+        afterWrites(() -> notifyControl(persistedMarks.save(write)));
+    }
+
+    @Override
+    public void resumeActor() {
+        afterWrites(storage::resumeActor);
+    }
+
+    PersistedMarks marks() {
+        return persistedMarks;
     }
 
     @Override

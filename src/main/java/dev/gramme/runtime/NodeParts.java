@@ -115,8 +115,8 @@ final class NodeParts {
         NewKeyFile newKeys = new NewKeyFile(settings.storage().directory());
         StoredAccessKeys accessKeys = storedAccessKeys(newKeys, controlSettings.runId());
         PersistedBuckets persistedBuckets = new PersistedBuckets(storage);
-        ControlPlane controlPlane =
-                new ControlPlane(controlSettings, persistedBuckets.load(), accessKeys, persistedTopology);
+        ControlPlane controlPlane = new ControlPlane(
+                controlSettings, persistedBuckets.load(), accessKeys, PersistedMarks.load(storage), persistedTopology);
         environment = new NodeEnvironment(
                 settings,
                 storage,
@@ -129,6 +129,7 @@ final class NodeParts {
             controlPlane.follow(FollowTimings.DEFAULT);
         }
         control = new ControlLoop(controlPlane, environment);
+        storage.suspendActor();
         loops = dataLoops();
 
         // All receivers of messages must exist before the bridge opens.
@@ -253,6 +254,7 @@ final class NodeParts {
         antiEntropy.repairs().register(metrics);
         new BackgroundMetrics(background, metrics).register();
         antiEntropy.purges().register(metrics);
+        environment.marks().register(metrics);
         openAccess.register(metrics);
         backupAge.register(metrics);
         following.ifPresent(loop -> loop.register(metrics));

@@ -69,6 +69,7 @@ final class ProblemSources {
         if (!antiEntropy.lostPartitions().isEmpty()) {
             problems.add(AntiEntropy.DATA_LOST);
         }
+        environment.marks().rollback().ifPresent(problems::add);
         antiEntropy.rebuild().obstacle().ifPresent(problems::add);
         problems.addAll(seeds.problems());
         problems.addAll(settingsWatch.problems());
@@ -103,6 +104,9 @@ final class ProblemSources {
         }
         if (problem.equals(NodeHealth.ofDisk(storage.status()))) {
             return Rule.DISK_DAMAGE;
+        }
+        if (environment.marks().rollback().equals(Optional.of(problem))) {
+            return Rule.DISK_ROLLED_BACK;
         }
         if (problem.startsWith(SettingDisagreements.PREFIX)) {
             return Rule.MIXED_SETTINGS;

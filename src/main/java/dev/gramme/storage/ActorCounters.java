@@ -1,6 +1,7 @@
 package dev.gramme.storage;
 
 import dev.gramme.model.version.ActorLine;
+import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Invariants;
 import dev.gramme.protocol.replica.DotSource;
@@ -13,6 +14,7 @@ import java.security.SecureRandom;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Mints the dots that identify this node's writes. A <em>dot</em> is an <em>actor</em> (a random id under which a node
@@ -33,6 +35,9 @@ final class ActorCounters implements DotSource {
     private final AtomicBoolean reserving = new AtomicBoolean();
     private volatile Counter owner;
     private volatile Counter hint;
+    /** The owner actor of the last run, while {@link #owner} is a provisional one. */
+    private volatile @Nullable Counter suspended;
+
     private volatile boolean isClosed;
 
     private static final class Counter {
@@ -107,9 +112,38 @@ final class ActorCounters implements DotSource {
         return new Dot(counter.actor, next);
     }
 
+    /**
+     * Sets the last run's actors aside, because the disk may be an image on which their counters have gone back. The
+     * provisional actor comes from the hint actor's {@link ActorLine}, which stays in order when the owner's resumes.
+     */
+    synchronized void suspend() {
+        Counter provisional = renewed(hint);
+        hint = renewed(provisional);
+        suspended = owner;
+        owner = provisional;
+    }
+
+    synchronized void resume() {
+        owner = lastingOwner();
+        suspended = null;
+    }
+
+    /** A provisional actor is never saved, and needs no reservation. */
+    private Counter lastingOwner() {
+        Counter waiting = suspended;
+        return waiting == null ? owner : waiting;
+    }
+
+    @Override
+    public CausalContext suspendedDots() {
+        Counter waiting = suspended;
+        return waiting == null ? CausalContext.EMPTY : CausalContext.of(mint(waiting));
+    }
+
     @Override
     public synchronized void renewActor() {
-        owner = renewed(owner);
+        owner = renewed(lastingOwner());
+        suspended = null;
     }
 
     /**
@@ -153,7 +187,7 @@ final class ActorCounters implements DotSource {
      * Saves the new limits before it raises them in memory, so that no counter is used before it is durably reserved.
      */
     private synchronized void reserve() throws IOException {
-        Counter o = owner;
+        Counter o = lastingOwner();
         Counter h = hint;
         long ownerReserved = o.runsLow() ? o.last.get() + BLOCK : o.reserved;
         long hintReserved = h.runsLow() ? h.last.get() + BLOCK : h.reserved;
@@ -165,6 +199,7 @@ final class ActorCounters implements DotSource {
     /** Saves the last counters for the next start. No dot may be minted after that. */
     synchronized void close() throws IOException {
         isClosed = true;
+        resume();
         renewHintIfNeeded();
         directory.saveActors(new Actors(owner.actor, owner.last.get(), hint.actor, hint.last.get()));
     }

@@ -145,6 +145,18 @@ public final class NodeStorage implements AutoCloseable {
         return engine.actorCounters;
     }
 
+    /** After a clean shutdown, writes as a provisional actor until {@link #resumeActor}. Call it before any write. */
+    public void suspendActor() {
+        if (status().keepsActors()) {
+            engine.actorCounters.suspend();
+        }
+    }
+
+    /** Does nothing if the actor has been renewed meanwhile. May wait for the disk. */
+    public void resumeActor() {
+        engine.actorCounters.resume();
+    }
+
     public IncompletePartitionsFile incompletePartitions() {
         return engine.stores.incomplete();
     }
@@ -156,6 +168,11 @@ public final class NodeStorage implements AutoCloseable {
 
     public FileStatus fileStatus() {
         return engine.merger.status();
+    }
+
+    /** How often the commit log has been fsynced since the start. Never blocks. */
+    public long logFsyncs() {
+        return engine.logFsyncs();
     }
 
     public FsyncTimes fsyncTimes() {
@@ -215,6 +232,16 @@ public final class NodeStorage implements AutoCloseable {
     /** Returns what {@link #saveBucketChanges} saved last, as {@link #loadBuckets} does. */
     public byte @Nullable [] loadBucketChanges(int number) {
         return engine.metadataFiles.load("buckets-" + number, () -> {});
+    }
+
+    /** Saves the marks by which rollbacks are detected, as {@link #saveBuckets} saves the buckets' properties. */
+    public void saveMarks(byte[] blob) {
+        engine.metadataFiles.save("marks", blob);
+    }
+
+    /** Returns what {@link #saveMarks} saved last, as {@link #loadBuckets} does. */
+    public byte @Nullable [] loadMarks() {
+        return engine.metadataFiles.load("marks", () -> {});
     }
 
     /** Saves the access keys, as {@link #saveBuckets} saves the buckets' properties. */

@@ -184,6 +184,10 @@ final class StorageEngine {
         return !writer.broken().isEmpty() || closed.get();
     }
 
+    long logFsyncs() {
+        return writer.forces();
+    }
+
     FsyncTimes fsyncTimes() {
         return writer.fsyncTimes();
     }

@@ -80,11 +80,25 @@ final class EffectRunner {
                                 keep.topology(),
                                 error -> process.post(new Event.TopologyPersisted(keep.sequence(), error)));
             }
+            case Effect.SaveMarks write -> saveMarks(write);
+            case Effect.ResumeActor ignored -> node.dots().resume();
             case Effect.Administered done -> requests.answer(done);
             case Effect.Followed followed ->
                 cluster.statefulSet().orElseThrow().decided(node, process, followed.decision());
             case Effect.Stop stop -> stop(stop);
         }
+    }
+
+    private void saveMarks(Effect.SaveMarks write) {
+        boolean isRolledBack = write.witness() != null;
+        if (isRolledBack) {
+            process.note(write);
+            cluster.rollbacks().noticed(node.id());
+            node.dots().renewActor();
+            node.dots().renewHintActor();
+            incompletePartitions.markAllIncomplete(0);
+        }
+        node.disk().saveMarks(write.marks(), isSaved -> process.post(new Event.MarksSaved(isRolledBack, isSaved)));
     }
 
     private void runData(int loop, Effect.OfData effect) {
@@ -190,6 +204,7 @@ final class EffectRunner {
             requests.recordForwarded(put);
         }
         cluster.votes().sent(node.id(), to, message);
+        cluster.rollbacks().sent(node.id(), to, message);
         cluster.ringChangeRules().sent(node.id(), to, message);
     }
 

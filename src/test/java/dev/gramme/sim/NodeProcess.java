@@ -105,6 +105,7 @@ public final class NodeProcess {
     private final Map<Long, Consumer<Effect.BucketSet>> bucketRequests = new HashMap<>();
 
     private long lastBucketRequest = 1;
+    private long reportedForces;
     private boolean ended;
 
     /** @param hasSeeds whether the configuration names addresses at which the node can find the cluster */
@@ -432,6 +433,10 @@ public final class NodeProcess {
             tickAfter(loop, DataPlane.TICK_MILLIS * Timeline.MILLI);
         } else {
             handle(loop, new Event.Tick());
+            if (loop == CONTROL && reportedForces != node.disk().forces()) {
+                reportedForces = node.disk().forces();
+                post(new Event.LogAdvanced());
+            }
         }
     }
 

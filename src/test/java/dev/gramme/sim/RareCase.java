@@ -12,6 +12,8 @@ public enum RareCase {
     DISK_WIPED,
     /** A disk returned to an earlier state that differed. */
     DISK_ROLLED_BACK,
+    /** A node learned from another member that its disk was rolled back. */
+    ROLLBACK_NOTICED,
     /** A copied data directory replaced the original. */
     DISK_IMAGE_RESTORED,
     /** A restored backup had a value that was replaced after the backup. */

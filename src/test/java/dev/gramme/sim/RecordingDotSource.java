@@ -1,6 +1,7 @@
 package dev.gramme.sim;
 
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
 import dev.gramme.protocol.replica.DotSource;
 
@@ -20,6 +21,11 @@ record RecordingDotSource(SimCluster cluster, NodeId node, DotSource source) imp
         cluster.ringChangeRules().minted(node, dot);
         cluster.history().ledger().recordMinted(node, dot, cluster.timeline().nowNanos());
         return dot;
+    }
+
+    @Override
+    public CausalContext suspendedDots() {
+        return source.suspendedDots();
     }
 
     @Override

@@ -42,7 +42,7 @@ final class RecordingIncompletePartitions implements IncompletePartitions {
 
     @Override
     public void markAllIncomplete(long epoch) {
-        rebuildableEpoch = epoch;
+        rebuildableEpoch = Math.max(rebuildableEpoch, epoch);
         awaited.set(0, node.cluster().partitions());
         onDisk().markAllIncomplete(epoch);
     }

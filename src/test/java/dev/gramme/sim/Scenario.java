@@ -62,6 +62,13 @@ public record Scenario(
                     .withFaultSeconds(25),
             of("lost hints", Fault.LOSE_HINTS, Fault.FLAPPING).with(Workload.WEAK_QUORUMS),
             of("a rolled-back disk", Fault.ROLL_BACK_DISK, Fault.CRASH),
+            of("a snapshot restored twice", Fault.RESTORE_SNAPSHOT)
+                    .withNodes(3, 5)
+                    .withFaultSeconds(20),
+            of("a snapshot with a late witness", Fault.LATE_WITNESS).withNodes(3, 4),
+            of("all disks restored from snapshots", Fault.RESTORE_ALL_SNAPSHOTS)
+                    .withNodes(3, 5)
+                    .withFaultSeconds(16),
             of("bits flip in files", Fault.FLIP_STORED_BITS, Fault.CRASH).with(Workload.WEAK_QUORUMS),
             of("bits flip in memory", Fault.FLIP_MEMORY_BITS, Fault.ISOLATE_ONE, Fault.ROLL_BACK_DISK),
             of("a restored backup", Fault.RESTORE_BACKUP, Fault.CRASH).with(Workload.WEAK_QUORUMS),
@@ -394,6 +401,9 @@ public record Scenario(
                 Fault.LONG_PAUSE,
                 Fault.LOSE_STREAM_HEAD,
                 Fault.END_STREAM,
+                Fault.RESTORE_SNAPSHOT,
+                Fault.LATE_WITNESS,
+                Fault.RESTORE_ALL_SNAPSHOTS,
                 Fault.PAUSES_IN_TURN,
                 Fault.FAR_ZONES,
                 Fault.CUT_SITE,

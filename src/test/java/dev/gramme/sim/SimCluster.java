@@ -30,6 +30,7 @@ import dev.gramme.sim.checks.LiveChecker;
 import dev.gramme.sim.checks.LocalWritesStayReadable;
 import dev.gramme.sim.checks.MajoritiesAreServed;
 import dev.gramme.sim.checks.RingChangesFollowRules;
+import dev.gramme.sim.checks.RollbacksAreNoticed;
 import dev.gramme.sim.checks.SettledRings;
 import dev.gramme.sim.checks.SitesWaitForNoOther;
 import dev.gramme.sim.checks.VotesAreDurable;
@@ -95,6 +96,7 @@ public final class SimCluster {
     private final IdempotencyKeysNameOneWrite idempotencyKeys = new IdempotencyKeysNameOneWrite(timeline);
     private final CachedStatesAreCurrent cachedStates = new CachedStatesAreCurrent(timeline);
     private final VotesAreDurable votes = new VotesAreDurable(this);
+    private final RollbacksAreNoticed rollbacks = new RollbacksAreNoticed(this);
     private final MajoritiesAreServed strongMajorities = new MajoritiesAreServed(this);
     private final ItemUpdatesCountOnce itemUpdates = new ItemUpdatesCountOnce();
     private final @Nullable BulkDeleter bulkDeleter;
@@ -379,6 +381,7 @@ public final class SimCluster {
                         pool.configuredPeers(node.id())),
                 node.buckets(),
                 StoredAccessKeys.NONE,
+                tampering.marks(node.disk().marks()),
                 node.topologyFile().content());
     }
 
@@ -424,6 +427,10 @@ public final class SimCluster {
         return cachedStates;
     }
 
+    public RollbacksAreNoticed rollbacks() {
+        return rollbacks;
+    }
+
     VotesAreDurable votes() {
         return votes;
     }
@@ -454,6 +461,7 @@ public final class SimCluster {
                 rings,
                 idempotencyKeys,
                 votes,
+                rollbacks,
                 strongMajorities,
                 localWrites,
                 siteLatency);

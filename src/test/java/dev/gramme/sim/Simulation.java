@@ -210,6 +210,7 @@ public final class Simulation {
         catalogueClients.forEach(client -> report(CatalogueKeepsChanges.class, client.settleAndCheck()));
         tables.forEach(each -> report(OnlyDueItemsVanish.class, each.lostItems()));
         cluster.ringChangeRules().ringSettled();
+        cluster.rollbacks().converged();
         cluster.readability().hintsDelivered();
         report(RepeatsChangeNothing.class, new RepeatsChangeNothing(cluster).check(restClients));
         String unlisted = lister.listsBuckets() ? lister.listAll() : null;

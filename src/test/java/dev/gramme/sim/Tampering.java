@@ -8,6 +8,7 @@ import dev.gramme.protocol.hints.Hints;
 import dev.gramme.protocol.node.Effect;
 import dev.gramme.protocol.node.Event;
 import dev.gramme.protocol.node.background.BackgroundAdmission;
+import dev.gramme.protocol.node.rollback.SavedMarks;
 import dev.gramme.protocol.outbox.OutboxStore;
 import dev.gramme.protocol.replica.DotSource;
 import dev.gramme.protocol.replica.ReplicaStore;
@@ -98,6 +99,11 @@ public interface Tampering {
     /** Changes the effects of an event before they are carried out. */
     default List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
         return effects;
+    }
+
+    /** Changes the marks that a starting node finds on its disk. */
+    default SavedMarks marks(SavedMarks saved) {
+        return saved;
     }
 
     default ActorsAfterCrash actorsAfterCrash() {

@@ -1,15 +1,20 @@
 package dev.gramme.storage;
 
 import static dev.gramme.storage.Fixture.settings;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import dev.gramme.model.version.ActorLine;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Dot;
 import dev.gramme.storage.directory.DataDirectory;
 import dev.gramme.storage.directory.Disk;
 import dev.gramme.storage.record.UnavailableFiles;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,6 +34,41 @@ class ActorCountersTest {
             assertEquals(next, counters.mintForHint().actor());
             counters.renewHintActor();
             assertNotEquals(next, counters.mintForHint().actor());
+        }
+    }
+
+    @Test
+    void a_suspended_actor_mints_no_version_until_it_is_resumed() throws IOException {
+        try (DataDirectory opened = DataDirectory.open(settings(directory), Disk.REAL)) {
+            ActorCounters counters = new ActorCounters(opened, Runnable::run, new UnavailableFiles());
+            Dot before = counters.mint();
+            long hintActor = counters.hintActor();
+
+            counters.suspend();
+            long provisional = counters.mint().actor();
+            CausalContext suspended = counters.suspendedDots();
+            counters.resume();
+            Dot after = counters.mint();
+
+            assertThat(List.of(before.actor(), hintActor, provisional, counters.hintActor()))
+                    .doesNotHaveDuplicates();
+            assertThat(ActorLine.isLater(counters.hintActor(), provisional)).isTrue();
+            assertEquals(before.actor(), after.actor());
+            assertThat(List.of(before, after)).filteredOn(suspended::covers).containsExactly(before);
+        }
+    }
+
+    @Test
+    void a_suspended_actor_is_not_resumed_after_a_loss() throws IOException {
+        try (DataDirectory opened = DataDirectory.open(settings(directory), Disk.REAL)) {
+            ActorCounters counters = new ActorCounters(opened, Runnable::run, new UnavailableFiles());
+            long before = counters.actor();
+
+            counters.suspend();
+            counters.renewActor();
+            counters.resume();
+
+            assertThat(ActorLine.isLater(counters.actor(), before)).isTrue();
         }
     }
 

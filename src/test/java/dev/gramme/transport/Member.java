@@ -16,6 +16,7 @@ import dev.gramme.protocol.node.Effect;
 import dev.gramme.protocol.node.Event;
 import dev.gramme.protocol.node.admin.ClusterCommandOutcome;
 import dev.gramme.protocol.node.admin.ClusterSnapshot;
+import dev.gramme.protocol.node.rollback.SavedMarks;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import java.util.List;
@@ -80,6 +81,7 @@ final class Member implements AutoCloseable {
                         new TreeMap<>()),
                 new TreeMap<>(),
                 StoredAccessKeys.NONE,
+                SavedMarks.NONE,
                 null);
         loop.scheduleWithFixedDelay(() -> handle(new Event.Tick()), 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
@@ -157,6 +159,8 @@ final class Member implements AutoCloseable {
             case Effect.PersistTopology keep -> happens(new Event.TopologyPersisted(keep.sequence(), ""));
             case Effect.PublishView published ->
                 happens(new Event.LoopCaughtUp(0, published.view().topology().epoch()));
+            case Effect.SaveMarks ignored -> {}
+            case Effect.ResumeActor ignored -> {}
             case Effect.Followed ignored -> {}
             case Effect.Stop stop -> stopped = stop.reason();
             case Effect.Administered done -> answers.add(done.answer());

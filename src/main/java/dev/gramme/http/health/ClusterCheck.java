@@ -63,6 +63,7 @@ public final class ClusterCheck implements HealthCheck {
                 .withData("down", QuorumAvailability.names(quorums.down()))
                 .withData("restarting", restarting(quorums, state.draining()))
                 .withData("readOnly", QuorumAvailability.names(quorums.readOnly()))
+                .withData("rolledBack", node.rollback().orElse(""))
                 .withData("partitions", quorums.partitions())
                 .withData("n", view.ring().replicas())
                 .withData("ownersPerPartition", view.ring().ownersPerPartition())

@@ -43,6 +43,7 @@ public final class ClusterView {
     private final SortedMap<NodeId, Integer> olderFormats;
     private final SortedMap<NodeId, Long> runIds;
     private final boolean current;
+    private final boolean isDiskChecked;
     private final Sites sites;
     /** See {@link #newestFormatOfAll}, which each request asks. */
     private final int newestFormatOfAll;
@@ -65,6 +66,19 @@ public final class ClusterView {
             SortedMap<NodeId, Long> runIds,
             boolean current,
             Sites sites) {
+        this(topology, liveness, nonMembers, olderFormats, runIds, current, sites, /* isDiskChecked= */ true);
+    }
+
+    public ClusterView(
+            Topology topology,
+            SortedMap<NodeId, Liveness> liveness,
+            SortedSet<NodeId> nonMembers,
+            SortedMap<NodeId, Integer> olderFormats,
+            SortedMap<NodeId, Long> runIds,
+            boolean current,
+            Sites sites,
+            boolean isDiskChecked) {
+        this.isDiskChecked = isDiskChecked;
         this.current = current;
         this.sites = sites;
         this.olderFormats = Collections.unmodifiableSortedMap(new TreeMap<>(olderFormats));
@@ -165,7 +179,8 @@ public final class ClusterView {
      * Whether the ring that reads use may be the cluster's current one: a majority of its members, this node included,
      * has used it since this node started, and no member has reported a later one. A node that was away may have been
      * removed, alone or with others, and other nodes may own its partitions. Until it knows better, it coordinates no
-     * request with a strict quorum, in which only owners count.
+     * request with a strict quorum, in which only owners count. The same holds until its
+     * {@linkplain #isDiskChecked disk is checked}.
      */
     public boolean isCurrent() {
         return current;
@@ -177,6 +192,14 @@ public final class ClusterView {
      */
     public boolean isCurrentInSite() {
         return current || sites.isConfirmed();
+    }
+
+    /**
+     * Whether this node has asked the other members if its disk was rolled back, and has acted on their answers. Until
+     * then, a partition that it takes for complete may lack acknowledged writes.
+     */
+    public boolean isDiskChecked() {
+        return isDiskChecked;
     }
 
     public Sites sites() {
@@ -318,6 +341,7 @@ public final class ClusterView {
                 && olderFormats.equals(view.olderFormats)
                 && runIds.equals(view.runIds)
                 && current == view.current
+                && isDiskChecked == view.isDiskChecked
                 && sites.equals(view.sites);
     }
 

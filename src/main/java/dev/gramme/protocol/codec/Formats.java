@@ -136,6 +136,8 @@ public final class Formats {
     public static final int BULK_COPIES = 15;
     /** Indexes whose fields are made of several attributes. */
     static final int COMPOSITE_INDEXES = 15;
+    /** The messages by which a node learns that its disk was rolled back. */
+    public static final int DISK_MARKS = 16;
 
     /** The question whether an owner's copy of a partition is complete and readable. */
     public static final int WITNESSES = 16;

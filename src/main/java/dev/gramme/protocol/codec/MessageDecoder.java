@@ -118,6 +118,7 @@ final class MessageDecoder {
             case MessageType.EXCHANGE -> GossipCodec.readExchange(in, format);
             case MessageType.BUCKET_TABLE -> BucketTableCodec.readBuckets(in, format);
             case MessageType.POD_POLL -> PodCodec.read(in);
+            case MessageType.DISK_MARKS -> DiskMarkCodec.read(in);
             case MessageType.REFUSAL -> GossipCodec.readRefusal(in);
             case MessageType.FRAGMENT ->
                 new Message.Fragment(

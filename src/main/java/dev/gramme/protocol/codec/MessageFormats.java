@@ -80,6 +80,7 @@ final class MessageFormats {
             case Message.Exchange m -> ofExchange(m);
             case Message.BucketTable m -> ofBuckets(m);
             case Message.PodPoll m -> Formats.FOLLOWING;
+            case Message.DiskMarks m -> Formats.DISK_MARKS;
             case Message.Control m -> FIRST;
             case Message.Fragment m -> Formats.FRAGMENTS;
             case Message.Progress m -> Formats.FRAGMENTS;

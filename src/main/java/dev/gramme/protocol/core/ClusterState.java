@@ -10,6 +10,7 @@ import dev.gramme.model.ring.PreferenceList;
 import dev.gramme.model.ring.Sites;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.protocol.codec.Formats;
+import dev.gramme.protocol.message.ReplicaStatus;
 import java.util.SortedMap;
 
 /**
@@ -47,6 +48,17 @@ public record ClusterState(ClusterView view, Catalogue buckets, PurgeFences purg
      */
     public long strictRing(long ring, NodeId node) {
         return view.understands(node, Formats.STRICT_RINGS) ? ring : 0;
+    }
+
+    /**
+     * Returns the status with which this node answers a read. A strict one must not count an unchecked disk.
+     *
+     * @param strictRing see {@link #strictRing}; 0 for a sloppy read
+     */
+    public ReplicaStatus statusFor(long strictRing, ReplicaStatus ofPartition) {
+        return ofPartition == ReplicaStatus.OK && strictRing != 0 && !view.isDiskChecked()
+                ? ReplicaStatus.LACKING
+                : ofPartition;
     }
 
     public BucketProperties bucket(String bucket) {

@@ -366,6 +366,7 @@ public final class Swim {
             case Message.Rumours ignored -> {}
             case Message.Exchange ignored -> {}
             case Message.BucketTable ignored -> {}
+            case Message.DiskMarks ignored -> {}
             case Message.Refusal ignored -> {}
             case Message.PodPoll ignored -> {}
         }
@@ -384,6 +385,7 @@ public final class Swim {
             case Message.Rumours ignored -> handleSendFailure(to);
             case Message.BucketTable ignored -> handleSendFailure(to);
             case Message.Exchange ignored -> {}
+            case Message.DiskMarks ignored -> {}
             case Message.Refusal ignored -> {}
             case Message.PodPoll ignored -> {}
         }

@@ -106,6 +106,19 @@ public sealed interface Message
      */
     record PodPoll(long round, boolean isAnswer, PodStatus sender) implements Control {}
 
+    /**
+     * Two members tell each other how far their disks have come.
+     *
+     * @param runId the sender's
+     * @param receiverRunId shows the receiver that the message was sent after its start
+     * @param own the sender's latest mark; none until it has checked the one that the receiver remembers
+     * @param remembered the latest mark that the sender knows of the receiver's disk
+     * @param isSaved whether a mark of the same run as {@code remembered} is on the sender's disk
+     */
+    record DiskMarks(
+            long runId, long receiverRunId, DiskMark own, DiskMark remembered, boolean isSaved, boolean isAnswer)
+            implements Control {}
+
     /** A message between members that carries news about them. */
     sealed interface WithGossip extends Control {
         Gossip gossip();

@@ -19,6 +19,8 @@ import dev.gramme.protocol.node.admin.ClusterJoin;
 import dev.gramme.protocol.node.admin.ClusterSnapshot;
 import dev.gramme.protocol.node.admin.KeyAgreement;
 import dev.gramme.protocol.node.follow.FollowTimings;
+import dev.gramme.protocol.node.rollback.RollbackCheck;
+import dev.gramme.protocol.node.rollback.SavedMarks;
 import dev.gramme.protocol.node.transition.PersistedTopology;
 import dev.gramme.protocol.node.transition.RingStatus;
 import java.util.ArrayList;
@@ -62,6 +64,7 @@ public final class ControlPlane {
 
     private final RingAgreement ring;
     private final RingConfirmation ringConfirmation;
+    private final RollbackCheck rollbackCheck;
     private final LocalMemberRecord self;
     private final ClusterJoin clusterJoin;
     private final SizeFollowing sizeFollowing;
@@ -84,6 +87,7 @@ public final class ControlPlane {
             ControlSettings settings,
             SortedMap<String, BucketProperties> buckets,
             StoredAccessKeys accessKeys,
+            SavedMarks marks,
             @Nullable PersistedTopology persisted) {
         this.settings = settings;
         this.accessKeys = new AccessKeyRegistry(settings.runId(), accessKeys);
@@ -95,7 +99,8 @@ public final class ControlPlane {
         this.clusterJoin = new ClusterJoin(settings.self(), ring);
         this.sizeFollowing = new SizeFollowing(settings, ring);
         this.persistedBridges = persisted == null ? new TreeMap<>() : new TreeMap<>(persisted.bridges());
-        this.publisher = new ViewPublisher(settings, ring.topology(), ringConfirmation);
+        this.rollbackCheck = new RollbackCheck(settings, marks, persisted == null, ring.topology());
+        this.publisher = new ViewPublisher(settings, ring.topology(), ringConfirmation, rollbackCheck);
     }
 
     /**
@@ -126,6 +131,13 @@ public final class ControlPlane {
             case Event.Tick ignored -> {
                 buckets.tick(now, effects);
                 messages.tick();
+            }
+            case Event.LogAdvanced ignored -> rollbackCheck.logAdvanced();
+            case Event.MarksSaved saved -> rollbackCheck.writeEnded(saved, effects);
+            case Event.Received(NodeId from, Message.DiskMarks marks) -> {
+                if (rollbackCheck.received(from, marks, messages.swim(), effects)) {
+                    messages.keyAgreement().forget();
+                }
             }
             case Event.PodObserved pod -> effects.addAll(sizeFollowing.observed(pod.observation(), messages, now));
             case Event.Received(NodeId from, Message.PodPoll poll) ->
@@ -294,6 +306,7 @@ public final class ControlPlane {
         effects.addAll(messages.effects());
         publishOpenAccess(messages, now, effects);
         effects.addAll(clusterJoin.effects());
+        rollbackCheck.advance(ring.topology(), messages.swim(), now.nanos(), effects);
         publisher.publishView(ring.topology(), messages, effects);
         stopIfRefused(messages, effects);
     }
@@ -328,7 +341,7 @@ public final class ControlPlane {
                                 topology,
                                 records,
                                 messages.swim()::isAlive,
-                                ringConfirmation.isCurrent(topology, records.values()),
+                                ringConfirmation.isCurrent(topology, records.values()) && rollbackCheck.isPassed(),
                                 areKeysSaved),
                         now);
     }

@@ -23,11 +23,13 @@ import dev.gramme.protocol.node.admin.KeyComparison;
 import dev.gramme.protocol.node.admin.RestoreOutcome;
 import dev.gramme.protocol.node.follow.FollowDecision;
 import dev.gramme.protocol.node.reads.DiskRead;
+import dev.gramme.protocol.node.rollback.SavedMarks;
 import dev.gramme.protocol.node.transition.PersistedTopology;
 import dev.gramme.protocol.snapshot.SnapshotReply;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An action that a {@link DataPlane} or the {@link ControlPlane} returns instead of performing it, such as sending a
@@ -132,6 +134,17 @@ public sealed interface Effect {
      *     writes, the old ring is still stored, so the node discovers the loss again
      */
     record PersistTopology(long sequence, PersistedTopology topology, long incompleteBefore) implements OfControl {}
+
+    /**
+     * Store the marks for the next start. {@link Event.MarksSaved} answers.
+     *
+     * @param witness if not null, this member has shown that the disk was rolled back. First take new actors and mark
+     *     all partitions incomplete, and store nothing if that fails
+     */
+    record SaveMarks(SavedMarks marks, @Nullable NodeId witness) implements OfControl {}
+
+    /** Continue with the actor of the last run, if it was shut down cleanly and no data has been lost since. */
+    record ResumeActor() implements OfControl {}
 
     /** Answers {@link Event.Administer} and {@link Event.ChangeAccessKeys}. */
     record Administered(long request, ClusterCommandOutcome answer) implements OfControl {}

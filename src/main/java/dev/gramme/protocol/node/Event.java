@@ -180,6 +180,16 @@ public sealed interface Event {
     /** The approximate size of the states that this node holds as an owner, in bytes. Reported periodically. */
     record StoredBytesChanged(long bytes) implements ForControl {}
 
+    /** The commit log has fsynced more records since this was last reported. */
+    record LogAdvanced() implements ForControl {}
+
+    /**
+     * Answers {@link Effect.SaveMarks}.
+     *
+     * @param isRebuilding whether it has marked all partitions incomplete
+     */
+    record MarksSaved(boolean isRebuilding, boolean isSaved) implements ForControl {}
+
     /** A node with {@code --follow} has read again how many pods its Kubernetes StatefulSet asks for. */
     record PodObserved(PodObservation observation) implements ForControl {}
 

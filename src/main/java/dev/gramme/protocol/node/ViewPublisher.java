@@ -9,6 +9,7 @@ import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.message.MemberRecord;
 import dev.gramme.protocol.message.MemberRecord.Standing;
+import dev.gramme.protocol.node.rollback.RollbackCheck;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class ViewPublisher {
     private final ControlSettings settings;
     private final RingConfirmation ringConfirmation;
+    private final RollbackCheck rollbackCheck;
     private Effect.PublishPeers peers = new Effect.PublishPeers(new TreeMap<>());
     private ClusterView view;
     private Sites sites;
@@ -37,7 +39,12 @@ final class ViewPublisher {
 
     private long lastViewChange = -1;
 
-    ViewPublisher(ControlSettings settings, Topology topology, RingConfirmation ringConfirmation) {
+    ViewPublisher(
+            ControlSettings settings,
+            Topology topology,
+            RingConfirmation ringConfirmation,
+            RollbackCheck rollbackCheck) {
+        this.rollbackCheck = rollbackCheck;
         this.settings = settings;
         this.ringConfirmation = ringConfirmation;
         SortedMap<NodeId, Liveness> alone = new TreeMap<>();
@@ -45,9 +52,10 @@ final class ViewPublisher {
         alone.put(settings.self(), Liveness.UP);
         SortedMap<NodeId, Long> ownRunId = new TreeMap<>();
         ownRunId.put(settings.self(), settings.runId());
-        boolean current = ringConfirmation.isCurrent(topology, List.of());
+        boolean current = ringConfirmation.isCurrent(topology, List.of()) && rollbackCheck.isPassed();
         this.sites = sitesOf(topology);
-        this.view = new ClusterView(topology, alone, new TreeSet<>(), new TreeMap<>(), ownRunId, current, sites);
+        this.view = new ClusterView(
+                topology, alone, new TreeSet<>(), new TreeMap<>(), ownRunId, current, sites, rollbackCheck.isPassed());
     }
 
     private Sites sitesOf(Topology topology) {
@@ -79,13 +87,15 @@ final class ViewPublisher {
         SortedMap<NodeId, MemberRecord> records = messages.swim().records();
         MemberStatusEvaluator members = messages.members(topology);
         SortedMap<NodeId, Liveness> liveness = members.livenessForRouting();
-        boolean current = ringConfirmation.isCurrent(topology, records.values());
+        boolean current = ringConfirmation.isCurrent(topology, records.values()) && rollbackCheck.isPassed();
         boolean isSameTopology = topology.equals(view.topology());
         sites = isSameTopology ? sites : sitesOf(topology);
-        sites = sites.confirmed(ringConfirmation.isCurrentInSite(topology, records.values(), sites));
+        sites = sites.confirmed(ringConfirmation.isCurrentInSite(topology, records.values(), sites)
+                && rollbackCheck.isPassedInSite(sites));
         boolean seemsSame = liveness.equals(view.liveness())
                 && isSameTopology
                 && current == view.isCurrent()
+                && rollbackCheck.isPassed() == view.isDiskChecked()
                 && sites.isConfirmed() == view.sites().isConfirmed();
         // The rest of the view follows from the topology and the members' records.
         if (seemsSame && messages.swim().changes() == lastViewChange) {
@@ -102,7 +112,8 @@ final class ViewPublisher {
             return;
         }
         liveness.forEach((id, verdict) -> countLivenessChange(id, verdict, records.get(id), effects));
-        view = new ClusterView(topology, liveness, outsiders, olderFormats, runIds, current, sites);
+        view = new ClusterView(
+                topology, liveness, outsiders, olderFormats, runIds, current, sites, rollbackCheck.isPassed());
         effects.add(new Effect.PublishView(view));
     }
 

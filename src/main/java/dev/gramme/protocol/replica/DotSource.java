@@ -1,5 +1,6 @@
 package dev.gramme.protocol.replica;
 
+import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
 
 /**
@@ -18,6 +19,14 @@ public interface DotSource {
 
     /** Returns a new dot for a key that this node coordinates as a fallback. */
     Dot mintForHint();
+
+    /**
+     * Covers all dots so far of the last run's actor, while this node writes as a provisional one and may yet resume
+     * it. Empty otherwise.
+     */
+    default CausalContext suspendedDots() {
+        return CausalContext.EMPTY;
+    }
 
     /** Whether the next call may wait for the disk, because few of the reserved dots are left. */
     default boolean mayWait() {

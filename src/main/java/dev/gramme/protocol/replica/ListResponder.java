@@ -61,7 +61,11 @@ final class ListResponder {
                 read(
                         request,
                         () -> store.list(partition, keys.range(), keys.maxKeys(), keys.withStates(), wallMillis),
-                        page -> new ListReply.Keys(keys.id(), incompletePartitions.statusOf(partition), page, fence),
+                        page -> new ListReply.Keys(
+                                keys.id(),
+                                event.cluster().statusFor(request.ring(), incompletePartitions.statusOf(partition)),
+                                page,
+                                fence),
                         event,
                         then);
             }
@@ -69,7 +73,10 @@ final class ListResponder {
                 read(
                         request,
                         () -> store.buckets(partition, buckets.after()),
-                        page -> new ListReply.Buckets(buckets.id(), statusOfSizes(partition), page),
+                        page -> new ListReply.Buckets(
+                                buckets.id(),
+                                event.cluster().statusFor(request.ring(), statusOfSizes(partition)),
+                                page),
                         event,
                         then);
             case ListRequest.Dots last ->
@@ -158,7 +165,7 @@ final class ListResponder {
      * To that end it mints one dot of each actor, which no version gets.
      */
     private CausalContext lastDots() {
-        return CausalContext.of(dots.mint()).withUpTo(dots.mintForHint());
+        return dots.suspendedDots().withUpTo(dots.mint()).withUpTo(dots.mintForHint());
     }
 
     /** Tells all members the last dots of this node, which has left the ring. */

@@ -73,7 +73,7 @@ public final class PeerRequestHandler {
                 from,
                 new Message.ReplicaGetReply(
                         message.id(),
-                        readResult.status(),
+                        clusterState.statusFor(message.ring(), readResult.status()),
                         same,
                         readResult.hinted(),
                         same ? VersionSet.EMPTY : readResult.state(),

@@ -138,6 +138,9 @@ public final class Acceptor {
         if (!mayVote(from, request, partition, cluster)) {
             return abstain(request, ReplicaStatus.NOT_OWNER);
         }
+        if (!cluster.view().isDiskChecked()) {
+            return abstain(request, ReplicaStatus.LACKING);
+        }
         VersionSet held;
         try {
             held = stateView.owned(partition, request.key());

@@ -112,7 +112,9 @@ public final class TransferSource {
     }
 
     private boolean mayRead(EventContext event) {
-        return readsInFlight < DiskReads.MAX_PAGES_OF_TASK && backgroundBudget.isOpen(event.nanos());
+        return event.cluster().view().isDiskChecked()
+                && readsInFlight < DiskReads.MAX_PAGES_OF_TASK
+                && backgroundBudget.isOpen(event.nanos());
     }
 
     private void answer(NodeId from, Message.TransferRequest request, EventContext event) {

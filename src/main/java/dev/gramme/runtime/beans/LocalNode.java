@@ -2,6 +2,7 @@ package dev.gramme.runtime.beans;
 
 import dev.gramme.model.ring.NodeId;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 
 /** Describes the node of this process, for health checks and status pages. */
@@ -18,6 +19,11 @@ public interface LocalNode {
 
     /** Whether the node has started without a saved ring, because it is new or has lost its disk. */
     boolean isFirstRun();
+
+    /** Describes a recent rollback of this node's disk, and what to do about it. */
+    default Optional<String> rollback() {
+        return Optional.empty();
+    }
 
     /** Problems of the cluster or of this node, one line each; empty if all is well. */
     List<String> problems();

@@ -22,6 +22,7 @@ public enum Rule {
     MEMBER_DOWN(Level.CRITICAL, MemberRules::down),
     DISK_FULL(Level.CRITICAL, DiskRules::full),
     DISK_DAMAGE(Level.WARNING, new ReportedProblems("Files are damaged or unreadable on %s")),
+    DISK_ROLLED_BACK(Level.WARNING, new ReportedProblems("The disk was rolled back on %s")),
     DISK_FILLING(Level.WARNING, DiskRules::filling),
     SLOW_DISK(Level.WARNING, DiskRules::slow),
     MERGES_BEHIND(Level.WARNING, DiskRules::mergesBehind),

@@ -67,6 +67,7 @@ public final class ControlLoop implements RingAdmin, AutoCloseable {
     private volatile ClusterSnapshot snapshot;
     private volatile Consumer<FollowDecision> onFollowed = decision -> {};
     private long nextRequest = 1;
+    private long reportedFsyncs;
     private long snapshotNanos = System.nanoTime();
     /** The value of {@code plane.changes()} when the snapshot was made; -1 to make the next one soon. */
     private long snapshotChanges = -1;
@@ -234,6 +235,7 @@ public final class ControlLoop implements RingAdmin, AutoCloseable {
         @Override
         public void tick() {
             handle(new Event.Tick());
+            reportFsyncs();
             long nowNanos = System.nanoTime();
             if (nowNanos - storedBytesNanos >= STORED_BYTES_INTERVAL_NANOS) {
                 storedBytesNanos = nowNanos;
@@ -253,6 +255,14 @@ public final class ControlLoop implements RingAdmin, AutoCloseable {
             return SNAPSHOT_NANOS;
         }
         return snapshot.members().size() > 1 ? IDLE_SNAPSHOT_NANOS : LONE_SNAPSHOT_NANOS;
+    }
+
+    private void reportFsyncs() {
+        long fsyncs = environment.logFsyncs();
+        if (fsyncs != reportedFsyncs) {
+            reportedFsyncs = fsyncs;
+            handle(new Event.LogAdvanced());
+        }
     }
 
     private void reportStoredBytes() {
@@ -289,6 +299,8 @@ public final class ControlLoop implements RingAdmin, AutoCloseable {
             case Effect.PublishBuckets buckets -> environment.publishBuckets(buckets.buckets(), buckets.changed());
             case Effect.PublishAccessKeys keys -> environment.publishAccessKeys(keys.accessKeys());
             case Effect.PersistTopology keep -> environment.persistTopology(keep);
+            case Effect.SaveMarks write -> environment.saveMarks(write);
+            case Effect.ResumeActor ignored -> environment.resumeActor();
             case Effect.BucketSet set -> answer(set.request(), set);
             case Effect.Administered administered -> {
                 // An operator who now asks for the status must see the result of the command.

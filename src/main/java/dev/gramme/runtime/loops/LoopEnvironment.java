@@ -67,6 +67,15 @@ public interface LoopEnvironment {
     /** The approximate size of all keys and values that this node stores. */
     long storedBytes();
 
+    /** How often the commit log has been fsynced. */
+    long logFsyncs();
+
+    /** Writes on another thread. {@link Event.MarksSaved} follows. */
+    void saveMarks(Effect.SaveMarks write);
+
+    /** See {@link Effect.ResumeActor}. */
+    void resumeActor();
+
     /** Brings {@link #sites} up to date. Call this on the control loop. */
     void updateSites(ClusterSnapshot cluster, long nowNanos);
 

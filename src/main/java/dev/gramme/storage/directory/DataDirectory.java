@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  *     The node gets new actors, and all its partitions are incomplete.
  * </ul>
  *
- * <p>A restored image of the whole disk does match. In that case the replica renews its actor when a peer shows it
- * later dots of that actor.
+ * <p>A restored image of the whole disk does match. Only the other members can reveal that: see
+ * {@link dev.gramme.protocol.node.rollback}.
  *
  * <p>An <em>actor</em> is the name under which this node numbers its writes in version vectors; a node that may have
  * forgotten some of them needs a new one. An <em>incomplete</em> partition may lack acknowledged writes, and is rebuilt

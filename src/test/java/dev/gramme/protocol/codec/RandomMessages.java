@@ -45,6 +45,7 @@ import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.message.BulkPiece;
 import dev.gramme.protocol.message.BulkRequest;
+import dev.gramme.protocol.message.DiskMark;
 import dev.gramme.protocol.message.Gossip;
 import dev.gramme.protocol.message.IndexReply;
 import dev.gramme.protocol.message.IndexRequest;
@@ -83,7 +84,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Creates random messages of every type, with small and extreme values, from a seed. */
 final class RandomMessages {
-    static final int TYPES = 54;
+    static final int TYPES = 55;
 
     private final RandomGenerator random;
 
@@ -250,6 +251,14 @@ final class RandomMessages {
             case 52 -> new IntactRequest(number(), count() % 64);
             case 53 -> new IntactReply(number(), status());
             case 44 -> new Message.Progress(number());
+            case 54 ->
+                new Message.DiskMarks(
+                        random.nextLong(),
+                        random.nextLong(),
+                        new DiskMark(number(), random.nextLong(), number()),
+                        new DiskMark(number(), random.nextLong(), number()),
+                        random.nextBoolean(),
+                        random.nextBoolean());
             case 51 ->
                 new Message.PodPoll(
                         random.nextLong(),

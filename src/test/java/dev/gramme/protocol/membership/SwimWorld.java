@@ -118,6 +118,7 @@ final class SwimWorld {
                 case Message.Rumours m -> m.gossip();
                 case Message.Exchange m -> m.gossip();
                 case Message.BucketTable m -> throw new AssertionError(m);
+                case Message.DiskMarks m -> throw new AssertionError(m);
                 case Message.PodPoll m -> throw new AssertionError(m);
                 case Message.Refusal m -> throw new AssertionError(m);
             };

@@ -13,6 +13,7 @@ import dev.gramme.protocol.membership.Timings;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.node.admin.ClusterCommandOutcome;
 import dev.gramme.protocol.node.admin.ClusterSnapshot;
+import dev.gramme.protocol.node.rollback.SavedMarks;
 import dev.gramme.protocol.node.transition.PersistedTopology;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -92,7 +93,8 @@ public final class ControlCluster {
             this.accessKeys = stored.table();
             this.savedKeys = stored.table();
             this.savedTopology = kept;
-            plane = new ControlPlane(settings(id, address, runId, setup), new TreeMap<>(), stored, kept);
+            plane = new ControlPlane(
+                    settings(id, address, runId, setup), new TreeMap<>(), stored, SavedMarks.NONE, kept);
         }
 
         public Liveness.State sees(String other) {
@@ -312,6 +314,8 @@ public final class ControlCluster {
         switch (effect) {
             case Effect.Send send -> send(process, send.to(), send.message());
             case Effect.Contact contact -> contact(process, contact);
+            case Effect.SaveMarks ignored -> {}
+            case Effect.ResumeActor ignored -> {}
             case Effect.Followed followed -> throw new AssertionError("these nodes follow no size");
             case Effect.Stop stop -> {
                 process.stops.add(stop.reason());

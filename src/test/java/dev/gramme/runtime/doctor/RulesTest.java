@@ -95,7 +95,13 @@ class RulesTest {
                 cluster.liveness = "down";
                 yield "can't finish without n2";
             }
-            case DISK_DAMAGE, MIXED_SETTINGS, CERTIFICATE_EXPIRING, SCALING_BLOCKED, UNSECURED, NODE_PROBLEM -> {
+            case DISK_DAMAGE,
+                    DISK_ROLLED_BACK,
+                    MIXED_SETTINGS,
+                    CERTIFICATE_EXPIRING,
+                    SCALING_BLOCKED,
+                    UNSECURED,
+                    NODE_PROBLEM -> {
                 cluster.problems.add(rule.problem("its own words"));
                 yield "Its own words.";
             }

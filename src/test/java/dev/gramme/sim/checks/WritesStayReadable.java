@@ -150,6 +150,7 @@ public final class WritesStayReadable extends LiveChecker {
                 .filter(owner -> !holders.contains(owner))
                 .filter(owner -> owner.equals(without)
                         || !(cluster.hasFoundedAgain(owner)
+                                || cluster.rollbacks().awaitsVerdict(owner)
                                 || cluster.node(owner)
                                         .disk()
                                         .incompletePartitions()

@@ -3,6 +3,7 @@ package dev.gramme.sim.disk;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.node.rollback.SavedMarks;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.storage.log.MutationCodec;
@@ -39,6 +40,9 @@ public final class SimDisk {
     private DiskContents durable = new DiskContents();
     private DiskContents visible = new DiskContents();
     private DiskContents snapshot = new DiskContents();
+    private SavedMarks marks = SavedMarks.NONE;
+    private SavedMarks snapshotMarks = SavedMarks.NONE;
+    private long forces;
     private final QuickEvents quickEvents = new QuickEvents();
     private final CorruptRecords corruptRecords = new CorruptRecords();
     private SimIncompletePartitions incompletePartitions = new SimIncompletePartitions();
@@ -326,6 +330,7 @@ public final class SimDisk {
                 return;
             }
             batch.forEach(a -> a.mutations().forEach(durable::apply));
+            forces++;
             batch.forEach(a -> a.durable().run());
             if (forcing) {
                 inThisRun(intervalNanos, this::force);
@@ -361,6 +366,7 @@ public final class SimDisk {
 
     /** Replaces the disk by an empty one. */
     public void wipe() {
+        marks = SavedMarks.NONE;
         durable = new DiskContents();
         corruptRecords.clear();
         incompletePartitions = new SimIncompletePartitions();
@@ -369,6 +375,7 @@ public final class SimDisk {
 
     /** Copies the durable data for {@link #rollBack}. */
     public void takeSnapshot() {
+        snapshotMarks = marks;
         snapshot = durable.copy();
         snapshotIncompletePartitions = incompletePartitions.copy();
     }
@@ -380,10 +387,31 @@ public final class SimDisk {
 
     /** Replaces the data by the last snapshot. */
     public void rollBack() {
+        marks = snapshotMarks;
         durable = snapshot.copy();
         corruptRecords.clear();
         incompletePartitions = snapshotIncompletePartitions.copy();
         reopen();
+    }
+
+    public long forces() {
+        return forces;
+    }
+
+    public SavedMarks marksOfSnapshot() {
+        return snapshotMarks;
+    }
+
+    public SavedMarks marks() {
+        return marks;
+    }
+
+    /** @param done receives whether the marks are durable; never runs if the process ends first */
+    public void saveMarks(SavedMarks next, Consumer<Boolean> done) {
+        inThisRun(forceNanos(random), () -> {
+            marks = full ? marks : next;
+            done.accept(!full);
+        });
     }
 
     public void dropAllHints() {

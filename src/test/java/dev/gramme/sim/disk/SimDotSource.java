@@ -1,9 +1,11 @@
 package dev.gramme.sim.disk;
 
 import dev.gramme.model.version.ActorLine;
+import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
 import dev.gramme.protocol.replica.DotSource;
 import dev.gramme.sim.engine.Randomness;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Mints the dots of one node. It has an actor for the versions that the node keeps as an owner, and one for those that
@@ -24,6 +26,13 @@ public final class SimDotSource implements DotSource {
             this.id = id;
         }
 
+        Actor copy() {
+            Actor copy = new Actor(id);
+            copy.counter = counter;
+            copy.reserved = reserved;
+            return copy;
+        }
+
         Dot mint() {
             counter++;
             if (counter > reserved) {
@@ -36,6 +45,7 @@ public final class SimDotSource implements DotSource {
     private final Randomness random;
     private Actor actor;
     private Actor hintActor;
+    private @Nullable Actor suspended;
     private boolean hintActorIsOutdated;
 
     public SimDotSource(Randomness random) {
@@ -49,6 +59,7 @@ public final class SimDotSource implements DotSource {
      * why.
      */
     public void startAsNewActors() {
+        suspended = null;
         actor = new Actor(random.next());
         hintActor = new Actor(random.next());
         hintActorIsOutdated = false;
@@ -64,6 +75,32 @@ public final class SimDotSource implements DotSource {
     public void startWithReusedDots() {
         actor.counter = Math.max(0, actor.reserved - BLOCK);
         hintActor.counter = Math.max(0, hintActor.reserved - BLOCK);
+    }
+
+    /** Starts with a provisional actor, as a node does after a clean stop. */
+    public void suspend() {
+        resume();
+        suspended = actor;
+        actor = new Actor(ActorLine.next(hintActor.id, random.next()));
+        hintActor = new Actor(ActorLine.next(actor.id, random.next()));
+    }
+
+    /** Returns the actors and counters as an image of a cleanly stopped node has them. */
+    public SimDotSource copy() {
+        SimDotSource copy = new SimDotSource(random);
+        copy.actor = (suspended == null ? actor : suspended).copy();
+        copy.hintActor = hintActor.copy();
+        return copy;
+    }
+
+    public void resume() {
+        actor = suspended == null ? actor : suspended;
+        suspended = null;
+    }
+
+    @Override
+    public CausalContext suspendedDots() {
+        return suspended == null ? CausalContext.EMPTY : CausalContext.of(suspended.mint());
     }
 
     @Override
@@ -82,6 +119,7 @@ public final class SimDotSource implements DotSource {
 
     @Override
     public void renewActor() {
+        resume();
         actor = new Actor(ActorLine.next(actor.id, random.next()));
     }
 

@@ -59,6 +59,15 @@ public enum Fault {
     /** A process crashes, and its disk returns to an earlier state. First loss only. */
     ROLL_BACK_DISK,
     /**
+     * A disk is restored from a snapshot while one member has missed the latest writes and another is paused. The node
+     * crashes before its verdict. After the rebuild, the snapshot is restored again. Named scenarios only.
+     */
+    RESTORE_SNAPSHOT,
+    /** A disk is restored from a snapshot, and the only member that can tell returns later. Named scenarios only. */
+    LATE_WITNESS,
+    /** All disks are restored at once, from snapshots of different moments. Named scenarios only. */
+    RESTORE_ALL_SNAPSHOTS,
+    /**
      * A data directory is copied after a clean stop. Later the copy replaces the directory, and the node can see that
      * it is a copy. First loss only; named scenarios only.
      */

@@ -82,6 +82,12 @@ public final class FaultInjector {
                 sites.lag();
             } else if (fault == Fault.LOSE_VERSIONS) {
                 cluster.network().loseVersions((from, to) -> !healed && dice.below(3) == 0);
+            } else if (fault == Fault.RESTORE_SNAPSHOT) {
+                new Snapshots(cluster, () -> healed, dice).restoreTwice();
+            } else if (fault == Fault.LATE_WITNESS) {
+                new Snapshots(cluster, () -> healed, dice).restoreWithLateWitness();
+            } else if (fault == Fault.RESTORE_ALL_SNAPSHOTS) {
+                new Snapshots(cluster, () -> healed, dice).restoreAll();
             } else if (fault == Fault.LOSE_SITE) {
                 new LostSite(cluster).begin(dice);
             } else if (fault == Fault.DRAIN_IN_TURN) {
@@ -194,6 +200,9 @@ public final class FaultInjector {
                     LONG_PAUSE,
                     LOSE_STREAM_HEAD,
                     END_STREAM,
+                    RESTORE_SNAPSHOT,
+                    LATE_WITNESS,
+                    RESTORE_ALL_SNAPSHOTS,
                     FAR_ZONES,
                     CUT_SITE,
                     LAGGING_SITES,
@@ -295,7 +304,7 @@ public final class FaultInjector {
 
     private void rollBack(SimNode node, long downNanos) {
         if (!healed && !cluster.pool().isDestroyed(node.id())) {
-            ifFirstLoss(() -> applyFor(downNanos, node::rollBackDisk, node::start));
+            ifFirstLoss(() -> applyFor(downNanos, () -> node.rollBackDisk(Snapshots.witnessesOf(node)), node::start));
         }
     }
 

@@ -6,6 +6,7 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.protocol.codec.FormatDowngrade;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.codec.MessageCodec;
+import dev.gramme.protocol.message.DiskMark;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.sim.engine.Randomness;
 import java.util.ArrayList;
@@ -70,7 +71,8 @@ public final class OlderPrograms {
                 older,
                 view.runIds(),
                 view.isCurrent(),
-                view.sites());
+                view.sites(),
+                view.isDiskChecked());
     }
 
     /** Returns the message as the receiver understands it; null if it can't be sent, as in production. */
@@ -79,6 +81,11 @@ public final class OlderPrograms {
             return message;
         }
         int newest = Math.min(formatOf(from), formatOf(to));
+        if (message instanceof Message.DiskMarks m && newest < Formats.DISK_MARKS) {
+            // In production, the member's record tells that it remembers no marks.
+            return new Message.DiskMarks(
+                    m.runId(), m.receiverRunId(), DiskMark.NONE, DiskMark.NONE, false, m.isAnswer());
+        }
         Message understood =
                 FormatDowngrade.of(newest < Formats.CATALOGUES ? withOlderBuckets(message) : message, newest);
         return MessageCodec.formatOf(understood) > newest ? null : understood;

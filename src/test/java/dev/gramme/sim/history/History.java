@@ -26,8 +26,8 @@ public final class History {
         /** The disk lost some or all of its data, and the node does not know it. */
         SILENT,
         /**
-         * The disk was replaced by an empty one, and the node knows it. This happens only when no earlier loss is left
-         * to repair.
+         * The disk was replaced by an empty one or a snapshot, and the node knows it before it relies on the disk. This
+         * happens only when no earlier loss is left to repair.
          */
         WIPED_DISK,
         /** An operator removed the node by force. Nobody reads what it has before it returns. */

@@ -1,5 +1,6 @@
 package dev.gramme.sim.mutants;
 
+import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
 import dev.gramme.protocol.replica.DotSource;
 
@@ -19,6 +20,11 @@ class DelegatingDotSource implements DotSource {
     @Override
     public Dot mintForHint() {
         return dots.mintForHint();
+    }
+
+    @Override
+    public CausalContext suspendedDots() {
+        return dots.suspendedDots();
     }
 
     @Override

@@ -18,6 +18,7 @@ import dev.gramme.sim.checks.LocalWritesStayReadable;
 import dev.gramme.sim.checks.NoLockIsLeft;
 import dev.gramme.sim.checks.RepeatsChangeNothing;
 import dev.gramme.sim.checks.RingChangesFollowRules;
+import dev.gramme.sim.checks.RollbacksAreNoticed;
 import dev.gramme.sim.checks.SitesWaitForNoOther;
 import dev.gramme.sim.checks.TransactionsAreSerializable;
 import dev.gramme.sim.checks.VotesAreDurable;
@@ -351,6 +352,20 @@ enum Mutant {
             () -> new PlacementMutants.UsesOneW(Topology::latest)),
     COPIES_NO_PROMISES(
             "N changes under strong keys", RingChangesFollowRules.class, PlacementMutants.CopiesNoPromises::new),
+    COUNTS_BEFORE_ROLLBACK_CHECK(
+            "a snapshot restored twice, with background deletes, documents and strong keys",
+            RollbacksAreNoticed.class,
+            RollbackMutants.CountsBeforeCheck::new),
+    SKIPS_REBUILD_AFTER_ROLLBACK(
+            "a snapshot restored twice", RollbacksAreNoticed.class, RollbackMutants.SkipsRebuild::new),
+    FORGETS_MARKS_OF_OTHERS(
+            "a snapshot with a late witness", RollbacksAreNoticed.class, RollbackMutants.ForgetsMarksOfOthers::new),
+    FORGETS_OWN_MARKS(
+            "a snapshot with a late witness", RollbacksAreNoticed.class, RollbackMutants.ForgetsOwnMarks::new),
+    MARKS_ONLY_STARTS("a snapshot restored twice", RollbacksAreNoticed.class, RollbackMutants.MarksOnlyStarts::new),
+    IGNORES_LATE_WITNESSES(
+            "a snapshot with a late witness", RollbacksAreNoticed.class, RollbackMutants.IgnoresLateWitnesses::new),
+    RESUMES_ACTOR_AT_ONCE("a snapshot restored twice", DotsAreUnique.class, RollbackMutants.ResumesActorAtOnce::new),
     KEEPS_NO_SECOND_COPY("one owner in each site", LocalWritesStayReadable.class, SiteMutants.KeepsNoSecondCopy::new),
     READY_WITHOUT_DATA(
             "three nodes are drained in turn", AcknowledgedWritesSurvive.class, MemberMutants.ReadyWithoutData::new),

@@ -32,6 +32,7 @@ import dev.gramme.protocol.transaction.TransactionRecord;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
 import dev.gramme.sim.Tampering;
+import dev.gramme.sim.checks.RollbacksAreNoticed.Witnesses;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.history.Bucket;
@@ -175,7 +176,7 @@ final class BankRestoreSimulation {
         source.transact(last);
 
         if (loss == Loss.OLDER_DISKS) {
-            source.cluster.nodes().forEach(SimNode::rollBackDisk);
+            source.cluster.nodes().forEach(node -> node.rollBackDisk(Witnesses.UNCERTAIN));
             // Otherwise messages in flight would bring back a part of what was lost.
             pass(1_000);
             source.cluster.nodes().forEach(SimNode::start);

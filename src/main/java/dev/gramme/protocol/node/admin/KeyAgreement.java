@@ -113,7 +113,7 @@ public final class KeyAgreement {
         waiting.add(new Question(request, toAll, wave + 1, now.nanos() + patienceNanos));
     }
 
-    /** This node has taken the ring of a cluster that it did not remember, or has just joined. */
+    /** This node has taken the ring of a cluster that it did not remember, has just joined, or was rolled back. */
     public void forget() {
         mayLack = true;
         compared.clear();

@@ -1,0 +1,24 @@
+package dev.gramme.protocol.message;
+
+/**
+ * A point in the history of a node's disk. The node makes a new mark at each start and after writes, fsyncs it, and
+ * then tells the other members. A disk that lacks a mark which a member remembers has gone back in time.
+ *
+ * @param generation rises each time the node finds that its disk lacks a mark, and rebuilds its data
+ * @param runId of the process that made the mark
+ * @param count rises within that process
+ */
+public record DiskMark(long generation, long runId, long count) {
+    /** Stands for no mark. It precedes the history of every disk. */
+    public static final DiskMark NONE = new DiskMark(0, 0, 0);
+
+    public boolean isOfSameRun(DiskMark other) {
+        return generation == other.generation && runId == other.runId;
+    }
+
+    /** Whether one process made both marks, and {@code other} was not the later one. */
+    public boolean covers(DiskMark other) {
+        return runId == other.runId
+                && (generation == other.generation ? count >= other.count : generation > other.generation);
+    }
+}

@@ -1,0 +1,90 @@
+package dev.gramme.runtime;
+
+import dev.gramme.model.encoding.MalformedException;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.node.Effect;
+import dev.gramme.protocol.node.Event;
+import dev.gramme.protocol.node.rollback.SavedMarks;
+import dev.gramme.runtime.metrics.NodeMetrics;
+import dev.gramme.runtime.settings.StartRefusedException;
+import dev.gramme.storage.NodeStorage;
+import java.time.Duration;
+import java.util.Optional;
+import org.jboss.logging.Logger;
+
+/** Stores the marks by which a node detects that its disk was rolled back, and reports a rollback to the operator. */
+final class PersistedMarks {
+    private static final Logger LOG = Logger.getLogger("gramme");
+
+    /** A rebuild may end within seconds, so the report outlasts it. */
+    private static final Duration REPORTED_FOR = Duration.ofHours(1);
+
+    private final NodeId self;
+    private final NodeStorage storage;
+    private volatile long foundNanos;
+    private volatile String report = "";
+    private boolean isFailing;
+
+    PersistedMarks(NodeId self, NodeStorage storage) {
+        this.self = self;
+        this.storage = storage;
+    }
+
+    static SavedMarks load(NodeStorage storage) {
+        byte[] blob = storage.loadMarks();
+        try {
+            return blob == null ? SavedMarks.NONE : SavedMarks.decode(blob);
+        } catch (MalformedException e) {
+            throw StartRefusedException.unreadable("marks", e);
+        }
+    }
+
+    /** Waits for the disk. Call it from one thread. */
+    Event.MarksSaved save(Effect.SaveMarks write) {
+        boolean isRebuilding = false;
+        try {
+            NodeId witness = write.witness();
+            if (witness != null) {
+                report(witness);
+                storage.dots().renewActor();
+                storage.dots().renewHintActor();
+                storage.incompletePartitions().markAllIncomplete();
+                isRebuilding = true;
+            }
+            storage.saveMarks(write.marks().encode());
+            isFailing = false;
+        } catch (RuntimeException | Error e) {
+            // The control plane must learn of every failure, or it would never try again.
+            if (!isFailing) {
+                LOG.warnf(e, "the marks that reveal rolled-back disks could not be written; the node keeps trying");
+            }
+            isFailing = true;
+        }
+        return new Event.MarksSaved(isRebuilding, !isFailing);
+    }
+
+    private void report(NodeId witness) {
+        boolean isNews = rollback().isEmpty();
+        foundNanos = System.nanoTime();
+        report = "the disk of " + self + " was rolled back, probably to a snapshot: " + witness
+                + " has seen a later state of it. The node rebuilds its partitions from the other owners, so start any"
+                + " that are down. If several disks were rolled back, writes since the snapshots may be lost: restore"
+                + " a newer backup if there is one";
+        if (isNews) {
+            LOG.warn(report);
+        }
+    }
+
+    /** Describes a recent rollback and its remedy. */
+    Optional<String> rollback() {
+        return Optional.of(report)
+                .filter(text -> !text.isEmpty() && System.nanoTime() - foundNanos < REPORTED_FOR.toNanos());
+    }
+
+    void register(NodeMetrics metrics) {
+        metrics.gauge(
+                "gramme.disk.rolled.back",
+                "1 for an hour after this node has learned that its disk was rolled back",
+                () -> rollback().isPresent() ? 1 : 0);
+    }
+}

@@ -1,0 +1,122 @@
+package dev.gramme.sim.faults;
+
+import dev.gramme.model.ring.Ring;
+import dev.gramme.protocol.node.rollback.SavedMarks;
+import dev.gramme.sim.SimCluster;
+import dev.gramme.sim.SimNode;
+import dev.gramme.sim.checks.RollbacksAreNoticed.Witnesses;
+import dev.gramme.sim.engine.Randomness;
+import dev.gramme.sim.engine.Timeline;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+/** Restores disks from snapshots at the worst moments. Half of the snapshots are taken after a clean stop. */
+final class Snapshots {
+    /** Enough for a mark to be made, sent and saved. */
+    private static final int WITNESSED_MILLIS = 3_000;
+
+    private final SimCluster cluster;
+    private final BooleanSupplier isHealed;
+    private final Randomness dice;
+    private final List<SimNode> others;
+    private final SimNode restored;
+
+    Snapshots(SimCluster cluster, BooleanSupplier isHealed, Randomness dice) {
+        this.cluster = cluster;
+        this.isHealed = isHealed;
+        this.dice = dice;
+        this.others = new ArrayList<>(cluster.nodes());
+        dice.shuffle(others);
+        this.restored = others.removeLast();
+    }
+
+    /** Tells from the other disks whether the node's rollback must be noticed in time, whatever faults follow. */
+    static Witnesses witnessesOf(SimNode node) {
+        SimCluster cluster = node.cluster();
+        SavedMarks snapshot = node.disk().marksOfSnapshot();
+        Ring ring = cluster.rings().settled();
+        boolean isKnownToAll = cluster.nodes().stream()
+                .filter(other -> !other.id().equals(node.id()))
+                .noneMatch(other -> snapshot.accountsFor(other.disk().marks().of(node.id())));
+        // The only member of a site serves local requests without a witness.
+        return isKnownToAll && ring.members().size() > 1 && cluster.scenario().sites() == 1
+                ? Witnesses.ALL
+                : Witnesses.UNCERTAIN;
+    }
+
+    /** See {@link Fault#RESTORE_SNAPSHOT}. */
+    void restoreTwice() {
+        after(500, () -> takeSnapshot(restored));
+        after(
+                1_000 + WITNESSED_MILLIS,
+                () -> restoreBesideStaleOwner(() -> whenRebuilt(() -> restoreBesideStaleOwner(() -> {}))));
+    }
+
+    private void restoreBesideStaleOwner(Runnable next) {
+        SimNode stale = others.getFirst();
+        SimNode current = others.getLast();
+        stale.crash();
+        after(1_000, () -> {
+            current.pause();
+            restored.rollBackDisk(Witnesses.ALL);
+            restored.loseMarksFor(2_500 * Timeline.MILLI);
+            restored.start();
+            stale.start();
+        });
+        after(2_000, () -> {
+            restored.crash();
+            restored.start();
+        });
+        after(dice.between(2_500, 5_000), current::resume);
+        after(5_000, next);
+    }
+
+    private void whenRebuilt(Runnable next) {
+        boolean isRebuilt = cluster.isFullyReplicated() && !cluster.rollbacks().awaitsVerdict(restored.id());
+        after(500, isRebuilt ? next : () -> whenRebuilt(next));
+    }
+
+    /** See {@link Fault#LATE_WITNESS}. */
+    void restoreWithLateWitness() {
+        SimNode witness = others.removeLast();
+        after(400, () -> others.forEach(SimNode::crash));
+        after(500, () -> takeSnapshot(restored));
+        after(1_000 + WITNESSED_MILLIS, () -> {
+            witness.crash();
+            restored.rollBackDisk(Witnesses.SOME);
+            restored.start();
+            others.forEach(SimNode::start);
+        });
+        // Meanwhile the restored node makes more marks than it has lost.
+        after(1_000 + 3 * WITNESSED_MILLIS, witness::start);
+    }
+
+    /** See {@link Fault#RESTORE_ALL_SNAPSHOTS}. */
+    void restoreAll() {
+        after(500, () -> takeSnapshot(restored));
+        others.forEach(node -> after(1_000 + WITNESSED_MILLIS + dice.between(0, 2_000), node::snapshotDisk));
+        after(4_000 + WITNESSED_MILLIS, () -> {
+            restored.rollBackDisk(Witnesses.SOME);
+            others.forEach(node -> node.rollBackDisk(Witnesses.UNCERTAIN));
+            cluster.nodes().forEach(node -> after(dice.between(1_000, 1_500), node::start));
+        });
+    }
+
+    private void takeSnapshot(SimNode node) {
+        if (dice.chance(0.5)) {
+            node.stopCleanly();
+        }
+        node.snapshotDisk();
+        node.start();
+    }
+
+    private void after(long millis, Runnable step) {
+        cluster.timeline().after(millis * Timeline.MILLI, () -> {
+            if (!isHealed.getAsBoolean()) {
+                cluster.disturbed();
+                step.run();
+            }
+        });
+    }
+}

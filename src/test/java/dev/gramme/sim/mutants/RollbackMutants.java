@@ -1,0 +1,106 @@
+package dev.gramme.sim.mutants;
+
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.message.DiskMark;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.node.Effect;
+import dev.gramme.protocol.node.Event;
+import dev.gramme.protocol.node.rollback.SavedMarks;
+import dev.gramme.sim.Tampering;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Mutants of the check for rolled-back disks. */
+final class RollbackMutants {
+    private RollbackMutants() {}
+
+    /** A node votes and answers strict reads as soon as it has started. */
+    static final class CountsBeforeCheck implements Tampering {
+        @Override
+        public Event event(NodeId self, Event event) {
+            return event instanceof Event.ViewChanged(ClusterView view)
+                    ? new Event.ViewChanged(new ClusterView(
+                            view.topology(),
+                            view.liveness(),
+                            view.nonMembers(),
+                            view.olderFormats(),
+                            view.runIds(),
+                            view.isCurrent(),
+                            view.sites()))
+                    : event;
+        }
+    }
+
+    /** A node that has noticed a rollback does not rebuild its partitions. */
+    static final class SkipsRebuild implements Tampering {
+        @Override
+        public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
+            return effects.stream()
+                    .map(effect -> effect instanceof Effect.SaveMarks write
+                            ? new Effect.SaveMarks(write.marks(), null)
+                            : effect)
+                    .toList();
+        }
+
+        @Override
+        public Event event(NodeId self, Event event) {
+            return event instanceof Event.MarksSaved saved ? new Event.MarksSaved(true, saved.isSaved()) : event;
+        }
+    }
+
+    /** A witness keeps the marks of the others in memory only. */
+    static final class ForgetsMarksOfOthers implements Tampering {
+        @Override
+        public SavedMarks marks(SavedMarks saved) {
+            return new SavedMarks(saved.own(), new TreeMap<>());
+        }
+    }
+
+    /** A node forgets its own marks, so that a crash looks like a rollback. */
+    static final class ForgetsOwnMarks implements Tampering {
+        @Override
+        public SavedMarks marks(SavedMarks saved) {
+            return new SavedMarks(List.of(), saved.ofMembers());
+        }
+    }
+
+    /** A node makes a mark when it starts, but none after writes. */
+    static final class MarksOnlyStarts implements Tampering {
+        @Override
+        public Event event(NodeId self, Event event) {
+            return event instanceof Event.LogAdvanced ? new Event.Tick() : event;
+        }
+    }
+
+    /** A node stops listening to witnesses once its check has passed. */
+    static final class IgnoresLateWitnesses implements Tampering {
+        private final Map<NodeId, Boolean> isChecked = new HashMap<>();
+
+        @Override
+        public Event event(NodeId self, Event event) {
+            if (event instanceof Event.ViewChanged(ClusterView view)) {
+                isChecked.put(self, view.isDiskChecked());
+            }
+            return event instanceof Event.Received(NodeId from, Message.DiskMarks m)
+                            && isChecked.getOrDefault(self, false)
+                    ? new Event.Received(
+                            from,
+                            new Message.DiskMarks(
+                                    m.runId(), m.receiverRunId(), m.own(), DiskMark.NONE, false, m.isAnswer()))
+                    : event;
+        }
+    }
+
+    /** After a clean stop, a node continues with its actor at once. */
+    static final class ResumesActorAtOnce implements Tampering {
+        @Override
+        public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
+            return Stream.concat(Stream.of(new Effect.ResumeActor()), effects.stream())
+                    .toList();
+        }
+    }
+}
