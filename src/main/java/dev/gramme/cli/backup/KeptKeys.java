@@ -92,14 +92,15 @@ final class KeptKeys implements Closeable {
     }
 
     /** Returns lines for people; none if no key was kept. */
-    static String describe(RestoreResult.Kept kept) {
+    static String describe(RestoreResult.Kept kept, String source) {
         if (kept.keys() == 0) {
             return "";
         }
         String reasons = kept.reasons().entrySet().stream()
                 .map(each -> each.getValue() + " " + each.getKey())
                 .collect(Collectors.joining(", "));
-        return Units.count(kept.keys(), "key") + " kept the cluster's version instead of the backup's (" + reasons
+        return Units.count(kept.keys(), "key") + " kept the cluster's version instead of the " + source + "'s ("
+                + reasons
                 + "):\n"
                 + kept.first().stream().map(KeptKeys::line).collect(Collectors.joining())
                 + "The full list is in " + kept.file() + "\n";

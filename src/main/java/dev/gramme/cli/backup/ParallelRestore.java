@@ -1,8 +1,6 @@
 package dev.gramme.cli.backup;
 
-import dev.gramme.api.Json;
 import dev.gramme.api.backup.BackupManifest;
-import dev.gramme.api.backup.RestoredPage;
 import dev.gramme.cli.RestClient;
 import dev.gramme.cli.Workers;
 import dev.gramme.model.text.Units;
@@ -14,7 +12,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -163,8 +160,7 @@ final class ParallelRestore {
                     file.file() + " can't be " + (ofFile.isCheck() ? "read back: " : "restored: ") + answer.error());
         }
         if (ofFile.isCheck()) {
-            kept.add(Objects.requireNonNullElse(
-                    Json.read(answer.body().array(), RestoredPage.class).kept(), List.of()));
+            kept.add(answer.keptKeys());
         }
     }
 

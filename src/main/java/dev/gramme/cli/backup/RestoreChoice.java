@@ -105,6 +105,11 @@ final class RestoreChoice {
                         contents, target, new Selection(only, table != null, newName, beganMillis), returnsDeleted);
     }
 
+    /** Whether a flag is given that does not apply to quarantined files. */
+    boolean needsBackup() {
+        return name != null || at != null || newName != null;
+    }
+
     /** Null unless a copy is restored. */
     @Nullable
     String newName() {

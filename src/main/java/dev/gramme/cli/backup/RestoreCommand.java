@@ -7,9 +7,12 @@ import dev.gramme.cli.location.Address;
 import dev.gramme.cli.location.ArchiveFlags;
 import dev.gramme.model.text.Units;
 import dev.gramme.protocol.restore.BackupContents;
+import dev.gramme.runtime.QuarantinedFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -17,7 +20,8 @@ import picocli.CommandLine.Option;
 
 /**
  * {@code gramme restore}: opens a backup and verifies all its files. Unless {@code --verify-only} is given,
- * {@link RestoreRun} then restores it into the cluster.
+ * {@link RestoreRun} then restores it into the cluster. With {@code --quarantined}, it runs a
+ * {@link QuarantineMerge} instead.
  */
 @Command(
         name = "restore",
@@ -31,7 +35,7 @@ import picocli.CommandLine.Option;
         },
         exitCodeList = {
             "0:all records have reached their owners and can be read, or with --verify-only: the backup is undamaged",
-            "4:the restore was refused or has stopped"
+            "4:the restore or a quarantined file was refused, or the restore has stopped"
         })
 public final class RestoreCommand extends ClientCommand {
     private static final int MAX_CONCURRENCY = 64;
@@ -39,9 +43,16 @@ public final class RestoreCommand extends ClientCommand {
     @Option(
             names = "--from",
             paramLabel = "DIR",
-            required = true,
             description = "Directory or s3:// URL that was given to 'gramme backup'.")
-    private Address from = new Address("");
+    private @Nullable Address from;
+
+    @Option(
+            names = "--quarantined",
+            paramLabel = "FILE",
+            description =
+                    "Instead of a backup, merge the intact records of this partition file from a node's quarantine"
+                            + " directory, or of all such files in this directory.")
+    private @Nullable Path quarantined;
 
     @Mixin
     private RestoreChoice choice = new RestoreChoice();
@@ -87,7 +98,11 @@ public final class RestoreCommand extends ClientCommand {
                 concurrency >= 1 && concurrency <= MAX_CONCURRENCY && giveUpSeconds >= 0,
                 "--concurrency must be from 1 to " + MAX_CONCURRENCY + ", and --give-up at least 0");
         require(choice.conflict().isEmpty(), choice.conflict());
-        StoredBackup backup = choice.open(archiveFlags.open(from), output.remarks());
+        require((from == null) != (quarantined == null), "give either --from or --quarantined");
+        if (quarantined != null) {
+            return merge(quarantined);
+        }
+        StoredBackup backup = choice.open(archiveFlags.open(Objects.requireNonNull(from)), output.remarks());
         try (ReaderMark mark = backup.markAsRead()) {
             return verifyAndRestore(backup);
         }
@@ -111,9 +126,22 @@ public final class RestoreCommand extends ClientCommand {
             return ExitStatus.OK;
         }
         try (KeptKeys kept = new KeptKeys(backup.workDirectory(), keptFile)) {
-            RestoreRun.Settings settings =
-                    new RestoreRun.Settings(choice, returnDeleted, concurrency, Duration.ofSeconds(giveUpSeconds));
-            return new RestoreRun(restClient, settings, backup, contents, kept, line).run(output);
+            return new RestoreRun(restClient, settings(), backup, contents, kept, line).run(output);
         }
+    }
+
+    private int merge(Path path) throws IOException, InterruptedException {
+        require(!verifyOnly && !choice.needsBackup(), "--verify-only, --backup, --at and --as require --from");
+        List<Path> files = QuarantinedFile.at(path);
+        // In a container, the data directory may be the only writable place.
+        Path directory =
+                Objects.requireNonNull(files.getFirst().toAbsolutePath().getParent());
+        try (KeptKeys kept = new KeptKeys(directory, keptFile)) {
+            return new QuarantineMerge(RestoreTarget.of(restClient), settings(), kept).run(files, output);
+        }
+    }
+
+    private RestoreRun.Settings settings() {
+        return new RestoreRun.Settings(choice, returnDeleted, concurrency, Duration.ofSeconds(giveUpSeconds));
     }
 }

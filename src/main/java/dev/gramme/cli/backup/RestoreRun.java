@@ -211,7 +211,7 @@ final class RestoreRun {
                 result(manifest, contents, target.cluster(), target.receivers().reportKeptKeys() ? keptKeys : null),
                 "restored " + (choice.part().isEmpty() ? Units.count(manifest.records(), "record") : choice.part())
                         + " of backup " + manifest.name() + (choice.newName() == null ? "" : " as " + choice.newName())
-                        + " into cluster " + target.cluster() + "\n" + KeptKeys.describe(keptKeys));
+                        + " into cluster " + target.cluster() + "\n" + KeptKeys.describe(keptKeys, "backup"));
     }
 
     private List<String> warnings() {

@@ -4,6 +4,8 @@ import dev.gramme.api.Bucket;
 import dev.gramme.api.BucketChange;
 import dev.gramme.api.Json;
 import dev.gramme.api.backup.BackupOverview;
+import dev.gramme.api.backup.KeptKey;
+import dev.gramme.api.backup.RestoredPage;
 import dev.gramme.cli.BucketProbe;
 import dev.gramme.cli.KeyArguments;
 import dev.gramme.cli.MemberAddress;
@@ -21,6 +23,7 @@ import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.protocol.core.PurgeFences;
 import dev.gramme.protocol.node.admin.RestoreOptions;
 import dev.gramme.protocol.restore.RestorePlan;
+import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
@@ -52,7 +55,13 @@ final class RestoreTarget implements RestorePlan.Target {
     private static final long UNKNOWN = -1;
 
     /** @param error empty if the request has succeeded */
-    record Answer(Bytes body, String error) {}
+    record Answer(Bytes body, String error) {
+        /** For a page that was read back. */
+        List<KeptKey> keptKeys() throws IOException {
+            return Objects.requireNonNullElse(
+                    Json.read(body.array(), RestoredPage.class).kept(), List.of());
+        }
+    }
 
     /** Sends a request to any of the members. */
     private final RestClient nodes;
@@ -121,6 +130,10 @@ final class RestoreTarget implements RestorePlan.Target {
     /** Whether the backup was made of this cluster, as far as the name and the number of partitions tell. */
     boolean isSourceOf(Manifest manifest) {
         return manifest.cluster().equals(cluster()) && manifest.partitions() == overview.partitions();
+    }
+
+    int partitions() {
+        return overview.partitions();
     }
 
     Receivers receivers() {

@@ -36,7 +36,7 @@
  *
  * <p>Departing owners may answer that read without a write, and then never get it. If they are a majority, no later
  * notice would correct the event. So during such a ring change, the new ring's owners also keep a <em>deferred</em>
- * {@link Notice} of each change, and send it when the ring has settled and all reads ask them. What a transfer brings
+ * {@link Notice} of each change, and send it when the ring has settled and all reads ask them. A state that comes
  * from a second source counts as a change, because the first source has missed it. And a hint that ends because its
  * owner has departed causes a notice, which covers the changes in which a departing owner has no successor.
  *

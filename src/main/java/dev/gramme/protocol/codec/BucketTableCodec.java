@@ -42,7 +42,7 @@ final class BucketTableCodec {
     private static final int ENDED_STREAMS = 128;
 
     /**
-     * How many times follow the flag {@link #TIMES}. Stored catalogues do not record this number, so it can never change.
+     * How many times follow the flag {@link #TIMES}. Stored catalogues do not record this number, so it is frozen.
      * The time of a further property needs a flag of its own, in a new format.
      */
     static final int PROPERTY_TIMES = 8;

@@ -24,6 +24,8 @@ public final class IntactStates {
     private final int partitions;
     private final List<ReadableEntries> sources;
     private final MergingCursor merged;
+    private boolean hasDamagedStates;
+    private boolean hasForeignKeys;
 
     /** @param partitions Q */
     public IntactStates(Snapshot file, int partition, int partitions) {
@@ -43,6 +45,22 @@ public final class IntactStates {
         return entry != null;
     }
 
+    /** Whether keys may have been left out so far because of damage. */
+    public boolean hasMetDamage() {
+        return hasDamagedStates || sources.stream().anyMatch(source -> source.hasSkipped);
+    }
+
+    /** Whether the file has readable keys of another partition, before this one or among those passed so far. */
+    public boolean hasForeignKeys() {
+        try {
+            return hasForeignKeys
+                    || (file.cursor(Section.STATES.start(), false).next() instanceof RunEntry first
+                            && new Token(first.token(), 0).partition(partitions) != partition);
+        } catch (StoreBrokenException unknown) {
+            return false;
+        }
+    }
+
     /** Estimates which share of the keys is still to come. */
     public int percentLeft() {
         int leaf = sources.stream().mapToInt(source -> source.leaf).min().orElse(MerkleTree.LEAVES);
@@ -55,8 +73,12 @@ public final class IntactStates {
             MemtableEntry state = newest.isRemoval() ? null : MemtableEntry.of(file.state(newest));
             boolean belongsHere = RecordKeys.key(newest.name()).token().partition(partitions) == partition;
             // A state that was altered in memory, before it was written, has a valid checksum.
-            return state != null && state.digest() == newest.digest() && belongsHere ? state : null;
+            boolean isAltered = state != null && state.digest() != newest.digest();
+            hasDamagedStates |= isAltered;
+            hasForeignKeys |= !belongsHere;
+            return belongsHere && !isAltered ? state : null;
         } catch (StoreBrokenException unknown) {
+            hasDamagedStates = true;
             return null;
         }
     }
