@@ -141,7 +141,7 @@ public final class Notices implements OutboxConsumer {
                 : List.of();
     }
 
-    /** A former owner never gets the write in its hint, so this node sends the notice that the delivery would have caused. */
+    /** A former owner never gets the write in its hint, so this node sends the notice in its place. */
     @Override
     public List<Mutation> entriesForDropped(Mutation.DropHint hint, long token, EventContext event) {
         return hasStreamOfKeys(hint.key(), event) && !event.cluster().owns(hint.owner(), hint.partition())
@@ -200,8 +200,10 @@ public final class Notices implements OutboxConsumer {
 
     private void deliver(PendingUpdate update, EventContext event) {
         Notice notice = Notice.of(update.id().entry());
-        if (notice.isDeferred()
-                && event.cluster().view().topology().losesMostOwners(update.id().partition())) {
+        boolean awaitsRing = notice.isDeferred()
+                && event.cluster().view().topology().losesMostOwners(update.id().partition());
+        // A bucket that once had a stream is unknown only while this node has lost its catalogue.
+        if (awaitsRing || !event.cluster().buckets().containsKey(notice.key().bucket())) {
             queue.putOff(update, /* isSoon= */ false);
             return;
         }

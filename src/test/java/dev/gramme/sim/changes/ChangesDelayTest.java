@@ -32,8 +32,11 @@ import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.history.Bucket;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -54,6 +57,7 @@ class ChangesDelayTest {
     private final Randomness random = new Randomness(1);
     private final List<Write> writes = new ArrayList<>();
     private final Map<Key, List<Arrival>> arrivals = new HashMap<>();
+    private final Set<NodeId> notifiers = new HashSet<>();
     private SimCluster cluster;
     private Position position;
     private long hopNanos;
@@ -70,6 +74,9 @@ class ChangesDelayTest {
                 gets += cause instanceof Event.Get ? 1 : 0;
                 workForStreams += (int)
                         effects.stream().filter(ChangesDelayTest::isForStream).count();
+                if (effects.stream().anyMatch(ChangesDelayTest::isForStream)) {
+                    notifiers.add(self);
+                }
                 return effects;
             }
         });
@@ -152,6 +159,28 @@ class ChangesDelayTest {
         cluster.nodes().forEach(SimNode::start);
         advance(20_000);
         assertThat(owner.process().changesLagMillis()).isZero();
+    }
+
+    @Test
+    void a_node_that_has_lost_its_catalogue_keeps_its_notices_until_it_knows_their_stream() {
+        Key key = Key.of(BUCKET, "k");
+        SimNode owner = cluster.node(
+                cluster.rings().settled().owners(cluster.partitionOf(key)).getFirst());
+        cluster.nodes().stream().filter(node -> node != owner).forEach(SimNode::crash);
+        Content value = Content.value(Bytes.utf8("v"), "").withIdempotencyKey(Bytes.utf8("write"));
+        owner.process()
+                .put(new PutCommand(key, CausalContext.EMPTY, 0, value, RequestOptions.DEFAULT.withW(1)), any -> {});
+        advance(5_000);
+        owner.crash();
+        owner.saveBuckets(new TreeMap<>());
+        owner.start();
+        advance(10_000);
+        notifiers.clear();
+
+        cluster.nodes().forEach(SimNode::start);
+        advance(20_000);
+
+        assertThat(notifiers).contains(owner.id());
     }
 
     @Test
