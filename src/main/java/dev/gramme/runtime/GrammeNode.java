@@ -1,7 +1,9 @@
 package dev.gramme.runtime;
 
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.node.ProcessStage;
 import dev.gramme.protocol.node.follow.FollowTimings;
+import dev.gramme.protocol.node.follow.StopWait;
 import dev.gramme.runtime.beans.FollowedChange;
 import dev.gramme.runtime.beans.LocalNode;
 import dev.gramme.runtime.beans.NotReadyException;
@@ -43,7 +45,6 @@ import org.jspecify.annotations.Nullable;
 public class GrammeNode implements LocalNode {
     private static final Logger LOG = Logger.getLogger("gramme");
     private static final long READY_POLL_NANOS = 5_000_000;
-    private static final long STOP_POLL_NANOS = 50_000_000;
 
     private final NodeConfig config;
     private final Vertx vertx;
@@ -107,23 +108,17 @@ public class GrammeNode implements LocalNode {
 
     /** Waits until the started node takes requests. Returns false if it stops before that. */
     boolean awaitReady() {
-        while (!draining && stopReason.isEmpty()) {
-            // The ring's version is 0 until the node knows one.
-            boolean hasRing = running()
-                            .parts
-                            .control
-                            .cluster()
-                            .ring()
-                            .topology()
-                            .settled()
-                            .version()
-                    > 0;
-            if (hasRing && state().recovered()) {
-                return true;
-            }
+        while (stage() == ProcessStage.STARTING) {
             LockSupport.parkNanos(READY_POLL_NANOS);
         }
-        return false;
+        return stage() == ProcessStage.READY;
+    }
+
+    private ProcessStage stage() {
+        return ProcessStage.of(
+                draining || !stopReason.isEmpty(),
+                state().recovered(),
+                running().parts.control.cluster().ring().topology());
     }
 
     String url() {
@@ -170,19 +165,14 @@ public class GrammeNode implements LocalNode {
      */
     private void awaitTurnToStop() {
         while (isStarting) {
-            LockSupport.parkNanos(STOP_POLL_NANOS);
+            LockSupport.parkNanos(StopWait.POLL_NANOS);
         }
         RunningNode running = runningNode;
         if (running != null) {
             running.askToStop();
-            // If one of the loops that handle requests and gossip stays stuck, mayStop() may never become true, so the
-            // wait ends. It counts polls instead of time, so that a pause of the whole machine does not end it: a pod
-            // that stops before it has left the ring is never restarted.
-            long maxStuckPolls = FollowTimings.DEFAULT.patience().toNanos() / STOP_POLL_NANOS;
-            long stuckPolls = 0;
-            while (stopReason.isEmpty() && !running.mayStop() && stuckPolls < maxStuckPolls) {
-                stuckPolls = running.hasStuckLoop() ? stuckPolls + 1 : 0;
-                LockSupport.parkNanos(STOP_POLL_NANOS);
+            StopWait wait = new StopWait(FollowTimings.DEFAULT.patience());
+            while (!wait.poll(!stopReason.isEmpty(), running.mayStop(), running.hasStuckLoop())) {
+                LockSupport.parkNanos(StopWait.POLL_NANOS);
             }
         }
     }

@@ -72,6 +72,8 @@ public final class MemberScenarios {
             Scenario.of("pods are scaled by a flaky API", Fault.SCALE_PODS, Fault.FLAKY_API)
                     .withFaultSeconds(25),
             Scenario.of("pods are deleted together", Fault.DELETE_PODS, Fault.DELAY, Fault.REORDER, Fault.DUPLICATE),
+            Scenario.of("pods stall while they stop", Fault.STALL_PODS, Fault.DELETE_PODS, Fault.SCALE_PODS)
+                    .withFaultSeconds(25),
             Scenario.of("three pods are evicted", Fault.EVICT_PODS)
                     .withNodes(3, 3)
                     .withFaultSeconds(20),

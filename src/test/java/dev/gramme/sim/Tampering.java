@@ -12,6 +12,7 @@ import dev.gramme.protocol.node.rollback.SavedMarks;
 import dev.gramme.protocol.outbox.OutboxStore;
 import dev.gramme.protocol.replica.DotSource;
 import dev.gramme.protocol.replica.ReplicaStore;
+import java.time.Duration;
 import java.util.List;
 
 /** The places at which a mutant changes what a node does. By default nothing is changed. */
@@ -122,6 +123,10 @@ public interface Tampering {
     /** Returns the part of a pause that the monotonic clock of the node misses. */
     default long unnoticedNanos(long pauseNanos) {
         return 0;
+    }
+
+    default Duration patienceWithStuckLoops(Duration patience) {
+        return patience;
     }
 
     default boolean isReadyWithoutData() {

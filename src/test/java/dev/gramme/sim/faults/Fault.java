@@ -161,6 +161,8 @@ public enum Fault {
     EVICT_PODS,
     /** A pod crashes, and is restarted only if it is wanted. */
     CRASH_PODS,
+    /** A pod is deleted. After each SIGTERM, the loops are stuck for a while, or the whole machine is paused. */
+    STALL_PODS,
     /** The API server gives stale sizes, or none. */
     FLAKY_API,
     /** An operator who sees only readiness gives each node an empty disk in turn. Named scenarios only. */
@@ -173,7 +175,8 @@ public enum Fault {
     CHANGE_ZONE;
 
     /** With any of these, the cluster follows a StatefulSet. Named scenarios only. */
-    public static final List<Fault> OF_PODS = List.of(SCALE_PODS, DELETE_PODS, EVICT_PODS, CRASH_PODS, FLAKY_API);
+    public static final List<Fault> OF_PODS =
+            List.of(SCALE_PODS, DELETE_PODS, EVICT_PODS, CRASH_PODS, STALL_PODS, FLAKY_API);
 
     private final String stream;
 

@@ -211,7 +211,7 @@ public final class FaultInjector {
                     CHANGE_REPLICAS,
                     LOSE_VERSIONS,
                     RETURN_AFTER_REMOVAL -> {}
-            case SCALE_PODS, DELETE_PODS, EVICT_PODS, CRASH_PODS, FLAKY_API ->
+            case SCALE_PODS, DELETE_PODS, EVICT_PODS, CRASH_PODS, STALL_PODS, FLAKY_API ->
                 cluster.statefulSet().orElseThrow().inject(fault, node, nanos);
             case CRASH_SITE -> sites.mostOfSite(node, dice).forEach(each -> crashFor(each, 2 * nanos));
             case SPLIT -> split(new NetworkSplit(pickNodes(dice, cluster.nodes().size() / 2), false), nanos);

@@ -375,6 +375,12 @@ enum Mutant {
             "pods are scaled by a flaky API", PodsFollowTheirSize.class, PodMutants.StopsBeforeHandoff::new),
     POD_SHRINKS_WITHOUT_SIZE(
             "pods are scaled by a flaky API", PodsFollowTheirSize.class, PodMutants.ShrinksWithoutSize::new),
+    POD_STOPS_WHEN_A_LOOP_STALLS(
+            "pods stall while they stop", PodsFollowTheirSize.class, () -> new PodMutants.WaitsForStuckLoops(0)),
+    POD_WAITS_FOR_STUCK_LOOPS_FOREVER(
+            "pods stall while they stop",
+            PodsFollowTheirSize.class,
+            () -> new PodMutants.WaitsForStuckLoops(Integer.MAX_VALUE)),
     POD_RESTARTS_OUT_OF_TURN("pods are deleted together", PodsFollowTheirSize.class, PodMutants.RestartsOutOfTurn::new),
     TAKES_SITES_FOR_ONE("two sites", SitesWaitForNoOther.class, () -> new SiteMutants.SeesSites(sites -> Sites.ONE)),
     NEEDS_OTHER_SITES_TO_START(

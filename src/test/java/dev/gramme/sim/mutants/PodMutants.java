@@ -11,12 +11,21 @@ import dev.gramme.protocol.node.follow.RingStep;
 import dev.gramme.protocol.node.follow.WantedSize;
 import dev.gramme.sim.Tampering;
 import dev.gramme.sim.faults.pods.SimStatefulSet;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
 /** Mutants of nodes that follow the size of a StatefulSet. */
 final class PodMutants {
     private PodMutants() {}
+
+    /** A node waits too briefly or too long for stuck loops. */
+    record WaitsForStuckLoops(int seconds) implements Tampering {
+        @Override
+        public Duration patienceWithStuckLoops(Duration patience) {
+            return Duration.ofSeconds(seconds);
+        }
+    }
 
     /** A surplus pod stops on SIGTERM, as a node that follows nothing does. */
     static final class StopsBeforeHandoff implements Tampering {

@@ -66,6 +66,18 @@ public final class PodsFollowTheirSize {
         }
     }
 
+    void waits(NodeId node, long stuckNanos) {
+        if (stuckNanos > ShutdownThread.PATIENCE.toNanos() + Timeline.SECOND) {
+            add(node + " still waits for loops that have been stuck for " + History.seconds(stuckNanos));
+        }
+    }
+
+    void givesUp(NodeId node, long stuckNanos) {
+        if (stuckNanos < ShutdownThread.PATIENCE.toNanos()) {
+            add(node + " stopped out of turn, although its loops were stuck for only " + History.seconds(stuckNanos));
+        }
+    }
+
     void add(String finding) {
         findings.add(finding + ", at " + History.seconds(cluster.timeline().nowNanos()));
     }

@@ -4,6 +4,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.protocol.message.PodStatus;
 import dev.gramme.protocol.node.Event;
+import dev.gramme.protocol.node.ProcessStage;
 import dev.gramme.protocol.node.follow.FollowDecision;
 import dev.gramme.protocol.node.follow.FollowTimings;
 import dev.gramme.protocol.node.follow.PodObservation;
@@ -20,6 +21,7 @@ import dev.gramme.sim.faults.Fault;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -43,6 +45,7 @@ public final class SimStatefulSet {
     private final SizeHistory sizes;
     private final PodsFollowTheirSize checker;
     private final Map<NodeId, Long> terminatingSinceNanos = new TreeMap<>();
+    private final Map<NodeId, ShutdownThread> shutdowns = new TreeMap<>();
     private final Set<NodeId> evicted = new TreeSet<>();
     private final Map<NodeId, Integer> toldSizes = new TreeMap<>();
     private final Map<NodeId, String> newZones = new TreeMap<>();
@@ -72,6 +75,7 @@ public final class SimStatefulSet {
                 cluster.disturbed();
                 node.crash();
             }
+            case STALL_PODS -> terminate(node);
             case FLAKY_API -> {
                 maxStalenessNanos = dice.between(0, 3_000) * Timeline.MILLI;
                 outageEndNanos = timeline.nowNanos() + (dice.chance(0.5) ? nanos : 0);
@@ -105,6 +109,13 @@ public final class SimStatefulSet {
     private void terminate(SimNode node) {
         if (node.isUp() && terminatingSinceNanos.putIfAbsent(node.id(), timeline.nowNanos()) == null) {
             node.note("receives SIGTERM");
+            ShutdownThread shutdown = new ShutdownThread(node, checker, () -> stopSoon(node));
+            shutdowns.put(node.id(), shutdown);
+            if (!isHealed && cluster.scenario().faults().contains(Fault.STALL_PODS)) {
+                shutdown.beginStalled(dice.between(1_000, 8_000) * Timeline.MILLI, dice.chance(0.3));
+            } else {
+                shutdown.begin();
+            }
         }
     }
 
@@ -126,7 +137,13 @@ public final class SimStatefulSet {
 
     private boolean isReady(SimNode node) {
         NodeProcess process = node.process();
-        return process != null && process.isReady() && !terminatingSinceNanos.containsKey(node.id());
+        return process != null
+                && process.isReady()
+                && ProcessStage.of(
+                                terminatingSinceNanos.containsKey(node.id()),
+                                /* isRecovered= */ true,
+                                process.topology())
+                        == ProcessStage.READY;
     }
 
     /** The zone of the host on which the pod runs. */
@@ -173,8 +190,13 @@ public final class SimStatefulSet {
         if (decision.mayStop()) {
             long waitedNanos = timeline.nowNanos() - terminatingSinceNanos.get(node.id());
             checker.stops(process, toldSizes.getOrDefault(node.id(), PodStatus.UNKNOWN_SIZE), waitedNanos);
-            timeline.after(dice.between(0, 300) * Timeline.MILLI, () -> node.run(process, () -> stop(node)));
+            shutdowns.get(node.id()).allowStop();
         }
+    }
+
+    private void stopSoon(SimNode node) {
+        NodeProcess process = Objects.requireNonNull(node.process());
+        timeline.after(dice.between(0, 300) * Timeline.MILLI, () -> node.run(process, () -> stop(node)));
     }
 
     private void stop(SimNode node) {
