@@ -65,6 +65,9 @@ public record Scenario(
             of("a snapshot restored twice", Fault.RESTORE_SNAPSHOT)
                     .withNodes(3, 5)
                     .withFaultSeconds(20),
+            of("an image restored twice", Fault.RESTORE_CLEAN_SNAPSHOT)
+                    .withNodes(3, 5)
+                    .withFaultSeconds(20),
             of("a snapshot with a late witness", Fault.LATE_WITNESS).withNodes(3, 4),
             of("all disks restored from snapshots", Fault.RESTORE_ALL_SNAPSHOTS)
                     .withNodes(3, 5)
@@ -402,6 +405,7 @@ public record Scenario(
                 Fault.LOSE_STREAM_HEAD,
                 Fault.END_STREAM,
                 Fault.RESTORE_SNAPSHOT,
+                Fault.RESTORE_CLEAN_SNAPSHOT,
                 Fault.LATE_WITNESS,
                 Fault.RESTORE_ALL_SNAPSHOTS,
                 Fault.PAUSES_IN_TURN,

@@ -94,7 +94,11 @@ public final class ControlCluster {
             this.savedKeys = stored.table();
             this.savedTopology = kept;
             plane = new ControlPlane(
-                    settings(id, address, runId, setup), new TreeMap<>(), stored, SavedMarks.NONE, kept);
+                    settings(id, address, runId, setup),
+                    new TreeMap<>(),
+                    stored,
+                    kept == null ? SavedMarks.NONE : marksOnDisk.getOrDefault(id, SavedMarks.NONE),
+                    kept);
         }
 
         public Liveness.State sees(String other) {
@@ -142,6 +146,7 @@ public final class ControlCluster {
     private final TreeSet<String> cut = new TreeSet<>();
     private final SortedMap<String, Process> byAddress = new TreeMap<>();
     private final List<Process> processes = new ArrayList<>();
+    final SortedMap<NodeId, SavedMarks> marksOnDisk = new TreeMap<>();
     private long millis = 1_000_000;
 
     /** The longest delay of a message. */
@@ -314,7 +319,11 @@ public final class ControlCluster {
         switch (effect) {
             case Effect.Send send -> send(process, send.to(), send.message());
             case Effect.Contact contact -> contact(process, contact);
-            case Effect.SaveMarks ignored -> {}
+            case Effect.SaveMarks write when process.isDiskFull -> deliver(process, new Event.MarksSaved(false, false));
+            case Effect.SaveMarks write -> {
+                marksOnDisk.put(process.id, write.marks());
+                deliver(process, new Event.MarksSaved(write.witness() != null, true));
+            }
             case Effect.ResumeActor ignored -> {}
             case Effect.Followed followed -> throw new AssertionError("these nodes follow no size");
             case Effect.Stop stop -> {

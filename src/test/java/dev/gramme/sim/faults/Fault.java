@@ -63,6 +63,8 @@ public enum Fault {
      * crashes before its verdict. After the rebuild, the snapshot is restored again. Named scenarios only.
      */
     RESTORE_SNAPSHOT,
+    /** The same with a snapshot that was taken after a clean stop. Named scenarios only. */
+    RESTORE_CLEAN_SNAPSHOT,
     /** A disk is restored from a snapshot, and the only member that can tell returns later. Named scenarios only. */
     LATE_WITNESS,
     /** All disks are restored at once, from snapshots of different moments. Named scenarios only. */

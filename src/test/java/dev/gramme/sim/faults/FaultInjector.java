@@ -82,8 +82,8 @@ public final class FaultInjector {
                 sites.lag();
             } else if (fault == Fault.LOSE_VERSIONS) {
                 cluster.network().loseVersions((from, to) -> !healed && dice.below(3) == 0);
-            } else if (fault == Fault.RESTORE_SNAPSHOT) {
-                new Snapshots(cluster, () -> healed, dice).restoreTwice();
+            } else if (fault == Fault.RESTORE_SNAPSHOT || fault == Fault.RESTORE_CLEAN_SNAPSHOT) {
+                new Snapshots(cluster, () -> healed, dice).restoreTwice(fault == Fault.RESTORE_CLEAN_SNAPSHOT);
             } else if (fault == Fault.LATE_WITNESS) {
                 new Snapshots(cluster, () -> healed, dice).restoreWithLateWitness();
             } else if (fault == Fault.RESTORE_ALL_SNAPSHOTS) {
@@ -201,6 +201,7 @@ public final class FaultInjector {
                     LOSE_STREAM_HEAD,
                     END_STREAM,
                     RESTORE_SNAPSHOT,
+                    RESTORE_CLEAN_SNAPSHOT,
                     LATE_WITNESS,
                     RESTORE_ALL_SNAPSHOTS,
                     FAR_ZONES,

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
-/** Restores disks from snapshots at the worst moments. Half of the snapshots are taken after a clean stop. */
+/** Restores disks from snapshots at the worst moments. */
 final class Snapshots {
     /** Enough for a mark to be made, sent and saved. */
     private static final int WITNESSED_MILLIS = 3_000;
@@ -46,8 +46,8 @@ final class Snapshots {
     }
 
     /** See {@link Fault#RESTORE_SNAPSHOT}. */
-    void restoreTwice() {
-        after(500, () -> takeSnapshot(restored));
+    void restoreTwice(boolean isClean) {
+        after(500, () -> takeSnapshot(isClean));
         after(
                 1_000 + WITNESSED_MILLIS,
                 () -> restoreBesideStaleOwner(() -> whenRebuilt(() -> restoreBesideStaleOwner(() -> {}))));
@@ -81,7 +81,7 @@ final class Snapshots {
     void restoreWithLateWitness() {
         SimNode witness = others.removeLast();
         after(400, () -> others.forEach(SimNode::crash));
-        after(500, () -> takeSnapshot(restored));
+        after(500, () -> takeSnapshot(dice.chance(0.5)));
         after(1_000 + WITNESSED_MILLIS, () -> {
             witness.crash();
             restored.rollBackDisk(Witnesses.SOME);
@@ -94,7 +94,7 @@ final class Snapshots {
 
     /** See {@link Fault#RESTORE_ALL_SNAPSHOTS}. */
     void restoreAll() {
-        after(500, () -> takeSnapshot(restored));
+        after(500, () -> takeSnapshot(dice.chance(0.5)));
         others.forEach(node -> after(1_000 + WITNESSED_MILLIS + dice.between(0, 2_000), node::snapshotDisk));
         after(4_000 + WITNESSED_MILLIS, () -> {
             restored.rollBackDisk(Witnesses.SOME);
@@ -103,12 +103,12 @@ final class Snapshots {
         });
     }
 
-    private void takeSnapshot(SimNode node) {
-        if (dice.chance(0.5)) {
-            node.stopCleanly();
+    private void takeSnapshot(boolean isClean) {
+        if (isClean) {
+            restored.stopCleanly();
         }
-        node.snapshotDisk();
-        node.start();
+        restored.snapshotDisk();
+        restored.start();
     }
 
     private void after(long millis, Runnable step) {

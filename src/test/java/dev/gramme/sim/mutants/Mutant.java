@@ -362,10 +362,11 @@ enum Mutant {
             "a snapshot with a late witness", RollbacksAreNoticed.class, RollbackMutants.ForgetsMarksOfOthers::new),
     FORGETS_OWN_MARKS(
             "a snapshot with a late witness", RollbacksAreNoticed.class, RollbackMutants.ForgetsOwnMarks::new),
+    TESTIFIES_ONCE("a snapshot restored twice", RollbacksAreNoticed.class, RollbackMutants.TestifiesOnce::new),
     MARKS_ONLY_STARTS("a snapshot restored twice", RollbacksAreNoticed.class, RollbackMutants.MarksOnlyStarts::new),
     IGNORES_LATE_WITNESSES(
             "a snapshot with a late witness", RollbacksAreNoticed.class, RollbackMutants.IgnoresLateWitnesses::new),
-    RESUMES_ACTOR_AT_ONCE("a snapshot restored twice", DotsAreUnique.class, RollbackMutants.ResumesActorAtOnce::new),
+    RESUMES_ACTOR_AT_ONCE("an image restored twice", DotsAreUnique.class, RollbackMutants.ResumesActorAtOnce::new),
     KEEPS_NO_SECOND_COPY("one owner in each site", LocalWritesStayReadable.class, SiteMutants.KeepsNoSecondCopy::new),
     READY_WITHOUT_DATA(
             "three nodes are drained in turn", AcknowledgedWritesSurvive.class, MemberMutants.ReadyWithoutData::new),

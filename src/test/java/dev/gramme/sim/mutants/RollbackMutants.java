@@ -18,6 +18,10 @@ import java.util.stream.Stream;
 final class RollbackMutants {
     private RollbackMutants() {}
 
+    private static Message withoutEvidence(Message.DiskMarks m) {
+        return new Message.DiskMarks(m.runId(), m.receiverRunId(), m.own(), DiskMark.NONE, false, m.isAnswer());
+    }
+
     /** A node votes and answers strict reads as soon as it has started. */
     static final class CountsBeforeCheck implements Tampering {
         @Override
@@ -87,11 +91,30 @@ final class RollbackMutants {
             }
             return event instanceof Event.Received(NodeId from, Message.DiskMarks m)
                             && isChecked.getOrDefault(self, false)
-                    ? new Event.Received(
-                            from,
-                            new Message.DiskMarks(
-                                    m.runId(), m.receiverRunId(), m.own(), DiskMark.NONE, false, m.isAnswer()))
+                    ? new Event.Received(from, withoutEvidence(m))
                     : event;
+        }
+    }
+
+    /** A witness tells a mark to one later run only, so a crash before the verdict erases the evidence. */
+    static final class TestifiesOnce implements Tampering {
+        private final Map<Long, Long> nextRuns = new HashMap<>();
+
+        @Override
+        public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
+            return effects.stream()
+                    .map(effect -> effect instanceof Effect.Send send
+                                    && send.message() instanceof Message.DiskMarks m
+                                    && wasTold(m)
+                            ? new Effect.Send(send.to(), withoutEvidence(m))
+                            : effect)
+                    .toList();
+        }
+
+        private boolean wasTold(Message.DiskMarks m) {
+            long run = m.remembered().runId();
+            return run != m.receiverRunId()
+                    && nextRuns.computeIfAbsent(run, first -> m.receiverRunId()) != m.receiverRunId();
         }
     }
 
