@@ -55,13 +55,15 @@ public final class LossCheck {
 
     public void answer(NodeId from, IntactRequest request, EventContext event) {
         int partition = request.partition();
-        boolean isOwner = partition < event.cluster().view().ring().partitions()
+        // An unchecked disk vouches for nothing, and the refusal makes the other node ask again.
+        boolean mayVouch = event.cluster().view().isDiskChecked()
+                && partition < event.cluster().view().ring().partitions()
                 && event.cluster().owns(self, partition);
         event.out()
                 .send(
                         from,
                         new IntactReply(
-                                request.id(), isOwner ? partitions.statusOf(partition) : ReplicaStatus.NOT_OWNER));
+                                request.id(), mayVouch ? partitions.statusOf(partition) : ReplicaStatus.NOT_OWNER));
     }
 
     /**

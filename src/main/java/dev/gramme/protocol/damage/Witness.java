@@ -62,8 +62,9 @@ public final class Witness {
     }
 
     public void handle(NodeId from, WitnessRequest request, EventContext event) {
-        ReplicaStatus status =
-                knownStatus(request, event.cluster().view().topology().settled());
+        ReplicaStatus status = event.cluster().view().isDiskChecked()
+                ? knownStatus(request, event.cluster().view().topology().settled())
+                : ReplicaStatus.LACKING;
         if (status == ReplicaStatus.OK) {
             Scan scan = scans.computeIfAbsent(request.partition(), Scan::new);
             scan.expiryNanos = event.nanosIn(KEEP_MILLIS);

@@ -14,9 +14,10 @@ import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.history.Bucket;
 import dev.gramme.sim.history.CausalPast;
 import dev.gramme.sim.history.Write;
+import java.util.Objects;
 
 /**
- * A client that knows only a wiped founder. It writes to that node from its second founding until it hears from the
+ * A client that knows only one node, such as a wiped founder, and writes to it until that node hears from the
  * others. These writes must survive, too.
  */
 public final class SingleNodeWriter {
@@ -41,6 +42,13 @@ public final class SingleNodeWriter {
         if (process != null && cluster.hasFoundedAgain(process)) {
             write(process);
             cluster.timeline().after(THINK_NANOS, this::begin);
+        }
+    }
+
+    /** Sends some writes at once, before the node that has just started can hear from anybody. */
+    public void burst(int count) {
+        for (int i = 0; i < count; i++) {
+            write(Objects.requireNonNull(node.process()));
         }
     }
 

@@ -5,6 +5,7 @@ import dev.gramme.protocol.node.rollback.SavedMarks;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
 import dev.gramme.sim.checks.RollbacksAreNoticed.Witnesses;
+import dev.gramme.sim.clients.SingleNodeWriter;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
 import java.util.ArrayList;
@@ -62,6 +63,7 @@ final class Snapshots {
             restored.rollBackDisk(Witnesses.ALL);
             restored.loseMarksFor(2_500 * Timeline.MILLI);
             restored.start();
+            new SingleNodeWriter(cluster, restored).burst(8);
             stale.start();
         });
         after(2_000, () -> {
