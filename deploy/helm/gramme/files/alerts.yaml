@@ -179,6 +179,14 @@ groups:
           summary: "Site {{ $labels.zone }} is more than a minute behind"
           runbook_url: docs/alerts.md#site-lag
 
+      - alert: GrammeWrongClock
+        expr: gramme_clock_wrong == 1
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} does not trust its clock: synchronise the machines with NTP"
+          runbook_url: docs/alerts.md#wrong-clock
+
       - alert: GrammeClockSkew
         expr: abs(gramme_clock_seconds - timestamp(gramme_clock_seconds)) - scrape_duration_seconds > 2
         for: 10m

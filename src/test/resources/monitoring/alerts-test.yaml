@@ -376,6 +376,20 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'gramme_clock_wrong{job="gramme",instance="a"}', values: 1+0x120}
+      - {series: 'gramme_clock_wrong{job="gramme-healthy",instance="a"}', values: 0+0x120}
+    alert_rule_test:
+      - {alertname: GrammeWrongClock, eval_time: 1m}
+      - alertname: GrammeWrongClock
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: gramme, instance: a}
+            exp_annotations:
+              summary: "a does not trust its clock: synchronise the machines with NTP"
+              runbook_url: docs/alerts.md#wrong-clock
+
+  - interval: 1m
+    input_series:
       - {series: 'gramme_tls_certificate_seconds{job="gramme",instance="a"}', values: 1123200+0x120}
       - {series: 'gramme_tls_certificate_seconds{job="gramme-healthy",instance="a"}', values: 1296000+0x120}
     alert_rule_test:

@@ -256,6 +256,11 @@ public class GrammeNode implements LocalNode {
     }
 
     @Override
+    public Optional<String> clockProblem() {
+        return running().clockProblem();
+    }
+
+    @Override
     public List<String> problems() {
         return running().problems();
     }

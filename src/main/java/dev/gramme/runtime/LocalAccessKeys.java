@@ -2,6 +2,7 @@ package dev.gramme.runtime;
 
 import dev.gramme.model.access.AccessKeyChange;
 import dev.gramme.model.access.AccessKeyTable;
+import dev.gramme.model.version.Now;
 import dev.gramme.protocol.node.admin.ClusterCommandOutcome;
 import dev.gramme.protocol.node.admin.KeyComparison;
 import dev.gramme.runtime.beans.AccessKeys;
@@ -41,5 +42,10 @@ final class LocalAccessKeys implements AccessKeys {
     @Override
     public Uni<KeyComparison> compare(boolean toAll) {
         return LoopRequest.ask(done -> control.compareAccessKeys(toAll, done));
+    }
+
+    @Override
+    public Now now() {
+        return environment.now();
     }
 }

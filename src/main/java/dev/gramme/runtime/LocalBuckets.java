@@ -3,6 +3,7 @@ package dev.gramme.runtime;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Index;
 import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.version.Now;
 import dev.gramme.protocol.catalogue.TableAgreement;
 import dev.gramme.protocol.node.Effect;
 import dev.gramme.protocol.node.Event;
@@ -91,5 +92,10 @@ final class LocalBuckets implements Buckets {
     @Override
     public void built(String bucket, Index index) {
         control.execute(new Event.IndexBuilt(bucket, index));
+    }
+
+    @Override
+    public Now now() {
+        return environment.now();
     }
 }

@@ -7,6 +7,8 @@ import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Topology;
+import dev.gramme.model.version.Now;
+import dev.gramme.protocol.clock.ClusterTime;
 import dev.gramme.protocol.codec.AccessKeyCodec;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.node.Effect;
@@ -61,6 +63,7 @@ final class NodeEnvironment implements LoopEnvironment, AutoCloseable {
     private final SiteMetrics siteMetrics;
     private final MemberMetrics memberMetrics;
     private final ClusterLog clusterLog;
+    private final CorrectedClock clock = new CorrectedClock();
     private volatile Runnable onNewView = () -> {};
     private volatile boolean isClosed;
     private volatile ClusterView view;
@@ -139,6 +142,20 @@ final class NodeEnvironment implements LoopEnvironment, AutoCloseable {
     @Override
     public NodeTraffic traffic() {
         return traffic;
+    }
+
+    CorrectedClock clock() {
+        return clock;
+    }
+
+    @Override
+    public Now now() {
+        return clock.now();
+    }
+
+    @Override
+    public void publishTime(ClusterTime published) {
+        clock.publish(published);
     }
 
     @Override

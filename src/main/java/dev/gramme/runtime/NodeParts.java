@@ -250,6 +250,7 @@ final class NodeParts {
         ProcessMetrics.register(metrics, settings.self(), ServerSettings.version());
         new BridgeMetrics(peerBridge.transport().counts(), metrics).register();
         plainTraffic.register(metrics);
+        environment.clock().register(metrics);
         new RingMetrics(settings.self(), control, loops, metrics).register();
         antiEntropy.repairs().register(metrics);
         new BackgroundMetrics(background, metrics).register();

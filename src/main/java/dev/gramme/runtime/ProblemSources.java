@@ -75,6 +75,7 @@ final class ProblemSources {
         problems.addAll(settingsWatch.problems());
         following.ifPresent(loop -> problems.addAll(loop.problems()));
         problems.addAll(certificates.problems());
+        environment.clock().problem().ifPresent(problems::add);
         if (environment.accessKeys() == null) {
             problems.add(NodeHealth.ASKING_FOR_KEYS);
         }
@@ -113,6 +114,9 @@ final class ProblemSources {
         }
         if (following.map(FollowLoop::problems).orElse(List.of()).contains(problem)) {
             return Rule.SCALING_BLOCKED;
+        }
+        if (environment.clock().problem().equals(Optional.of(problem))) {
+            return Rule.WRONG_CLOCK;
         }
         if (certificates.problems().contains(problem)) {
             return Rule.CERTIFICATE_EXPIRING;

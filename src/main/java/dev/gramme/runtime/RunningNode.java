@@ -195,10 +195,15 @@ final class RunningNode {
         return parts.problemSources.problems();
     }
 
+    Optional<String> clockProblem() {
+        return parts.environment.clock().problem();
+    }
+
     private NodeFacts facts() {
         List<NodeProblem> problems = parts.problemSources.withRules();
         return NodeFacts.read(
                 parts.storage,
+                parts.environment.now().wallMillis(),
                 parts.loops.changesLagMillis(),
                 parts.control.sites(),
                 parts.antiEntropy.purges(),

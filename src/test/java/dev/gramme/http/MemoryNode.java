@@ -655,6 +655,11 @@ public class MemoryNode
     }
 
     @Override
+    public Optional<String> clockProblem() {
+        return Optional.empty();
+    }
+
+    @Override
     public List<String> problems() {
         return List.of();
     }

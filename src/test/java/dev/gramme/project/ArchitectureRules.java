@@ -50,7 +50,16 @@ final class ArchitectureRules {
             List.of(IOException.class, UncheckedIOException.class, OutputStream.class, ByteArrayOutputStream.class);
 
     private static final List<String> STATE_MACHINES = List.of(
-            "coordinator", "replica", "hints", "tombstone", "membership", "link", "deletion", "outbox", "catalogue");
+            "coordinator",
+            "replica",
+            "hints",
+            "tombstone",
+            "membership",
+            "link",
+            "deletion",
+            "outbox",
+            "catalogue",
+            "clock");
 
     private final String root;
 

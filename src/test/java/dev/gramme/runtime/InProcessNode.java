@@ -27,6 +27,7 @@ import io.smallrye.mutiny.Uni;
 import io.vertx.core.Vertx;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -139,6 +140,11 @@ public final class InProcessNode implements LocalNode, AutoCloseable {
     @Override
     public boolean isFirstRun() {
         return node.isFirstRun();
+    }
+
+    @Override
+    public Optional<String> clockProblem() {
+        return node.clockProblem();
     }
 
     @Override

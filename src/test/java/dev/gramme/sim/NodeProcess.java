@@ -121,6 +121,7 @@ public final class NodeProcess {
         Tampering tampering = cluster.tampering();
         tampering.started(node);
         this.control = cluster.controlPlane(node, runId);
+        node.clock().correctBy(machine -> tampering.time(machine, control.time().at(machine)));
         ClusterView view = control.view();
         Arrays.fill(topologies, view.topology());
         BackgroundAdmission controller = new BackgroundController(BackgroundPace.ADAPTIVE);
@@ -453,12 +454,15 @@ public final class NodeProcess {
         Event event = loop == CONTROL ? arrived : planes.get(loop).unwrap(arrived);
         List<Effect> effects;
         if (loop == CONTROL) {
-            effects = control.handle(handled, node.now());
+            effects = control.handle(handled, node.clock().machine());
         } else {
             if (event instanceof Event.ViewChanged changed) {
                 topologies[loop] = changed.view().topology();
             }
 
+            if (event instanceof Event.Put || event instanceof Event.PutTogether) {
+                cluster.history().datings().record(node.id(), cluster.timeline().nowNanos(), node.clock());
+            }
             long actor = node.dots().actor();
             DataPlane plane = planes.get(loop);
             boolean mayWait = cluster.tampering().hidesHints() || plane.mayWaitForDisk(handled);

@@ -83,6 +83,10 @@ public record Scenario(
                     .with(Workload.WEAK_QUORUMS),
             of("failed forces", Fault.FORCE_FAILS, Fault.SLOW_DISK, Fault.CRASH),
             of("skewed clocks", Fault.CLOCK_SKEW, Fault.CLOCK_JUMP, Fault.CRASH, Fault.SPLIT),
+            of("one clock is far off", Fault.WRONG_CLOCK, Fault.ISOLATE_ONE)
+                    .withNodes(3, 5)
+                    .with(Workload.SHORT_LIVED_VALUES),
+            of("all clocks step at once", Fault.CLOCKS_STEP, Fault.ISOLATE_ONE, Fault.CLEAN_RESTART),
             of("paused processes", Fault.PAUSE, Fault.DELAY),
             of("stalled connections", Fault.STALLED_CONNECTIONS).with(Workload.IDLE_KEYS),
             of("pauses and clean restarts", Fault.PAUSE, Fault.CLEAN_RESTART, Fault.CRASH),
@@ -402,6 +406,8 @@ public record Scenario(
                 Fault.RESTORE_DISK_IMAGE,
                 Fault.RETURN_AFTER_REMOVAL,
                 Fault.LONG_PAUSE,
+                Fault.WRONG_CLOCK,
+                Fault.CLOCKS_STEP,
                 Fault.LOSE_STREAM_HEAD,
                 Fault.END_STREAM,
                 Fault.RESTORE_SNAPSHOT,

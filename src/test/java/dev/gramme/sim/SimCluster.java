@@ -33,6 +33,7 @@ import dev.gramme.sim.checks.RingChangesFollowRules;
 import dev.gramme.sim.checks.RollbacksAreNoticed;
 import dev.gramme.sim.checks.SettledRings;
 import dev.gramme.sim.checks.SitesWaitForNoOther;
+import dev.gramme.sim.checks.TimeFollowsMajority;
 import dev.gramme.sim.checks.VotesAreDurable;
 import dev.gramme.sim.checks.WritesStayReadable;
 import dev.gramme.sim.clients.BulkDeleter;
@@ -90,6 +91,7 @@ public final class SimCluster {
     private final Map<RareCase, Long> rareCases = new EnumMap<>(RareCase.class);
     private final SettledRings rings = new SettledRings(this);
     private final AcknowledgementsAreDurable acknowledgements = new AcknowledgementsAreDurable(this);
+    private final TimeFollowsMajority times = new TimeFollowsMajority(this);
     private final WritesStayReadable readability = new WritesStayReadable(this);
     private final RingChangesFollowRules ringChangeRules = new RingChangesFollowRules(this);
     private final BackgroundWorkIsAdmitted admittedWork = new BackgroundWorkIsAdmitted(timeline);
@@ -134,7 +136,10 @@ public final class SimCluster {
             history.recordMixedPrograms();
         }
         // If clocks differ, nodes can't know the age of a delete.
-        boolean clocksAgree = !faults.contains(Fault.CLOCK_SKEW) && !faults.contains(Fault.CLOCK_JUMP);
+        boolean clocksAgree = !faults.contains(Fault.CLOCK_SKEW)
+                && !faults.contains(Fault.CLOCK_JUMP)
+                && !faults.contains(Fault.CLOCKS_STEP)
+                && !faults.contains(Fault.WRONG_CLOCK);
         this.purging = clocksAgree
                 && (workload.equals(Workload.MANY_DELETES)
                         || workload.equals(Workload.STRONG)
@@ -451,8 +456,13 @@ public final class SimCluster {
         return hasStrongBucket;
     }
 
+    public TimeFollowsMajority times() {
+        return times;
+    }
+
     List<LiveChecker> liveCheckers() {
         return List.of(
+                times,
                 acknowledgements,
                 readability,
                 ringChangeRules,

@@ -1,6 +1,7 @@
 package dev.gramme.sim;
 
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Now;
 import dev.gramme.protocol.antientropy.MerkleTrees;
 import dev.gramme.protocol.core.IncompletePartitions;
 import dev.gramme.protocol.core.LocalClient;
@@ -90,6 +91,11 @@ public interface Tampering {
     /** The client with which a node removes expired items and those of deleted tables. */
     default LocalClient upkeep(LocalClient client) {
         return client;
+    }
+
+    /** Changes the time that a node derives from its machine's clocks. */
+    default Now time(Now machine, Now corrected) {
+        return corrected;
     }
 
     /** Changes an event before a plane handles it. */

@@ -194,7 +194,12 @@ public class AccessFilter {
 
     /** Returns null if no valid key of this name can sign. */
     public @Nullable Signer signer(String keyName) {
-        return clients(keys.table()).signer(keyName, System.currentTimeMillis());
+        return clients(keys.table()).signer(keyName, nowMillis());
+    }
+
+    /** The time by which credentials expire. In doubt it is the later one, so that none becomes valid again. */
+    public long nowMillis() {
+        return keys.now().latestMillis();
     }
 
     private Clients clients(AccessKeyTable table) {
@@ -280,7 +285,7 @@ public class AccessFilter {
     private Client client(RoutingContext http, AccessKeyTable table) {
         Clients known = clients(table);
         String header = http.request().getHeader(HttpHeaders.AUTHORIZATION);
-        long wallMillis = System.currentTimeMillis();
+        long wallMillis = nowMillis();
         if (header == null) {
             return byCertificate(http, known, wallMillis);
         }

@@ -174,7 +174,7 @@ public class Endpoint {
             throw new Refusal(
                     Refusal.Kind.UNRECOGNIZED_CLIENT, "The security token included in the request is invalid.");
         }
-        signature.checkScope(request, Instant.now());
+        signature.checkScope(request, Instant.ofEpochMilli(access.nowMillis()));
         signature.verify(request, body, signer.secrets());
         return signer.client();
     }

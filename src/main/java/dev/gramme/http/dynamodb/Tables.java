@@ -252,7 +252,10 @@ class Tables {
             StoredTable present = in(bucket);
             if (present == null) {
                 String name = TableBuckets.next(
-                        table.name(), table.isAlwaysWritable(), buckets.all(), System.currentTimeMillis());
+                        table.name(),
+                        table.isAlwaysWritable(),
+                        buckets.all(),
+                        buckets.now().wallMillis());
                 return TableBuckets.properties(name, table, /* isEmpty= */ true, buckets.replicas());
             }
             if (!idOf(present.table()).equals(idOf(table))) {

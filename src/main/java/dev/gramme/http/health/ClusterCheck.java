@@ -10,6 +10,7 @@ import dev.gramme.runtime.beans.LocalNode;
 import dev.gramme.runtime.beans.RingAdmin;
 import io.smallrye.health.api.HealthGroup;
 import jakarta.inject.Singleton;
+import java.util.Optional;
 import org.eclipse.microprofile.health.HealthCheck;
 import org.eclipse.microprofile.health.HealthCheckResponse;
 
@@ -22,7 +23,7 @@ import org.eclipse.microprofile.health.HealthCheckResponse;
  *
  * <p>A member that announced a restart counts as down too, because its partitions do have one owner less. The check
  * also lists it under {@code restarting}, so that an alarm can wait for it. This node fails the check while it starts
- * (is not {@code recovered}) or is about to stop ({@code draining}).
+ * (is not {@code recovered}) or is about to stop ({@code draining}), and while its clock is wrong.
  */
 @HealthGroup("cluster")
 @Singleton
@@ -52,6 +53,7 @@ public final class ClusterCheck implements HealthCheck {
         RingStatus ring = ringAdmin.cluster().ring();
         int incomplete = antiEntropy.partitionsIncomplete();
         boolean isDataLost = !antiEntropy.lostPartitions().isEmpty();
+        Optional<String> clock = node.clockProblem();
         long hints = node.hints().values().stream().mapToLong(Long::longValue).sum();
         return HealthCheckResponse.named("cluster")
                 .withData("seenBy", node.id().name())
@@ -59,6 +61,7 @@ public final class ClusterCheck implements HealthCheck {
                 .withData("changing", ring.change() != null)
                 .withData("waitingFor", String.join("; ", ring.waitingFor()))
                 .withData("members", view.topology().requiredMembers().size())
+                .withData("clock", clock.orElse(""))
                 .withData("suspects", QuorumAvailability.names(quorums.suspects()))
                 .withData("down", QuorumAvailability.names(quorums.down()))
                 .withData("restarting", restarting(quorums, state.draining()))
@@ -73,6 +76,7 @@ public final class ClusterCheck implements HealthCheck {
                 .withData("hints", hints)
                 .status(!state.draining()
                         && !view.topology().requiredMembers().isEmpty()
+                        && clock.isEmpty()
                         && quorums.down().isEmpty()
                         && quorums.readOnly().isEmpty()
                         && quorums.belowN() == 0

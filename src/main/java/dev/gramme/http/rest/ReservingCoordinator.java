@@ -9,6 +9,7 @@ import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.Renewal;
 import dev.gramme.model.request.Reservation;
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Now;
 import dev.gramme.protocol.node.admin.Explanation;
 import dev.gramme.runtime.beans.RequestCoordinator;
 import io.smallrye.mutiny.Uni;
@@ -85,5 +86,10 @@ public final class ReservingCoordinator implements RequestCoordinator {
     @Override
     public long nanoTime() {
         return coordinator.nanoTime();
+    }
+
+    @Override
+    public Now now() {
+        return coordinator.now();
     }
 }

@@ -122,7 +122,7 @@ public final class Change {
     }
 
     /** Returns the change that an action makes: that of a patch, a delete, or plain JSON that replaces the document. */
-    static Change of(Action action) {
+    public static Change of(Action action) {
         return switch (action) {
             case Action.Put(Content content) -> content.tombstone() ? DELETE : put(content.value());
             case Action.Patch patch -> ChangeCodec.decode(patch.change());
@@ -155,7 +155,7 @@ public final class Change {
     }
 
     /** Whether this is a PUT or a DELETE of the whole document. Both have the flag {@code isWrittenBack}. */
-    boolean isWhole() {
+    public boolean isWhole() {
         return operations.size() == 1
                 && operations.getFirst() instanceof Operation.Write write
                 && write.isWrittenBack();

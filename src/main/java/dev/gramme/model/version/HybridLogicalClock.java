@@ -2,24 +2,23 @@ package dev.gramme.model.version;
 
 /**
  * A hybrid logical clock (Kulkarni et al. 2014, "Logical Physical Clocks"). A reading is one comparable long: 48 bits
- * of wall-clock milliseconds and 16 bits of a logical counter. It follows the wall clock, but never goes back, and
- * stays ahead of the readings that it has seen from other nodes. Not thread-safe; each of a node's event loops has its
- * own.
+ * of wall-clock milliseconds and 16 bits of a logical counter. It follows the wall clock, and stays ahead of its own
+ * readings and of those that it has seen from other nodes, unless they are more than a minute in the future. So a wrong
+ * clock neither spreads nor outlasts its correction. Not thread-safe; each data loop has its own.
  */
 public final class HybridLogicalClock {
-    /**
-     * Readings that are further ahead of this node's wall clock are ignored, so that one broken clock can't mislead all
-     * others.
-     */
+    /** The margin for clock skew in backups and restores. Nodes before 0.6 follow readings that are this far ahead. */
     public static final long MAX_DRIFT_MILLIS = 3_600_000;
+
+    private static final long MAX_LEAD_MILLIS = 60_000;
 
     static final int LOGICAL_BITS = 16;
 
     private long last;
 
-    /** Returns a reading above all earlier ones and all observed ones. */
+    /** Returns a reading above all earlier and observed ones that are not too far ahead. */
     public long tick(long wallMillis) {
-        last = Math.max(last + 1, wallMillis << LOGICAL_BITS);
+        last = isTooFarAhead(last, wallMillis) ? firstOf(wallMillis) : Math.max(last + 1, firstOf(wallMillis));
         return last;
     }
 
@@ -39,9 +38,13 @@ public final class HybridLogicalClock {
 
     /** Moves the clock above the reading of another node. */
     public void observe(long time, long wallMillis) {
-        if (millis(time) <= wallMillis + MAX_DRIFT_MILLIS) {
-            last = Math.max(last, time);
+        if (!isTooFarAhead(time, wallMillis)) {
+            last = isTooFarAhead(last, wallMillis) ? time : Math.max(last, time);
         }
+    }
+
+    private static boolean isTooFarAhead(long time, long wallMillis) {
+        return millis(time) > wallMillis + MAX_LEAD_MILLIS;
     }
 
     /** Returns the first reading of this millisecond. */

@@ -2,9 +2,37 @@ package dev.gramme.model.version;
 
 /**
  * The current time. The protocol code gets it as an argument and never reads a clock, so that the simulator can control
- * time.
+ * time. The package {@code protocol.clock} checks the time of day against the other members' clocks.
  *
  * @param nanos monotonic, for measuring time spans; the zero has no meaning
- * @param wallMillis since the epoch, for {@link HybridLogicalClock} and for expiry; it may jump
+ * @param wallMillis since the epoch; it may jump. If the members' clocks leave doubt, this is the earliest candidate
+ * @param latestMillis the latest candidate, normally the same. A time to live counts from it, so that a clock that is
+ *     behind shortens none
  */
-public record Now(long nanos, long wallMillis) {}
+public record Now(long nanos, long wallMillis, long latestMillis, Trust trust) {
+    public static final String NOT_CONFIRMED =
+            "the other members have not confirmed this node's clock yet: try again, or use another node";
+
+    /** What a node may do with its time of day. */
+    public enum Trust {
+        /** The clock is not set, or its first check is in flight. Writes that depend on their time are refused. */
+        UNKNOWN,
+        /** No other member could confirm it. It dates writes and hides expired values, but removes nothing. */
+        UNCONFIRMED,
+        CONFIRMED
+    }
+
+    /** A time that is taken at face value. */
+    public Now(long nanos, long wallMillis) {
+        this(nanos, wallMillis, wallMillis, Trust.CONFIRMED);
+    }
+
+    public boolean isConfirmed() {
+        return trust == Trust.CONFIRMED;
+    }
+
+    /** The time for steps that make an expiry permanent. Until it is confirmed, that is the first millisecond of 1970. */
+    public long confirmedMillis() {
+        return isConfirmed() ? wallMillis : 1;
+    }
+}

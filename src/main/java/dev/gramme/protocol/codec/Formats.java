@@ -145,5 +145,8 @@ public final class Formats {
     /** Asking whether a copy is intact, and the answers of owners that have lost data. */
     public static final int LOST_PARTITIONS = 16;
 
+    /** The messages by which members compare their clocks. */
+    public static final int CLOCKS = 16;
+
     private Formats() {}
 }

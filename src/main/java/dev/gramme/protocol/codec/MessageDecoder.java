@@ -117,6 +117,8 @@ final class MessageDecoder {
             case MessageType.RUMOURS -> new Message.Rumours(GossipCodec.read(in));
             case MessageType.EXCHANGE -> GossipCodec.readExchange(in, format);
             case MessageType.BUCKET_TABLE -> BucketTableCodec.readBuckets(in, format);
+            case MessageType.CLOCK_REQUEST -> ClockCodec.readRequest(in);
+            case MessageType.CLOCK_REPLY -> ClockCodec.readReply(in);
             case MessageType.POD_POLL -> PodCodec.read(in);
             case MessageType.DISK_MARKS -> DiskMarkCodec.read(in);
             case MessageType.REFUSAL -> GossipCodec.readRefusal(in);

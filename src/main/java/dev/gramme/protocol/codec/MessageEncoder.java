@@ -132,6 +132,7 @@ final class MessageEncoder {
             case Message.Rumours m -> GossipCodec.write(out.u8(MessageType.RUMOURS), m.gossip());
             case Message.Exchange m -> GossipCodec.writeExchange(out.u8(MessageType.EXCHANGE), format, m);
             case Message.BucketTable m -> BucketTableCodec.writeBuckets(out.u8(MessageType.BUCKET_TABLE), format, m);
+            case Message.Clock m -> ClockCodec.write(out, m);
             case Message.PodPoll m -> PodCodec.write(out.u8(MessageType.POD_POLL), m);
             case Message.DiskMarks m -> DiskMarkCodec.write(out.u8(MessageType.DISK_MARKS), m);
             case Message.Refusal m -> GossipCodec.writeRefusal(out.u8(MessageType.REFUSAL), m);

@@ -79,6 +79,7 @@ final class MessageFormats {
             case TransactionMessage m -> Formats.HEARTBEATS;
             case Message.Exchange m -> ofExchange(m);
             case Message.BucketTable m -> ofBuckets(m);
+            case Message.Clock m -> Formats.CLOCKS;
             case Message.PodPoll m -> Formats.FOLLOWING;
             case Message.DiskMarks m -> Formats.DISK_MARKS;
             case Message.Control m -> FIRST;

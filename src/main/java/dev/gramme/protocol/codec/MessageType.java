@@ -60,6 +60,8 @@ final class MessageType {
     static final int POD_POLL = 60;
     static final int INTACT_REQUEST = 61;
     static final int INTACT_REPLY = 62;
+    static final int CLOCK_REQUEST = 64;
+    static final int CLOCK_REPLY = 65;
     static final int DISK_MARKS = 73;
 
     static final int WITNESS_REQUEST = 76;

@@ -17,7 +17,7 @@ import dev.gramme.model.version.HybridLogicalClock;
  */
 public final class FenceTimestamps {
     /**
-     * The largest difference between two clocks of a cluster, as far as {@link HybridLogicalClock} bounds it. Also,
+     * The largest difference between two clocks of a cluster that backups allow for. Also,
      * what was written so long ago is not only in a message or in a request in progress: it is on a disk, or lost.
      */
     public static final long CLOCK_MARGIN_MILLIS = HybridLogicalClock.MAX_DRIFT_MILLIS;

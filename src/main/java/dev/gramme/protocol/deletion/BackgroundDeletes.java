@@ -209,6 +209,9 @@ public final class BackgroundDeletes {
         // Only versions from before it are deleted.
         client.list(new ListCommand.Dots(0), (outcome, now) -> {
             switch (outcome) {
+                case ListOutcome.Dots dots
+                when !now.isConfirmed() ->
+                    then.accept(new DeleteAnswer.Failed(Failure.UNAVAILABLE, Now.NOT_CONFIRMED, false));
                 case ListOutcome.Dots dots -> {
                     Moment began = new Moment(dots.last(), now.wallMillis());
                     save(BackgroundDelete.begun(id, began, r, self, range, partitions), replaced, then);

@@ -177,7 +177,7 @@ final class DeleteRun {
      * tombstone with the present time would beat a later write that the listing has not found.
      */
     private long dateOfTombstones(Now now) {
-        return Math.max(delete.began().wallMillis() - LATE_MILLIS, now.wallMillis() - MAX_AGE_MILLIS);
+        return Math.max(delete.began().wallMillis() - LATE_MILLIS, now.confirmedMillis() - MAX_AGE_MILLIS);
     }
 
     private void deleted(PutOutcome outcome, @Nullable FullName last, Now now) {

@@ -368,6 +368,7 @@ public final class Swim {
             case Message.BucketTable ignored -> {}
             case Message.DiskMarks ignored -> {}
             case Message.Refusal ignored -> {}
+            case Message.Clock ignored -> {}
             case Message.PodPoll ignored -> {}
         }
     }
@@ -387,6 +388,7 @@ public final class Swim {
             case Message.Exchange ignored -> {}
             case Message.DiskMarks ignored -> {}
             case Message.Refusal ignored -> {}
+            case Message.Clock ignored -> {}
             case Message.PodPoll ignored -> {}
         }
     }

@@ -119,6 +119,21 @@ public sealed interface Message
             long runId, long receiverRunId, DiskMark own, DiskMark remembered, boolean isSaved, boolean isAnswer)
             implements Control {}
 
+    /** A message by which members compare their clocks. */
+    sealed interface Clock extends Control {}
+
+    /** @param sentNanos by the sender's monotonic clock. The answer repeats it, which gives the round trip */
+    record ClockRequest(long sentNanos) implements Clock {}
+
+    /**
+     * @param clockMillis the clock of the sender's machine
+     * @param timeMillis the time that the sender uses
+     * @param doubtMillis how much later it may be
+     * @param isAgreed whether that time goes back to a majority of the members' clocks
+     */
+    record ClockReply(long sentNanos, long clockMillis, long timeMillis, long doubtMillis, boolean isAgreed)
+            implements Clock {}
+
     /** A message between members that carries news about them. */
     sealed interface WithGossip extends Control {
         Gossip gossip();

@@ -150,7 +150,7 @@ final class AccessKeyRegistry {
         }
         // Makes room: drops an expired key of the same name, and all keys that expired long ago.
         AccessKeyTable kept = table.without(
-                key -> key.name().equals(name) || !key.isValid(now.wallMillis() - LISTED_AFTER_END_MILLIS));
+                key -> key.name().equals(name) || !key.isValid(now.confirmedMillis() - LISTED_AFTER_END_MILLIS));
         if (kept.keys().size() >= AccessKeyTable.MAX_KEYS) {
             return ClusterCommandOutcome.refused(
                     "there are " + AccessKeyTable.MAX_KEYS + " keys, which is the limit: remove some first");

@@ -213,7 +213,7 @@ final class BucketRegistry {
         List<BucketProperties> pruned = new ArrayList<>();
         for (BucketProperties bucket : table.catalogue().list(Catalogue.Kind.WITH_ENDED_STREAMS)) {
             for (EndedStream ended : bucket.endedStreams()) {
-                if (HybridLogicalClock.millis(ended.expiryTime()) < now.wallMillis()) {
+                if (HybridLogicalClock.millis(ended.expiryTime()) < now.confirmedMillis()) {
                     pruned.add(bucket.without(ended));
                 }
             }

@@ -9,6 +9,10 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.model.version.Now;
+import dev.gramme.protocol.clock.ClockWatch;
+import dev.gramme.protocol.clock.ClusterTime;
+import dev.gramme.protocol.codec.Formats;
+import dev.gramme.protocol.membership.Swim;
 import dev.gramme.protocol.message.MemberRecord;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.StagedChange;
@@ -25,6 +29,7 @@ import dev.gramme.protocol.node.transition.PersistedTopology;
 import dev.gramme.protocol.node.transition.RingStatus;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -68,6 +73,7 @@ public final class ControlPlane {
     private final LocalMemberRecord self;
     private final ClusterJoin clusterJoin;
     private final SizeFollowing sizeFollowing;
+    private final ClockWatch clocks;
     private final SortedMap<NodeId, String> persistedBridges;
     private final ViewPublisher publisher;
     private @Nullable ControlMessageHandler controlMessageHandler;
@@ -98,6 +104,10 @@ public final class ControlPlane {
         this.self = new LocalMemberRecord(settings);
         this.clusterJoin = new ClusterJoin(settings.self(), ring);
         this.sizeFollowing = new SizeFollowing(settings, ring);
+        this.clocks = new ClockWatch(
+                settings.self(),
+                settings.runId(),
+                ring.topology().settled().memberIds().equals(Set.of(settings.self())));
         this.persistedBridges = persisted == null ? new TreeMap<>() : new TreeMap<>(persisted.bridges());
         this.rollbackCheck = new RollbackCheck(settings, marks, persisted == null, ring.topology());
         this.publisher = new ViewPublisher(settings, ring.topology(), ringConfirmation, rollbackCheck);
@@ -115,8 +125,11 @@ public final class ControlPlane {
      * Handles one event. The caller carries out the effects in order before the next event. The first call publishes
      * the first view, the peers, and the bucket properties and keys if there are any. That there are no keys is
      * published when most members have said so.
+     *
+     * @param machine the machine's clocks, which this plane corrects itself
      */
-    public List<Effect> handle(Event event, Now now) {
+    public List<Effect> handle(Event event, Now machine) {
+        Now now = time().at(machine);
         List<Effect> effects = new ArrayList<>();
         ControlMessageHandler messages = messages(now);
         if (!hasStarted) {
@@ -139,6 +152,8 @@ public final class ControlPlane {
                     messages.keyAgreement().forget();
                 }
             }
+            case Event.Received(NodeId from, Message.Clock clock) ->
+                clocks.receive(from, clock, machine, messages::send);
             case Event.PodObserved pod -> effects.addAll(sizeFollowing.observed(pod.observation(), messages, now));
             case Event.Received(NodeId from, Message.PodPoll poll) ->
                 effects.addAll(sizeFollowing.received(from, poll, messages, now));
@@ -180,8 +195,24 @@ public final class ControlPlane {
             case Event.SeedsResolved seeds -> messages.discovery().seeds(seeds.addresses(), now.nanos());
             case Event.ForData e -> throw misrouted(e);
         }
+        compareClocks(messages, machine);
         publishChanges(messages, now, effects);
         return effects;
+    }
+
+    /** Gives the time that all other parts of the node must use. Each event can change it. */
+    public ClusterTime time() {
+        return clocks.time();
+    }
+
+    private void compareClocks(ControlMessageHandler messages, Now machine) {
+        Swim swim = messages.swim();
+        clocks.advance(
+                ring.topology().settled().memberIds(),
+                id -> swim.records().get(id) instanceof MemberRecord known && known.wireFormat() < Formats.CLOCKS,
+                id -> swim.isAlive(id) && swim.isReachable(id),
+                machine,
+                messages::send);
     }
 
     /**
@@ -307,7 +338,7 @@ public final class ControlPlane {
         publishOpenAccess(messages, now, effects);
         effects.addAll(clusterJoin.effects());
         rollbackCheck.advance(ring.topology(), messages.swim(), now.nanos(), effects);
-        publisher.publishView(ring.topology(), messages, effects);
+        publisher.publishView(ring.topology(), time(), messages, effects);
         stopIfRefused(messages, effects);
     }
 

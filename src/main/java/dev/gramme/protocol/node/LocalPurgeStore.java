@@ -129,7 +129,7 @@ final class LocalPurgeStore implements PurgeStore {
             long ageMillis,
             EventContext event,
             Consumer<@Nullable Page> then) {
-        long wallMillis = event.now().wallMillis();
+        long wallMillis = event.now().confirmedMillis();
         DiskReads reads = event.out().reads();
         reads.readPage(
                 partition,

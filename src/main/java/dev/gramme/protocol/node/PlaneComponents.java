@@ -262,7 +262,7 @@ final class PlaneComponents {
      */
     private void readExpiredValues(EventContext context) {
         expiries.tick(
-                context.now().wallMillis(),
+                context.now().confirmedMillis(),
                 (get, ended) -> reads.load(
                         List.of(get.key()), context, at -> coordinator.get(outcome -> ended.run(), get, at)));
     }

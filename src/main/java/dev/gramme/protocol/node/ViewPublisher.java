@@ -5,6 +5,7 @@ import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Sites;
 import dev.gramme.model.ring.Topology;
+import dev.gramme.protocol.clock.ClusterTime;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.message.MemberRecord;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * connected to. Both are checked after each event, and published only when they have changed.
  *
  * <p>The view also says whether the ring is <em>current</em>, which means that a majority of the members has confirmed
- * it since this node started and none reports a later one. It says the same for the members of this node's
+ * it since this node started and none reports a later one, and that the time is confirmed. It says the same for the members of this node's
  * <em>site</em> (data centre) alone.
  */
 final class ViewPublisher {
@@ -83,11 +84,14 @@ final class ViewPublisher {
         }
     }
 
-    void publishView(Topology topology, ControlMessageHandler messages, List<Effect> effects) {
+    void publishView(Topology topology, ClusterTime time, ControlMessageHandler messages, List<Effect> effects) {
         SortedMap<NodeId, MemberRecord> records = messages.swim().records();
         MemberStatusEvaluator members = messages.members(topology);
         SortedMap<NodeId, Liveness> liveness = members.livenessForRouting();
-        boolean current = ringConfirmation.isCurrent(topology, records.values()) && rollbackCheck.isPassed();
+        // Proposers delete expired values and forget old requests, so strict requests also wait for the time.
+        boolean knowsTime = time.isConfirmed() || topology.settled().members().size() <= 1;
+        boolean current =
+                ringConfirmation.isCurrent(topology, records.values()) && rollbackCheck.isPassed() && knowsTime;
         boolean isSameTopology = topology.equals(view.topology());
         sites = isSameTopology ? sites : sitesOf(topology);
         sites = sites.confirmed(ringConfirmation.isCurrentInSite(topology, records.values(), sites)

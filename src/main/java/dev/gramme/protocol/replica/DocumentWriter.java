@@ -1,6 +1,7 @@
 package dev.gramme.protocol.replica;
 
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.document.Change;
 import dev.gramme.model.document.DocumentState;
 import dev.gramme.model.document.RefusedChangeException;
 import dev.gramme.model.request.Failure;
@@ -10,6 +11,7 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.Now;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.EventContext;
@@ -83,21 +85,35 @@ final class DocumentWriter {
             return new VersionWriter.NewState(
                     before, done.dot(), done.time(), seen.withDot(done.dot()), document.expiresMillis());
         }
+        long expiredMillis = expiredUpTo(before, fresh.getFirst(), event.now());
         List<DocumentState.Asked> minted = mint(fresh, before, owned, event);
         Dot dot = minted.getLast().dot();
         long time = fresh.stream()
                 .mapToLong(command -> minter.time(command, before, event.now()))
                 .max()
                 .getAsLong();
-        DocumentState changed = document.with(minted, seen, time, event.now().wallMillis());
+        DocumentState changed = document.with(minted, seen, time, expiredMillis);
         Content content = changed.content();
-        CausalContext replaced =
-                document.replacedBy(fresh.getFirst().action(), seen, event.now().wallMillis());
+        CausalContext replaced = document.replacedBy(fresh.getFirst().action(), seen, expiredMillis);
         VersionSet after = before.put(replaced, new Version(dot, time, content));
         latest.put(dot, new Latest(content, changed));
         // The client has replaced all that it has seen beyond the vector.
         CausalContext context = seen.vector().withDot(dot);
         return new VersionWriter.NewState(after, dot, time, context, content.expiresMillis());
+    }
+
+    /**
+     * Returns the time up to which a change removes expired content. An unconfirmed clock removes only what the client
+     * is replacing anyway. A partial change can't just keep the content, because it would expire along with it.
+     */
+    private static long expiredUpTo(VersionSet before, PutCommand first, Now now) {
+        if (now.isConfirmed() || before.expired(now.wallMillis()).equals(before.expired(now.confirmedMillis()))) {
+            return now.confirmedMillis();
+        }
+        if (!Change.of(first.action()).isWhole()) {
+            throw new RefusedChangeException(Failure.UNAVAILABLE, Now.NOT_CONFIRMED);
+        }
+        return now.wallMillis();
     }
 
     /** Returns the document in {@code before}: from the cache if its only sibling is there, and otherwise decoded. */

@@ -51,7 +51,7 @@ final class VersionMinter {
         long asked = command.action().expiresMillis();
         long expires = asked != 0
                 ? asked
-                : TimeToLive.expiresMillis(command.options().ttlSeconds(), bucket.ttlSeconds(), now.wallMillis());
+                : TimeToLive.expiresMillis(command.options().ttlSeconds(), bucket.ttlSeconds(), now.latestMillis());
         return command.withRequestTime(time, expires);
     }
 

@@ -137,7 +137,7 @@ final class VersionWriter {
         Now now = event.now();
         ConflictPolicy policy = event.cluster().policy(key);
         int bucketTtlSeconds = event.cluster().bucket(key.bucket()).ttlSeconds();
-        long expires = TimeToLive.expiresMillis(renewal.options().ttlSeconds(), bucketTtlSeconds, now.wallMillis());
+        long expires = TimeToLive.expiresMillis(renewal.options().ttlSeconds(), bucketTtlSeconds, now.latestMillis());
         VersionSet renewed = renewal.replicaState().renewed(expires, now.wallMillis());
         VersionSet after = heldWith(renewed, target, event);
         int siblings =
@@ -228,6 +228,6 @@ final class VersionWriter {
      * reason. Under last-write-wins they stay, and still beat earlier versions: a late copy must not replace them.
      */
     private static CausalContext withExpired(PutCommand command, VersionSet before, Now now) {
-        return command.seen().withDots(before.expired(now.wallMillis()));
+        return command.seen().withDots(before.expired(now.confirmedMillis()));
     }
 }

@@ -155,7 +155,7 @@ final class ExpiryScan {
         private long wallMillis;
 
         TableScan(BucketProperties bucket, Table table, Now now) {
-            this.wallMillis = now.wallMillis();
+            this.wallMillis = now.confirmedMillis();
             this.bucket = bucket;
             this.table = table;
             this.attribute = Objects.requireNonNull(table.timeToLive());
@@ -173,7 +173,7 @@ final class ExpiryScan {
             client.list(
                     new ListCommand.ExpiredItems(partition, range, PAGE_ITEMS, attribute, wallMillis),
                     (outcome, now) -> {
-                        wallMillis = now.wallMillis();
+                        wallMillis = now.confirmedMillis();
                         if (outcome instanceof ListOutcome.Keys page) {
                             FullName last = page.last();
                             reads += 1 + (last == null ? page.entries().size() : PAGE_ITEMS);

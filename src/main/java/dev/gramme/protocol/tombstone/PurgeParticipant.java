@@ -128,7 +128,7 @@ final class PurgeParticipant {
         int count = Math.min(ask.keys().size(), PurgeRound.KEYS_PER_ROUND);
         for (int i = 0; i < count; i++) {
             KeyDigest key = ask.keys().get(i);
-            if (purgeStore.isPurgeable(partition, key, event.now().wallMillis(), limits.ageMillis())) {
+            if (purgeStore.isPurgeable(partition, key, event.now().confirmedMillis(), limits.ageMillis())) {
                 keys.add(i);
             }
         }

@@ -69,7 +69,7 @@ final class RecentDeletePurge {
      */
     void tick(boolean isPaused, EventContext event) {
         ClusterView view = event.cluster().view();
-        long before = event.now().wallMillis() - limits.ageMillis();
+        long before = event.now().confirmedMillis() - limits.ageMillis();
         isWaiting = false;
         if (!keys.isEmpty() && !startRoundIfLoaded(event)) {
             return;
@@ -109,7 +109,9 @@ final class RecentDeletePurge {
         PartitionPurge purge = leads ? rounds.begin(partition) : null;
         if (purge != null) {
             rounds.add(
-                    purgeStore.purgeable(partition, keys, event.now().wallMillis(), limits.ageMillis()), purge, event);
+                    purgeStore.purgeable(partition, keys, event.now().confirmedMillis(), limits.ageMillis()),
+                    purge,
+                    event);
         }
         keys = List.of();
         return true;

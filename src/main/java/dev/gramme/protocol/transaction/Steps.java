@@ -136,7 +136,7 @@ final class Steps {
             TransactionRecord record,
             long rememberedMillis,
             Consumer<PutOutcome> then) {
-        replace(key, replaced, record.encode(rememberedMillis, node.now().wallMillis()), then);
+        replace(key, replaced, record.encode(rememberedMillis, node.now().latestMillis()), then);
     }
 
     /**

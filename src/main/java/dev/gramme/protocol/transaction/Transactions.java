@@ -133,6 +133,9 @@ public final class Transactions {
             then.accept(outcome);
         };
         String objection = node.view().objectionTo("a transaction", Formats.TRANSACTIONS);
+        if (objection.isEmpty() && !node.now().isConfirmed()) {
+            objection = Now.NOT_CONFIRMED;
+        }
         if (runs.size() >= MAX_RUNS) {
             done.accept(new Transaction.Failed(
                     Failure.OVERLOADED,
@@ -158,7 +161,7 @@ public final class Transactions {
             BucketProperties bucket = LockedKeys.bucketOf(command.key(), buckets);
             long expires = command.action().expiresMillis() != 0
                     ? command.action().expiresMillis()
-                    : TimeToLive.expiresMillis(command.options().ttlSeconds(), bucket.ttlSeconds(), now.wallMillis());
+                    : TimeToLive.expiresMillis(command.options().ttlSeconds(), bucket.ttlSeconds(), now.latestMillis());
             PutCommand dated = command.withRequestTime(HybridLogicalClock.firstOf(now.wallMillis()), expires);
             operations.add(new Transaction.Operation(dated, operation.writes()));
         }

@@ -7,7 +7,7 @@ import dev.gramme.protocol.node.admin.KeyComparison;
 import io.smallrye.mutiny.Uni;
 
 /** The access keys that authenticate clients. They are the same on all members. */
-public interface AccessKeys {
+public interface AccessKeys extends NodeClock {
     /**
      * The keys that this node knows now.
      *

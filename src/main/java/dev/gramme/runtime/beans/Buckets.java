@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.SortedMap;
 
 /** The properties of the buckets. A bucket without properties of its own has the defaults. */
-public interface Buckets {
+public interface Buckets extends NodeClock {
     /** N, the number of copies of each key. It is the same in all buckets, but a ring change can alter it. */
     int replicas();
 

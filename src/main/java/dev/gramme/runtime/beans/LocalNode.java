@@ -28,6 +28,9 @@ public interface LocalNode {
     /** Problems of the cluster or of this node, one line each; empty if all is well. */
     List<String> problems();
 
+    /** What is wrong with this machine's clock, and what to do about it. */
+    Optional<String> clockProblem();
+
     /** The number of hints that this node keeps, by owner. */
     SortedMap<NodeId, Long> hints();
 

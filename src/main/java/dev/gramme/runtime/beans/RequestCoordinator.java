@@ -18,7 +18,7 @@ import java.util.List;
  * <p>Each method returns an asynchronous result ({@link Uni}). A failure such as a missed quorum is an ordinary
  * outcome. The {@code Uni} itself fails only with {@link NotReadyException}, while the node starts or stops.
  */
-public interface RequestCoordinator {
+public interface RequestCoordinator extends NodeClock {
     Uni<GetOutcome> get(GetCommand command);
 
     /** Writes a value, or deletes what the command's context covers: a delete is a put of a tombstone. */

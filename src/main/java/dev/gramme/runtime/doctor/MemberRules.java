@@ -111,7 +111,8 @@ final class MemberRules {
                 findings.add(
                         node,
                         "The clock of " + node + " is " + amount + (aheadMillis > 0 ? " ahead" : behind),
-                        "Values expire early or late, and last-write-wins buckets may keep the older of two writes."
+                        "Unless the other members overrule it, values expire early or late, and last-write-wins"
+                                + " buckets may keep the older of two writes."
                                 + " Synchronise all machines with NTP.");
             }
         });

@@ -44,6 +44,7 @@ public record NodeFacts(
     /** Reads this node's facts. */
     public static NodeFacts read(
             NodeStorage storage,
+            long wallMillis,
             long changesLagMillis,
             List<SiteStatus> sites,
             PurgeStatistics purges,
@@ -62,7 +63,7 @@ public record NodeFacts(
                 storage.fileStatus().throttle(),
                 changesLagMillis,
                 siteLagMillis,
-                blockedSinceMillis == 0 ? 0 : System.currentTimeMillis() - blockedSinceMillis,
+                blockedSinceMillis == 0 ? 0 : wallMillis - blockedSinceMillis,
                 purgesWaitFor,
                 problems,
                 lastBackup);

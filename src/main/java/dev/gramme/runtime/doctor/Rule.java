@@ -30,6 +30,7 @@ public enum Rule {
     UNDER_REPLICATED(Level.WARNING, RingRules::tooFewMembers),
     HOT_KEY(Level.WARNING, KeyRules::hot),
     MANY_SIBLINGS(Level.WARNING, KeyRules::manySiblings),
+    WRONG_CLOCK(Level.WARNING, new ReportedProblems("The clock is not trusted on %s")),
     CLOCK_SKEW(Level.WARNING, MemberRules::clockSkew),
     MIXED_SETTINGS(Level.WARNING, new ReportedProblems("The members are configured inconsistently")),
     CERTIFICATE_EXPIRING(Level.WARNING, new ReportedProblems("A certificate needs attention on %s")),

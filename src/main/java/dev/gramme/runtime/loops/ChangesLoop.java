@@ -74,7 +74,7 @@ public final class ChangesLoop implements Changes {
 
         @Override
         public Now now() {
-            return LoopClient.now();
+            return environment.now();
         }
 
         @Override

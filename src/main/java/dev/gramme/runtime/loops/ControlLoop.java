@@ -15,6 +15,7 @@ import dev.gramme.protocol.node.admin.ClusterSnapshot;
 import dev.gramme.protocol.node.admin.KeyComparison;
 import dev.gramme.protocol.node.admin.SiteStatus;
 import dev.gramme.protocol.node.follow.FollowDecision;
+import dev.gramme.runtime.beans.NodeClock;
 import dev.gramme.runtime.beans.NotReadyException;
 import dev.gramme.runtime.beans.RingAdmin;
 import dev.gramme.runtime.metrics.NodeMetrics;
@@ -79,7 +80,8 @@ public final class ControlLoop implements RingAdmin, AutoCloseable {
     public ControlLoop(ControlPlane plane, LoopEnvironment environment) {
         this.plane = plane;
         this.environment = environment;
-        this.snapshot = plane.snapshot(LoopClient.now());
+        environment.publishTime(plane.time());
+        this.snapshot = plane.snapshot(NodeClock.machine());
         this.loop = new SerialLoop(
                 "gramme-control",
                 MAX_QUEUED_TASKS,
@@ -134,7 +136,7 @@ public final class ControlLoop implements RingAdmin, AutoCloseable {
         }
         loop.execute(() -> {
             // A claim assigns the partitions to the members of a new ring. It is null if the command needs none.
-            ClaimRequest claim = plane.claimRequest(command, LoopClient.now());
+            ClaimRequest claim = plane.claimRequest(command, NodeClock.machine());
             if (claim == null) {
                 ask(request -> new Event.Administer(request, command), done);
             } else if (!claims.compute(claim, ring -> claimed(claim, ring, command, done))) {
@@ -244,7 +246,7 @@ public final class ControlLoop implements RingAdmin, AutoCloseable {
             if (nowNanos - snapshotNanos >= snapshotIntervalNanos()) {
                 snapshotNanos = nowNanos;
                 snapshotChanges = plane.changes();
-                snapshot = plane.snapshot(LoopClient.now());
+                snapshot = plane.snapshot(NodeClock.machine());
                 environment.updateSites(snapshot, nowNanos);
             }
         }
@@ -274,7 +276,9 @@ public final class ControlLoop implements RingAdmin, AutoCloseable {
     }
 
     private void handle(Event event) {
-        for (Effect effect : plane.handle(event, LoopClient.now())) {
+        List<Effect> effects = plane.handle(event, NodeClock.machine());
+        environment.publishTime(plane.time());
+        for (Effect effect : effects) {
             carryOut(effect);
         }
     }
@@ -294,7 +298,7 @@ public final class ControlLoop implements RingAdmin, AutoCloseable {
                 snapshotChanges = -1;
                 environment.publishView(view.view());
                 // The regular snapshots would miss a member that is suspected only briefly.
-                environment.updateMembers(plane.snapshot(LoopClient.now()));
+                environment.updateMembers(plane.snapshot(NodeClock.machine()));
             }
             case Effect.PublishBuckets buckets -> environment.publishBuckets(buckets.buckets(), buckets.changed());
             case Effect.PublishAccessKeys keys -> environment.publishAccessKeys(keys.accessKeys());
@@ -304,7 +308,7 @@ public final class ControlLoop implements RingAdmin, AutoCloseable {
             case Effect.BucketSet set -> answer(set.request(), set);
             case Effect.Administered administered -> {
                 // An operator who now asks for the status must see the result of the command.
-                snapshot = plane.snapshot(LoopClient.now());
+                snapshot = plane.snapshot(NodeClock.machine());
                 answer(administered.request(), administered.answer());
             }
             case Effect.AccessKeysCompared compared -> answer(compared.request(), compared.result());

@@ -97,8 +97,12 @@ public final class DataLoop implements AutoCloseable {
         @Override
         public void tick() {
             new EventTask(new Event.Tick(queued())).run();
-            changesLagMillis = plane.changesLagMillis(System.currentTimeMillis());
+            changesLagMillis = plane.changesLagMillis(now().wallMillis());
         }
+    }
+
+    Now now() {
+        return environment.now();
     }
 
     void start() {
@@ -135,7 +139,7 @@ public final class DataLoop implements AutoCloseable {
             if (client != null) {
                 pending.add(request, event, client);
             }
-            Now now = LoopClient.now();
+            Now now = now();
             if (client instanceof TracedRequest<?> traced) {
                 traced.waited(Wait.QUEUE, now.nanos());
             }

@@ -8,6 +8,7 @@ import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.Renewal;
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Now;
 import dev.gramme.protocol.node.DataPlane;
 import dev.gramme.protocol.node.Event;
 import dev.gramme.protocol.node.RequestIds;
@@ -133,5 +134,10 @@ public final class DataLoops implements RequestCoordinator {
 
     public void close() {
         loops.forEach(DataLoop::close);
+    }
+
+    @Override
+    public Now now() {
+        return loops.getFirst().now();
     }
 }

@@ -100,7 +100,7 @@ final class LoopClient implements LocalClient {
         vertx.setTimer(Math.max(1, millis), ignored -> run(() -> then.accept(now())));
     }
 
-    static Now now() {
-        return new Now(System.nanoTime(), System.currentTimeMillis());
+    Now now() {
+        return coordinator.now();
     }
 }

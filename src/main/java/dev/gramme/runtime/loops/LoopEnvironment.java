@@ -4,6 +4,8 @@ import dev.gramme.model.access.AccessKeyTable;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.version.Now;
+import dev.gramme.protocol.clock.ClusterTime;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.node.Effect;
 import dev.gramme.protocol.node.Event;
@@ -34,6 +36,11 @@ public interface LoopEnvironment {
     NodeTraffic traffic();
 
     DiskReaders readers();
+
+    /** The present time, as the members' clocks correct it. */
+    Now now();
+
+    void publishTime(ClusterTime published);
 
     /** Sends messages to other nodes. */
     Bridge bridge();

@@ -107,7 +107,7 @@ public final class TransactionLoop implements TransactionCoordinator {
 
         @Override
         public Now now() {
-            return LoopClient.now();
+            return environment.now();
         }
 
         @Override

@@ -158,6 +158,12 @@ public final class TestNode implements AutoCloseable {
         return this;
     }
 
+    /** From the next start on, the node's clock is as wrong as this file says. */
+    public TestNode withClock(Path offsetFile) {
+        clock = WrongClock.prefix(offsetFile);
+        return this;
+    }
+
     /** Sets the build for the next start. */
     public TestNode upgradeTo(Program.Build newer) {
         build = newer;

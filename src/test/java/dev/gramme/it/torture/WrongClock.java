@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 public final class WrongClock {
     private WrongClock() {}
 
-    static boolean isPossible() {
+    public static boolean isPossible() {
         return library().isPresent();
     }
 
@@ -28,6 +28,18 @@ public final class WrongClock {
                         // Else timed waits would end at once.
                         "DONT_FAKE_MONOTONIC=1",
                         "FAKETIME_FORCE_MONOTONIC_FIX=0");
+    }
+
+    /** The same for a clock that follows a file with an offset such as {@code +2d}, within a second. */
+    public static List<String> prefix(Path offsetFile) {
+        return List.of(
+                "env",
+                "LD_PRELOAD=" + library().orElseThrow(),
+                "FAKETIME_TIMESTAMP_FILE=" + offsetFile,
+                "FAKETIME_CACHE_DURATION=1",
+                "DONT_FAKE_MONOTONIC=1",
+                "FAKETIME_FORCE_MONOTONIC_FIX=0",
+                "NO_FAKE_STAT=1");
     }
 
     private static Optional<Path> library() {

@@ -46,4 +46,13 @@ class HybridLogicalClockTest {
         assertTrue(clock.tickAfter(ahead, START_MILLIS) > ahead);
         assertEquals(START_MILLIS, HybridLogicalClock.millis(clock.tick(START_MILLIS)));
     }
+
+    @Test
+    void a_clock_comes_back_from_the_future_and_still_replaces_what_it_wrote_there() {
+        HybridLogicalClock clock = new HybridLogicalClock();
+        long ahead = clock.tick(START_MILLIS + 600_000);
+
+        assertTrue(clock.tickAfter(ahead, START_MILLIS) > ahead);
+        assertEquals(START_MILLIS, HybridLogicalClock.millis(clock.tick(START_MILLIS)));
+    }
 }

@@ -84,7 +84,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Creates random messages of every type, with small and extreme values, from a seed. */
 final class RandomMessages {
-    static final int TYPES = 55;
+    static final int TYPES = 56;
 
     private final RandomGenerator random;
 
@@ -269,6 +269,10 @@ final class RandomMessages {
                                 random.nextBoolean(),
                                 random.nextBoolean(),
                                 number()));
+            case 55 ->
+                random.nextBoolean()
+                        ? new Message.ClockRequest(number())
+                        : new Message.ClockReply(number(), number(), number(), number(), random.nextBoolean());
             case 43 -> aboutShard();
             case 46 -> aboutTransactions();
             case 47 -> new Message.ReportRequest(number(), text());

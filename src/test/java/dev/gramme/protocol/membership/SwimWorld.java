@@ -119,6 +119,7 @@ final class SwimWorld {
                 case Message.Exchange m -> m.gossip();
                 case Message.BucketTable m -> throw new AssertionError(m);
                 case Message.DiskMarks m -> throw new AssertionError(m);
+                case Message.Clock m -> throw new AssertionError(m);
                 case Message.PodPoll m -> throw new AssertionError(m);
                 case Message.Refusal m -> throw new AssertionError(m);
             };

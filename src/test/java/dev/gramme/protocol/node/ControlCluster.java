@@ -33,6 +33,8 @@ import org.jspecify.annotations.Nullable;
  * address that its sender knows for the member. A refusal also goes to the process that it answers.
  */
 public final class ControlCluster {
+    private static final long EPOCH_MILLIS = 1_790_000_000_000L;
+
     static final Timings TIMINGS = Timings.CONNECTED;
     private static final long TICK_MILLIS = 10;
     private static final long DISK_MILLIS = 10;
@@ -295,7 +297,7 @@ public final class ControlCluster {
     }
 
     public Now now() {
-        return new Now(millis * 1_000_000, millis);
+        return new Now(millis * 1_000_000, EPOCH_MILLIS + millis);
     }
 
     public void run(long forMillis) {

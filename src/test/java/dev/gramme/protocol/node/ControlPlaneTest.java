@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.Liveness.State;
 import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.node.ControlCluster.Process;
 import dev.gramme.protocol.node.admin.ClusterSnapshot;
 import java.util.List;
@@ -39,7 +40,11 @@ class ControlPlaneTest {
         cluster.run(2_000);
         for (int i = 0; i < 100; i++) {
             List<Effect> effects = cluster.at(1).handle(new Event.Tick());
-            assertTrue(effects.stream().filter(Effect.Send.class::isInstance).count() <= 1);
+            assertTrue(effects.stream()
+                            .filter(effect ->
+                                    effect instanceof Effect.Send send && !(send.message() instanceof Message.Clock))
+                            .count()
+                    <= 1);
             cluster.run(5);
         }
     }

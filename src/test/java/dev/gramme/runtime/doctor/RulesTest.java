@@ -99,6 +99,7 @@ class RulesTest {
                     DISK_ROLLED_BACK,
                     MIXED_SETTINGS,
                     CERTIFICATE_EXPIRING,
+                    WRONG_CLOCK,
                     SCALING_BLOCKED,
                     UNSECURED,
                     NODE_PROBLEM -> {

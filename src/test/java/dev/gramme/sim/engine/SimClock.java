@@ -1,6 +1,7 @@
 package dev.gramme.sim.engine;
 
 import dev.gramme.model.version.Now;
+import java.util.function.UnaryOperator;
 
 /** The wall clock and the monotonic clock of one node. Both may differ from the simulated time. */
 public final class SimClock {
@@ -11,19 +12,29 @@ public final class SimClock {
     private long monotonicOffsetNanos;
     private long wallOffsetMillis;
     private double wallRate = 1.0;
+    private UnaryOperator<Now> correction = UnaryOperator.identity();
 
     public SimClock(Timeline timeline) {
         this.timeline = timeline;
     }
 
+    /** Returns the time that the node uses. */
     public Now now() {
+        return correction.apply(machine());
+    }
+
+    public void correctBy(UnaryOperator<Now> ofProcess) {
+        correction = ofProcess;
+    }
+
+    public Now machine() {
         long nanos = timeline.nowNanos();
         return new Now(
                 nanos + monotonicOffsetNanos,
                 EPOCH_MILLIS + wallOffsetMillis + (long) (nanos * wallRate / Timeline.MILLI));
     }
 
-    /** Returns how far the wall clock is ahead of the simulated time; negative if it is behind. */
+    /** Returns how far the node's time is ahead of the simulated time; negative if it is behind. */
     public long aheadMillis() {
         return now().wallMillis() - EPOCH_MILLIS - timeline.nowNanos() / Timeline.MILLI;
     }
@@ -31,6 +42,7 @@ public final class SimClock {
     /** Restarts the monotonic clock at another value, which may be negative, as a new process would. */
     public void processStarted(long offsetNanos) {
         monotonicOffsetNanos = offsetNanos;
+        correction = UnaryOperator.identity();
     }
 
     /** Sets the monotonic clock back. */

@@ -173,6 +173,10 @@ public enum Fault {
     CHANGE_REPLICAS,
     /** A third of the versions sent to replicas get lost, so many writes lie on a bare quorum. Named scenarios only. */
     LOSE_VERSIONS,
+    /** One wall clock is days or decades off for a while, at times across a restart. Named scenarios only. */
+    WRONG_CLOCK,
+    /** All wall clocks are set forwards or back by hours, at once. Named scenarios only. */
+    CLOCKS_STEP,
     /** A member gets another zone. Named scenarios only. */
     CHANGE_ZONE;
 

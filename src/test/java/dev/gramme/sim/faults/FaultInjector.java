@@ -76,6 +76,8 @@ public final class FaultInjector {
                 wipeAndFoundAgain(cluster.nodes().getFirst(), dice);
             } else if (fault == Fault.LONG_PAUSE) {
                 timeline.after(Timeline.SECOND, () -> cluster.whenStrongWriteWaits(this::pauseForLong));
+            } else if (fault == Fault.WRONG_CLOCK || fault == Fault.CLOCKS_STEP) {
+                new ClockFaults(cluster, dice, () -> healed).begin(fault);
             } else if (fault == Fault.CUT_SITE) {
                 cutSites(dice);
             } else if (fault == Fault.LAGGING_SITES) {
@@ -193,6 +195,8 @@ public final class FaultInjector {
                     LATE_COPIES,
                     HIGH_LATENCY,
                     CLOCK_SKEW,
+                    WRONG_CLOCK,
+                    CLOCKS_STEP,
                     FLAPPING,
                     PAUSES_IN_TURN,
                     WIPE_FOUNDER,

@@ -77,7 +77,8 @@ public final class OlderPrograms {
 
     /** Returns the message as the receiver understands it; null if it can't be sent, as in production. */
     public @Nullable Message translate(NodeId from, NodeId to, Message message) {
-        if (!isMixed) {
+        // Simulated members all announce the newest format, so each counts on the others' clocks.
+        if (!isMixed || message instanceof Message.Clock) {
             return message;
         }
         int newest = Math.min(formatOf(from), formatOf(to));

@@ -40,6 +40,7 @@ public final class History {
 
     private final int replicas;
     private final long maxUnforcedNanos;
+    private final Datings datings = new Datings();
     private final VersionLedger ledger = new VersionLedger();
     private final PurgedStates purgedStates = new PurgedStates();
     private final List<Write> writes = new ArrayList<>();
@@ -167,6 +168,10 @@ public final class History {
     /** Returns the reads in the order in which they ended. */
     public List<Read> reads() {
         return reads;
+    }
+
+    public Datings datings() {
+        return datings;
     }
 
     /** Returns whether every wall clock always showed the simulated time. */

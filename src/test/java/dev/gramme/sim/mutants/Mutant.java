@@ -20,6 +20,7 @@ import dev.gramme.sim.checks.RepeatsChangeNothing;
 import dev.gramme.sim.checks.RingChangesFollowRules;
 import dev.gramme.sim.checks.RollbacksAreNoticed;
 import dev.gramme.sim.checks.SitesWaitForNoOther;
+import dev.gramme.sim.checks.TimeFollowsMajority;
 import dev.gramme.sim.checks.TransactionsAreSerializable;
 import dev.gramme.sim.checks.VotesAreDurable;
 import dev.gramme.sim.checks.WritesStayReadable;
@@ -367,6 +368,9 @@ enum Mutant {
     IGNORES_LATE_WITNESSES(
             "a snapshot with a late witness", RollbacksAreNoticed.class, RollbackMutants.IgnoresLateWitnesses::new),
     RESUMES_ACTOR_AT_ONCE("an image restored twice", DotsAreUnique.class, RollbackMutants.ResumesActorAtOnce::new),
+    FOLLOWS_OWN_CLOCK("one clock is far off", TimeFollowsMajority.class, ClockMutants.FollowsOwnClock::new),
+    TRUSTS_UNCHECKED_CLOCK("one clock is far off", TimeFollowsMajority.class, ClockMutants.TrustsUncheckedClock::new),
+    COMPARES_CLOCKS_ONCE("all clocks step at once", TimeFollowsMajority.class, ClockMutants.ComparesClocksOnce::new),
     KEEPS_NO_SECOND_COPY("one owner in each site", LocalWritesStayReadable.class, SiteMutants.KeepsNoSecondCopy::new),
     READY_WITHOUT_DATA(
             "three nodes are drained in turn", AcknowledgedWritesSurvive.class, MemberMutants.ReadyWithoutData::new),

@@ -12,7 +12,9 @@ import dev.gramme.model.request.TimeToLive;
 import dev.gramme.model.ring.FullName;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.Now;
 import dev.gramme.runtime.beans.Buckets;
+import dev.gramme.runtime.beans.NodeClock;
 import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.json.JsonObject;
@@ -108,7 +110,7 @@ record BatchOperation(Kind kind, KvRequest request, Bytes value) {
                 null,
                 uri,
                 KvRequest.mayRead(client, key),
-                expires(json, kind, headers));
+                expires(json, kind, headers, buckets));
         return new BatchOperation(kind, request, value == null ? Bytes.EMPTY : value);
     }
 
@@ -164,7 +166,7 @@ record BatchOperation(Kind kind, KvRequest request, Bytes value) {
     }
 
     /** When the value expires, in milliseconds since the epoch; 0 if the operation does not say so. */
-    private static long expires(JsonObject json, Kind kind, MultiMap headers) {
+    private static long expires(JsonObject json, Kind kind, MultiMap headers, NodeClock clock) {
         String text = json.getString("expires");
         if (text == null) {
             return 0;
@@ -173,9 +175,11 @@ record BatchOperation(Kind kind, KvRequest request, Bytes value) {
             throw JsonBody.invalid("only a put has expires, and then no ttl");
         }
         try {
-            long left = Instant.parse(text).toEpochMilli() - System.currentTimeMillis();
-            if (left > 0 && left <= TimeUnit.SECONDS.toMillis(TimeToLive.MAX_SECONDS)) {
-                return Instant.parse(text).toEpochMilli();
+            long millis = Instant.parse(text).toEpochMilli();
+            Now now = clock.now();
+            if (millis > now.confirmedMillis()
+                    && millis - now.latestMillis() <= TimeUnit.SECONDS.toMillis(TimeToLive.MAX_SECONDS)) {
+                return millis;
             }
         } catch (DateTimeException | ArithmeticException e) {
             throw JsonBody.invalid("expires must be a time such as 2030-01-31T12:00:00Z, not '" + text + "'");

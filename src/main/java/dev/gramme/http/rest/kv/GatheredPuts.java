@@ -10,6 +10,7 @@ import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.Renewal;
 import dev.gramme.model.request.Reservation;
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Now;
 import dev.gramme.protocol.codec.CommandCodec;
 import dev.gramme.protocol.coordinator.BundleSizes;
 import dev.gramme.protocol.node.admin.Explanation;
@@ -137,5 +138,10 @@ final class GatheredPuts implements RequestCoordinator {
     @Override
     public long nanoTime() {
         return coordinator.nanoTime();
+    }
+
+    @Override
+    public Now now() {
+        return coordinator.now();
     }
 }

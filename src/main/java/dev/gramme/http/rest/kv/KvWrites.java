@@ -111,7 +111,8 @@ public final class KvWrites {
                         request.expiresMillis() == 0
                                 ? ContentHeaders.ttl(headers)
                                 // An absolute expiry is sent as a time to live too, for nodes of older versions.
-                                : TimeToLive.secondsUntil(request.expiresMillis(), System.currentTimeMillis()));
+                                : TimeToLive.secondsUntil(
+                                        request.expiresMillis(), buckets.now().wallMillis()));
         String type = ContentHeaders.type(headers);
         var metadata = ContentHeaders.metadata(headers, limits.metadataBytes());
         return body.get().chain(value -> {

@@ -117,7 +117,7 @@ record TransactionOperation(KvRequest request, Transaction.Operation operation) 
             long expires = asked.request().expiresMillis();
             int ttl = expires == 0
                     ? ContentHeaders.ttl(headers)
-                    : TimeToLive.secondsUntil(expires, System.currentTimeMillis());
+                    : TimeToLive.secondsUntil(expires, buckets.now().wallMillis());
             var metadata = ContentHeaders.metadata(headers, limits.metadataBytes());
             Action action = switch (asked.kind()) {
                 case PUT -> {

@@ -10,6 +10,7 @@ import dev.gramme.model.request.Renewal;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.model.version.Now;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.coordinator.Admission;
 import dev.gramme.protocol.coordinator.BundleSizes;
@@ -118,7 +119,17 @@ public final class Coordinator {
             return;
         }
         PutCommand dated = context.local().withRequestTime(command, event);
+        if (event.now().trust() == Now.Trust.UNKNOWN && dependsOnItsTime(dated, event)) {
+            event.out().putDone(client, new PutOutcome.Failed(Failure.UNAVAILABLE, Now.NOT_CONFIRMED));
+            return;
+        }
         put(PutRequest.of(new ReplyTarget.Client(client), dated, event), event, context);
+    }
+
+    /** Whether the write could be acknowledged and yet be lost, if the clock that has dated it is behind. */
+    private static boolean dependsOnItsTime(PutCommand dated, EventContext event) {
+        return dated.action().expiresMillis() != 0
+                || event.cluster().policy(dated.key()) == ConflictPolicy.LAST_WRITE_WINS;
     }
 
     /** Another part of this loop writes a key. {@code then} must not begin other requests. */

@@ -201,7 +201,7 @@ public final class BackupReader {
         boolean onlyMembersHoldData =
                 view.topology().target() == null && !purge.mayNonMembersKeepHints(partition, view);
         long dated =
-                onlyMembersHoldData ? FenceTimestamps.ofBackup(context.now().wallMillis()) : 0;
+                onlyMembersHoldData ? FenceTimestamps.ofBackup(context.now().confirmedMillis()) : 0;
         long purgedFence = context.cluster().purgeFences().purgedFence(partition);
         return new BackupReply(ReplicaStatus.OK, page, fence, purgedFence, dated, null, List.of());
     }

@@ -187,7 +187,7 @@ public final class RestoreOperation {
                 .isEmpty()) {
             records.stream()
                     .filter(each -> BackedUpTransactions.answersRetries(
-                            each, context.now().wallMillis()))
+                            each, context.now().confirmedMillis()))
                     .forEach(each -> enqueue(page, each));
         }
     }

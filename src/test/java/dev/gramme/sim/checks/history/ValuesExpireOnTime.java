@@ -63,12 +63,13 @@ public final class ValuesExpireOnTime implements Checker {
                 && renewals.stream().noneMatch(renewal -> mayLiveAt(read.invokedNanos(), renewal))
                 && candidates.stream()
                         .allMatch(a -> read.invokedNanos()
-                                > latestStartNanos(a, known) + ttlNanos + clockErrorNanos(read, a))) {
+                                > latestStartNanos(a, known) + ttlNanos + clockErrorNanos(read, a, known, history))) {
             return "was returned after it had expired";
         }
         if (!shown
                 && candidates.stream()
-                        .allMatch(a -> read.answeredNanos() < a.invokedNanos() + ttlNanos - clockErrorNanos(read, a))) {
+                        .allMatch(a -> read.answeredNanos()
+                                < a.invokedNanos() + ttlNanos - clockErrorNanos(read, a, known, history))) {
             return "was left out before it expired";
         }
         if (!shown && renewals.stream().anyMatch(renewal -> mustLive(read, renewal, history))) {
@@ -101,10 +102,14 @@ public final class ValuesExpireOnTime implements Checker {
         return attempt.outcome() == null ? known.atNanos() : Math.min(attempt.answeredNanos(), known.atNanos());
     }
 
-    private static long clockErrorNanos(Read read, Write.Attempt write) {
-        long apartMillis = Math.max(
-                Math.abs(read.aheadAtStartMillis() - write.aheadMillis()),
-                Math.abs(read.aheadAtEndMillis() - write.aheadMillis()));
+    private static long clockErrorNanos(
+            Read read, Write.Attempt write, VersionLedger.KnownVersion known, History history) {
+        long apartMillis = history.datings()
+                .aheadMillis(write, latestStartNanos(write, known))
+                .map(ahead -> Math.max(
+                        Math.abs(read.aheadAtStartMillis() - ahead), Math.abs(read.aheadAtEndMillis() - ahead)))
+                .max()
+                .orElseThrow();
         return (apartMillis + ROUNDING_MILLIS) * NANOS_PER_MILLI;
     }
 }

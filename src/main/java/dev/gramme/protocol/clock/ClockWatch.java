@@ -1,0 +1,206 @@
+package dev.gramme.protocol.clock;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Now;
+import dev.gramme.protocol.clock.ClusterTime.Basis;
+import dev.gramme.protocol.message.Message;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+
+/**
+ * Asks the other members for the time, and keeps this node's {@link ClusterTime} up to date. While all is well, it asks
+ * one member now and then. It <em>polls</em> all of them after the start, and whenever a clock disagrees.
+ *
+ * <p>The methods take the uncorrected reading of the machine's clocks. Not thread-safe.
+ */
+public final class ClockWatch {
+    /** The time between two checks, and the longest that one takes. Half of it bounds the error of a reading. */
+    private static final long INTERVAL_NANOS = 2_000_000_000L;
+
+    private static final long RETRY_NANOS = 250_000_000L;
+
+    /** How long a starting node waits for a majority before it makes do with the members that it reaches. */
+    private static final long PATIENCE_NANOS = 10_000_000_000L;
+
+    private final NodeId self;
+    private final SplittableRandom random;
+    private final SortedMap<NodeId, Long> askedNanos = new TreeMap<>();
+    private final SortedMap<NodeId, Reading> readings = new TreeMap<>();
+    private ClusterTime time;
+    private boolean hasStarted;
+    private boolean hasPolled;
+    private boolean isPolling;
+
+    /** Whether the last poll found this machine's clock to agree with a majority. */
+    private boolean isSettled;
+
+    private long startedNanos;
+    private long checkBeganNanos;
+
+    /** The offset of the machine's clock when the last poll began. */
+    private long polledOffset;
+
+    /** @param isAlone whether this node is the only member of its ring */
+    public ClockWatch(NodeId self, long seed, boolean isAlone) {
+        this.self = self;
+        this.random = new SplittableRandom(seed);
+        this.time = isAlone ? ClusterTime.SOLE : ClusterTime.UNCHECKED;
+    }
+
+    public ClusterTime time() {
+        return time;
+    }
+
+    /** Answers a request, or notes a reply for the next {@link #advance}. */
+    public void receive(NodeId from, Message.Clock message, Now machine, BiConsumer<NodeId, Message> send) {
+        Now now = time.at(machine);
+        switch (message) {
+            case Message.ClockRequest(long sentNanos) ->
+                send.accept(
+                        from,
+                        new Message.ClockReply(
+                                sentNanos, machine.wallMillis(), now.wallMillis(), time.doubtMillis(), isAgreed()));
+            case Message.ClockReply reply -> {
+                long tripNanos = now.nanos() - reply.sentNanos();
+                if (askedNanos.containsKey(from)
+                        && tripNanos >= 0
+                        && tripNanos <= Math.min(INTERVAL_NANOS, now.nanos() - checkBeganNanos)) {
+                    readings.put(from, Reading.of(reply, now));
+                }
+            }
+        }
+    }
+
+    /**
+     * Call this after each event. It needs no timer of its own, because gossip causes several events a second.
+     *
+     * @param ring its members; none if this node knows no ring yet
+     * @param isOlder whether a member's version can't be asked for the time
+     */
+    public void advance(
+            Collection<NodeId> ring,
+            Predicate<NodeId> isOlder,
+            Predicate<NodeId> isUp,
+            Now machine,
+            BiConsumer<NodeId, Message> send) {
+        if (ring.isEmpty()) {
+            return;
+        }
+        // During an upgrade, the older members may be all that is up. Strict requests must not wait for the others.
+        boolean countsAbsent = time.isConfirmed() || ring.stream().noneMatch(isOlder.and(isUp));
+        List<NodeId> members = ring.stream()
+                .filter(id -> id.equals(self) || (!isOlder.test(id) && (countsAbsent || isUp.test(id))))
+                .toList();
+        compare(members, isUp, machine, send);
+    }
+
+    private void compare(List<NodeId> members, Predicate<NodeId> isUp, Now machine, BiConsumer<NodeId, Message> send) {
+        if (members.stream().allMatch(self::equals)) {
+            time = ClusterTime.SOLE;
+            hasStarted = false;
+            return;
+        }
+        Predicate<NodeId> mayAnswer = id -> !id.equals(self) && isUp.test(id);
+        boolean isDue = machine.nanos() - checkBeganNanos >= INTERVAL_NANOS;
+        if (!hasStarted) {
+            hasStarted = true;
+            startedNanos = machine.nanos();
+            beginPoll(machine);
+        } else if (hasJumped(machine) || (!isPolling && needsPoll(members, mayAnswer, isDue, machine))) {
+            beginPoll(machine);
+        } else if (isDue && !isPolling) {
+            beginCheck(machine);
+            List<NodeId> others = members.stream().filter(mayAnswer).toList();
+            if (!others.isEmpty()) {
+                ask(others.get(random.nextInt(others.size())), machine, send);
+            }
+        }
+        if (isPolling) {
+            continuePoll(members, mayAnswer, machine, send);
+        }
+    }
+
+    /** Half the tolerance, so that a drifting clock is compared before the node stops following it. */
+    private boolean hasJumped(Now machine) {
+        return Math.abs(ClusterTime.offsetOf(machine) - polledOffset) > ClusterTime.TOLERANCE_MILLIS / 2;
+    }
+
+    private boolean needsPoll(List<NodeId> members, Predicate<NodeId> mayAnswer, boolean isDue, Now machine) {
+        if (!isSettled) {
+            return isDue || members.stream().anyMatch(id -> !askedNanos.containsKey(id) && mayAnswer.test(id));
+        }
+        long own = ClusterTime.offsetOf(machine);
+        return readings.values().stream().anyMatch(reading -> !ClusterTime.agree(reading.clock(), own));
+    }
+
+    private void beginCheck(Now machine) {
+        checkBeganNanos = machine.nanos();
+        askedNanos.clear();
+        readings.clear();
+    }
+
+    private void beginPoll(Now machine) {
+        beginCheck(machine);
+        isPolling = true;
+        polledOffset = ClusterTime.offsetOf(machine);
+    }
+
+    private void ask(NodeId member, Now machine, BiConsumer<NodeId, Message> send) {
+        Long lastNanos = askedNanos.get(member);
+        if (lastNanos == null || machine.nanos() - lastNanos >= RETRY_NANOS) {
+            askedNanos.put(member, machine.nanos());
+            send.accept(member, new Message.ClockRequest(machine.nanos()));
+        }
+    }
+
+    private void continuePoll(
+            List<NodeId> members, Predicate<NodeId> mayAnswer, Now machine, BiConsumer<NodeId, Message> send) {
+        List<NodeId> awaited = members.stream()
+                .filter(id -> !readings.containsKey(id) && mayAnswer.test(id))
+                .toList();
+        ClockVote vote = vote(members, machine);
+        if (!vote.isDecided() && !awaited.isEmpty() && machine.nanos() - checkBeganNanos < INTERVAL_NANOS) {
+            awaited.forEach(member -> ask(member, machine, send));
+            if (!hasPolled && !time.isConfirmed()) {
+                time = ClusterTime.CHECKING;
+            }
+            return;
+        }
+        ClusterTime before = time.isConfirmed() ? time : ClusterTime.UNCHECKED;
+        time = vote.result(before, machine.nanos() - startedNanos >= PATIENCE_NANOS);
+        hasPolled |= !askedNanos.isEmpty();
+        isPolling = false;
+        isSettled = vote.isDecided() && time.offset() == time.clockOffset();
+        if (isSettled) {
+            // The reply of an outvoted member must not start the next poll at once.
+            beginCheck(machine);
+        }
+    }
+
+    private ClockVote vote(List<NodeId> members, Now machine) {
+        Reading own = new Reading(
+                ClusterTime.offsetOf(machine),
+                ClusterTime.offsetOf(time.at(machine)),
+                time.doubtMillis(),
+                isAgreed(),
+                machine.wallMillis() >= ClusterTime.EARLIEST_MILLIS);
+        List<Reading> all = new ArrayList<>();
+        for (NodeId member : members) {
+            Reading reading = member.equals(self) ? own : readings.get(member);
+            if (reading != null) {
+                all.add(reading);
+            }
+        }
+        return new ClockVote(own, all, members.size());
+    }
+
+    private boolean isAgreed() {
+        return time.basis() == Basis.AGREED;
+    }
+}
