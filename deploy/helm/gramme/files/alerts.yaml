@@ -27,6 +27,14 @@ groups:
           summary: "Member {{ $labels.member }} keeps going down and coming back"
           runbook_url: docs/alerts.md#member-not-responding
 
+      - alert: GrammeForeignVolume
+        expr: max by (job) (max_over_time(gramme_foreign_nodes[2m])) > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "A node runs on a volume that does not belong to the cluster"
+          runbook_url: docs/alerts.md#foreign-volume
+
       - alert: GrammeUnderReplicated
         expr: min by (job) (gramme_partitions_under_replicated) > 0
         for: 30m

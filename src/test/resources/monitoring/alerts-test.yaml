@@ -66,6 +66,20 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'gramme_foreign_nodes{job="gramme",instance="a"}', values: 1+0x120}
+      - {series: 'gramme_foreign_nodes{job="gramme-healthy",instance="a"}', values: 0+0x120}
+    alert_rule_test:
+      - {alertname: GrammeForeignVolume, eval_time: 4m}
+      - alertname: GrammeForeignVolume
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: gramme}
+            exp_annotations:
+              summary: A node runs on a volume that does not belong to the cluster
+              runbook_url: docs/alerts.md#foreign-volume
+
+  - interval: 1m
+    input_series:
       - {series: 'gramme_request_endings_total{job="gramme",instance="a",ending="ok"}', values: 0+6000x120}
       - {series: 'gramme_request_endings_total{job="gramme",instance="a",ending="rejected"}', values: 0+0x120}
       - {series: 'gramme_request_endings_total{job="gramme",instance="a",ending="failed"}', values: 0+42x120}

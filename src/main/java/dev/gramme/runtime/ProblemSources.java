@@ -1,5 +1,6 @@
 package dev.gramme.runtime;
 
+import dev.gramme.protocol.node.identity.Disputes;
 import dev.gramme.protocol.node.transition.RingStatus;
 import dev.gramme.runtime.beans.AntiEntropy;
 import dev.gramme.runtime.doctor.NodeProblem;
@@ -108,6 +109,9 @@ final class ProblemSources {
         }
         if (environment.marks().rollback().equals(Optional.of(problem))) {
             return Rule.DISK_ROLLED_BACK;
+        }
+        if (problem.startsWith(Disputes.PREFIX)) {
+            return Rule.FOREIGN_VOLUME;
         }
         if (problem.startsWith(SettingDisagreements.PREFIX)) {
             return Rule.MIXED_SETTINGS;

@@ -46,6 +46,10 @@ final class RingMetrics {
                 "Version of the settled ring; 0 until this node has one",
                 c -> c.ring().topology().settled().version());
         cluster(
+                "gramme.foreign.nodes",
+                "Nodes with which this one exchanges no data, because their data directories do not belong together",
+                c -> c.disputes().reasons().size());
+        cluster(
                 "gramme.ring.changing",
                 "1 while the ring is changing, else 0",
                 c -> c.ring().change() == null ? 0 : 1);

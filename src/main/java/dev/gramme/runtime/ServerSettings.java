@@ -16,12 +16,14 @@ import dev.gramme.runtime.security.ClusterKeyReader;
 import dev.gramme.runtime.security.NewKeyFile;
 import dev.gramme.runtime.security.SecretFiles;
 import dev.gramme.runtime.settings.AnnouncedSettings;
+import dev.gramme.runtime.settings.EmptyData;
 import dev.gramme.runtime.settings.InitialMembership;
 import dev.gramme.runtime.settings.NodeConfig;
 import dev.gramme.runtime.settings.PlainBridge;
 import dev.gramme.runtime.settings.Settings;
 import dev.gramme.runtime.settings.StartRefusedException;
 import dev.gramme.storage.StorageSettings;
+import dev.gramme.storage.directory.DataDirectory;
 import dev.gramme.transport.HostAndPort;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -185,8 +187,14 @@ record ServerSettings(
     }
 
     private static StorageSettings storage(NodeConfig config, NodeId self, int loops) {
+        Path data = Path.of(config.get(Settings.DATA));
+        if (config.get(Settings.EMPTY_DATA) == EmptyData.REFUSE && DataDirectory.isUnused(data)) {
+            throw new StartRefusedException("the data directory " + data.toAbsolutePath()
+                    + " holds no data: is its volume mounted? For a new node or a replaced disk, start once with"
+                    + " --empty-data accept");
+        }
         return StorageSettings.defaults(
-                        Path.of(config.get(Settings.DATA)),
+                        data,
                         self,
                         config.get(Settings.CLUSTER),
                         config.get(Settings.PARTITIONS),

@@ -296,6 +296,7 @@ class ClientCommandsTest {
         return Reply.json(new String(
                 Json.write(new ClusterStatus(
                         "c",
+                        null,
                         "n1",
                         "",
                         ring,

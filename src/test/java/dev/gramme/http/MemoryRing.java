@@ -14,6 +14,7 @@ import dev.gramme.protocol.node.admin.ClusterCommand;
 import dev.gramme.protocol.node.admin.ClusterCommandOutcome;
 import dev.gramme.protocol.node.admin.ClusterSnapshot;
 import dev.gramme.protocol.node.admin.RingPlan;
+import dev.gramme.protocol.node.identity.Disputes;
 import dev.gramme.protocol.node.transition.RingStatus;
 import java.util.ArrayList;
 import java.util.List;
@@ -142,6 +143,11 @@ public final class MemoryRing {
                 progress.getOrDefault(id, TransitionProgress.NONE),
                 topology.latest().ownedPartitions(id),
                 0)));
-        return new ClusterSnapshot(members, List.of(), new RingStatus(topology, progress, waitingFor, staged));
+        return new ClusterSnapshot(
+                members,
+                List.of(),
+                new RingStatus(topology, progress, waitingFor, staged),
+                "00000000000c1d01",
+                Disputes.NONE);
     }
 }

@@ -88,9 +88,9 @@ class ClusterRefusalsIT {
             Awaitility.await("both clusters report the other one")
                     .atMost(TIMEOUT)
                     .untilAsserted(() -> {
-                        assertThat(misled.get("/v1/cluster/status").body()).contains("no member in common");
+                        assertThat(misled.get("/v1/cluster/status").body()).contains("belongs to another cluster");
                         assertThat(cluster.node(1).get("/v1/cluster/status").body())
-                                .contains("no member in common");
+                                .contains("belongs to another cluster");
                     });
             assertThat(Operator.ring(misled)).startsWith("1 ").isNotEqualTo(ring);
             assertThat(misled.get("/v1/kv/refusals/of-l?r=1").body()).isEqualTo("v");

@@ -147,6 +147,7 @@ final class EffectRunner {
         }
         process.note(next.liveness());
         process.postToDataPlanes(new Event.ViewChanged(next));
+        process.releaseHeldMessages();
     }
 
     /** Stops a node that is no longer a member, as the control plane asks. It must never stop a member. */

@@ -33,12 +33,14 @@ import dev.gramme.protocol.node.admin.BackupRequest;
 import dev.gramme.protocol.node.admin.BackupSection;
 import dev.gramme.protocol.node.admin.ClusterCommand;
 import dev.gramme.protocol.node.admin.ClusterCommandOutcome;
+import dev.gramme.protocol.node.admin.ClusterSnapshot;
 import dev.gramme.protocol.node.admin.Explanation;
 import dev.gramme.protocol.node.admin.RestoreOptions;
 import dev.gramme.protocol.node.admin.RestoreOutcome;
 import dev.gramme.protocol.node.background.BackgroundAdmission;
 import dev.gramme.protocol.node.background.BackgroundController;
 import dev.gramme.protocol.node.background.BackgroundPace;
+import dev.gramme.protocol.node.identity.HeldMessages;
 import dev.gramme.protocol.node.reads.DiskRead;
 import dev.gramme.protocol.snapshot.SnapshotReply;
 import dev.gramme.protocol.snapshot.SnapshotStep;
@@ -86,6 +88,7 @@ public final class NodeProcess {
     private final SimNode node;
     private final SimCluster cluster;
     private final ControlPlane control;
+    private final HeldMessages held = new HeldMessages();
     private final List<DataPlane> planes = new ArrayList<>();
     private final ClientRequests requests;
     private final RecordingIncompletePartitions losses;
@@ -346,6 +349,22 @@ public final class NodeProcess {
     }
 
     void receive(NodeId from, Message message) {
+        if (HeldMessages.passes(from, message, view()) || cluster.tampering().servesUnadmittedNodes()) {
+            route(from, message);
+        } else {
+            held.hold(from, message, node.now().nanos(), () -> route(from, message));
+        }
+    }
+
+    void releaseHeldMessages() {
+        held.release(view(), node.now().nanos());
+    }
+
+    public ClusterSnapshot status() {
+        return control.snapshot(node.now());
+    }
+
+    private void route(NodeId from, Message message) {
         for (Message part : EffectRunner.partsOf(message)) {
             if (part instanceof Message.ReplicaPut put) {
                 cluster.acknowledgements().requested(from, node.id(), put);

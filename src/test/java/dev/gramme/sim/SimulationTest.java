@@ -23,7 +23,8 @@ class SimulationTest {
     private static final int SEEDS_PER_PROGRESS_LINE = 100;
 
     /** {@link TombstonePurgeSimulationTest} looks for these in scenarios where they are likely. */
-    private static final Set<MetricEvent> EVENTS_WITH_OWN_TESTS = EnumSet.of(MetricEvent.OUTDATED_ANSWER_PASSED_OVER);
+    private static final Set<MetricEvent> EVENTS_WITH_OWN_TESTS =
+            EnumSet.of(MetricEvent.OUTDATED_ANSWER_PASSED_OVER, MetricEvent.PURGE_OVERRULED);
 
     /**
      * {@link ListingSimulationTest} lists buckets and sends batches, {@link RepeatedRequestsSimulationTest} repeats

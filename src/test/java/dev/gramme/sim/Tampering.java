@@ -139,6 +139,10 @@ public interface Tampering {
         return false;
     }
 
+    default boolean servesUnadmittedNodes() {
+        return false;
+    }
+
     default boolean cachesOvertakenReads() {
         return false;
     }

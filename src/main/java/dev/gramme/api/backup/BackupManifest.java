@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The content of a backup, as its directory holds it.
  *
+ * @param clusterId tells the cluster from others of its name; null if it had no id yet
  * @param scope {@code cluster}, or {@code node} and the name of the only node that was read
  * @param unanswered the members that did not answer
  * @param missing the partitions that no owner delivered
@@ -20,6 +21,10 @@ import org.jspecify.annotations.Nullable;
 public record BackupManifest(
         int format,
         String cluster,
+
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable
+        String clusterId,
+
         String scope,
         String began,
         String ended,

@@ -18,6 +18,12 @@ import org.jspecify.annotations.Nullable;
 @Schema
 public record BackupOverview(
         @JsonProperty(required = true) String cluster,
+
+        @Schema(description = "The cluster's random id. Absent until all members have agreed on one.")
+        @JsonInclude(JsonInclude.Include.NON_EMPTY)
+        @Nullable
+        String clusterId,
+
         String node,
         String hash,
         int partitions,

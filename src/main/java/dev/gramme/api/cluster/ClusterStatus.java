@@ -12,6 +12,12 @@ import org.jspecify.annotations.Nullable;
 @Schema
 public record ClusterStatus(
         String cluster,
+
+        @Schema(description = "The cluster's random id. Absent until all members have agreed on one.")
+        @JsonInclude(JsonInclude.Include.NON_EMPTY)
+        @Nullable
+        String clusterId,
+
         String seenBy,
 
         @Schema(description = "This node's role in the cluster, as a sentence.")

@@ -251,6 +251,7 @@ final class BackupRun {
         return new BackupManifest(
                 Manifest.FORMAT,
                 overview.cluster(),
+                overview.clusterId(),
                 nodeAlone ? "node " + overview.node() : "cluster",
                 began.toString(),
                 Instant.now().toString(),

@@ -23,6 +23,9 @@ final class StatusText {
         StringBuilder text = new StringBuilder();
         text.append(status.standing()).append('\n');
         text.append(ring(status)).append('\n');
+        if (status.clusterId() != null) {
+            text.append("cluster id " + status.clusterId() + "\n");
+        }
         text.append(incomplete(status));
         text.append(waitingPurges(status.collection()));
         if (status.changesLagMillis() > 0) {

@@ -51,6 +51,7 @@ public final class ClusterCheck implements HealthCheck {
         QuorumAvailability quorums = QuorumAvailability.of(
                 view, 1, BucketProperties.defaultQuorum(view.ring().replicas()));
         RingStatus ring = ringAdmin.cluster().ring();
+        String foreign = ringAdmin.cluster().disputes().problem().orElse("");
         int incomplete = antiEntropy.partitionsIncomplete();
         boolean isDataLost = !antiEntropy.lostPartitions().isEmpty();
         Optional<String> clock = node.clockProblem();
@@ -58,6 +59,7 @@ public final class ClusterCheck implements HealthCheck {
         return HealthCheckResponse.named("cluster")
                 .withData("seenBy", node.id().name())
                 .withData("ring", view.topology().settled().version())
+                .withData("foreignVolume", foreign)
                 .withData("changing", ring.change() != null)
                 .withData("waitingFor", String.join("; ", ring.waitingFor()))
                 .withData("members", view.topology().requiredMembers().size())
@@ -77,6 +79,7 @@ public final class ClusterCheck implements HealthCheck {
                 .status(!state.draining()
                         && !view.topology().requiredMembers().isEmpty()
                         && clock.isEmpty()
+                        && foreign.isEmpty()
                         && quorums.down().isEmpty()
                         && quorums.readOnly().isEmpty()
                         && quorums.belowN() == 0

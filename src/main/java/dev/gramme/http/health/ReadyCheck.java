@@ -98,6 +98,7 @@ public class ReadyCheck implements HealthCheck {
                 .withData("suspects", QuorumAvailability.names(quorums.suspects()))
                 .withData("down", QuorumAvailability.names(quorums.down()))
                 .status(inRing
+                        && !ring.cluster().disputes().isShutOut()
                         && state.live()
                         && !state.draining()
                         && isServing(reachesQuorums, view, quorums)

@@ -118,6 +118,11 @@ public final class Ring {
         return owners;
     }
 
+    /** Whether this is the first ring of a cluster that one node has founded alone. */
+    public boolean isOfLoneFounder() {
+        return version == 1 && members.size() == 1;
+    }
+
     /** Returns Q, the number of partitions. */
     public int partitions() {
         return owners.size();

@@ -148,5 +148,11 @@ public final class Formats {
     /** The messages by which members compare their clocks. */
     public static final int CLOCKS = 16;
 
+    /** The provenance of a node's data directory, in exchanges. */
+    public static final int CLUSTER_IDS = 16;
+
+    /** Asking the owners of a partition whether they know of a purge. */
+    public static final int PURGE_WITNESSES = 16;
+
     private Formats() {}
 }

@@ -6,9 +6,12 @@ import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.protocol.message.Gossip;
 import dev.gramme.protocol.message.MemberRecord;
 import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.Provenance;
 import dev.gramme.protocol.message.RingSnapshot;
 import dev.gramme.protocol.message.Rumour;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Encodes gossip, the messages that carry it, and the refusal of a node that does not belong to the cluster.
@@ -117,6 +120,9 @@ public final class GossipCodec {
         if (format >= Formats.ACCESS_KEYS) {
             out.optional(m.accessKeys(), accessKeys -> AccessKeyCodec.write(out, format, accessKeys));
         }
+        if (format >= Formats.CLUSTER_IDS) {
+            out.optional(m.provenance(), provenance -> writeProvenance(out, provenance));
+        }
     }
 
     static Message.Exchange readExchange(ByteReader in, int format) {
@@ -130,7 +136,35 @@ public final class GossipCodec {
         long lineage = format >= Formats.LINEAGES ? in.int64("lineage") : 0;
         AccessKeyTable accessKeys =
                 format >= Formats.ACCESS_KEYS && in.flag("access keys") ? AccessKeyCodec.read(in, format) : null;
-        return new Message.Exchange(cluster, partitions, replicas, lineage, answers, gossip, ring, buckets, accessKeys);
+        Provenance provenance = format >= Formats.CLUSTER_IDS && in.flag("a provenance") ? readProvenance(in) : null;
+        return new Message.Exchange(
+                cluster, partitions, replicas, lineage, answers, gossip, ring, buckets, accessKeys, provenance);
+    }
+
+    private static void writeProvenance(ByteWriter out, Provenance m) {
+        out.int64(m.clusterId()).varint(m.ringVersion()).int64(m.ringHash());
+        out.u8(m.facts().stream().mapToInt(fact -> 1 << fact.ordinal()).sum());
+        out.int64(m.judgedRun()).text(m.objection());
+    }
+
+    private static Provenance readProvenance(ByteReader in) {
+        return new Provenance(
+                in.int64("a cluster id"),
+                in.varint("version of the ring"),
+                in.int64("hash of the ring"),
+                readFacts(in),
+                in.int64("a run id"),
+                in.text("objection"));
+    }
+
+    private static Set<Provenance.Fact> readFacts(ByteReader in) {
+        int bits = in.u8("facts");
+        Set<Provenance.Fact> facts = EnumSet.allOf(Provenance.Fact.class);
+        if (bits >>> facts.size() != 0) {
+            throw in.malformed("unknown facts " + bits);
+        }
+        facts.removeIf(fact -> (bits & (1 << fact.ordinal())) == 0);
+        return facts;
     }
 
     static void writeRefusal(ByteWriter out, Message.Refusal m) {

@@ -98,6 +98,8 @@ final class MessageDecoder {
             case MessageType.PURGE_KEYS -> PurgeCodec.readKeys(FieldCodec.readId(in), in);
             case MessageType.PURGE_RAISE -> PurgeCodec.readRaise(FieldCodec.readId(in), in, format);
             case MessageType.PURGE_COMMIT -> PurgeCodec.readCommit(FieldCodec.readId(in), in);
+            case MessageType.PURGE_INQUIRY -> PurgeCodec.readInquiry(FieldCodec.readId(in), in);
+            case MessageType.PURGE_TESTIMONY -> PurgeCodec.readTestimony(FieldCodec.readId(in), in);
             case MessageType.PURGE_DONE -> PurgeCodec.readDone(FieldCodec.readId(in), in);
             case MessageType.LIST_KEYS -> ListCodec.readKeys(FieldCodec.readId(in), in, format);
             case MessageType.KEY_PAGE -> ListCodec.readKeyPage(FieldCodec.readId(in), in, format);

@@ -111,6 +111,9 @@ final class MessageEncoder {
             case PurgeReply.Keys m -> PurgeCodec.writeKeys(begin(out, MessageType.PURGE_KEYS, m.id()), m);
             case PurgeRequest.Raise m -> PurgeCodec.writeRaise(begin(out, MessageType.PURGE_RAISE, m.id()), format, m);
             case PurgeRequest.Commit m -> PurgeCodec.writeCommit(begin(out, MessageType.PURGE_COMMIT, m.id()), m);
+            case PurgeRequest.Inquiry m -> PurgeCodec.writeInquiry(begin(out, MessageType.PURGE_INQUIRY, m.id()), m);
+            case PurgeReply.Testimony m ->
+                PurgeCodec.writeTestimony(begin(out, MessageType.PURGE_TESTIMONY, m.id()), m);
             case PurgeReply.Done m -> PurgeCodec.writeDone(begin(out, MessageType.PURGE_DONE, m.id()), m);
             case ListRequest.Keys m -> ListCodec.writeKeys(begin(out, MessageType.LIST_KEYS, m.id()), m);
             case ListReply.Keys m -> ListCodec.writeKeyPage(begin(out, MessageType.KEY_PAGE, m.id()), format, m);

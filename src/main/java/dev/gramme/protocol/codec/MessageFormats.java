@@ -104,6 +104,8 @@ final class MessageFormats {
             case RepairRequest m -> Formats.EXCHANGES;
             case Message.Outdated m -> Formats.FENCES;
             case PurgeRequest.Raise m -> m.isInternal() ? Formats.INTERNAL_PURGES : Formats.FENCES;
+            case PurgeRequest.Inquiry m -> Formats.PURGE_WITNESSES;
+            case PurgeReply.Testimony m -> Formats.PURGE_WITNESSES;
             case PurgeRequest m -> Formats.FENCES;
             case PurgeReply m -> Formats.FENCES;
             case ListRequest.Keys m -> m.range().hasRecords() ? Formats.RECORDS : Formats.LISTINGS;
@@ -263,7 +265,7 @@ final class MessageFormats {
                 accessKeys == null ? FIRST : AccessKeyCodec.formatOf(accessKeys),
                 buckets == null ? FIRST : ofBuckets(buckets),
                 when(ring != null && RingSnapshotCodec.changesPlacement(ring), Formats.PLACEMENT),
-                when(exchange.lineage() != 0, Formats.LINEAGES));
+                exchange.provenance() != null ? Formats.CLUSTER_IDS : when(exchange.lineage() != 0, Formats.LINEAGES));
     }
 
     private static int ofBuckets(Message.BucketTable table) {

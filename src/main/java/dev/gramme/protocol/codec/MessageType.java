@@ -64,6 +64,9 @@ final class MessageType {
     static final int CLOCK_REPLY = 65;
     static final int DISK_MARKS = 73;
 
+    static final int PURGE_INQUIRY = 67;
+    static final int PURGE_TESTIMONY = 68;
+
     static final int WITNESS_REQUEST = 76;
 
     private MessageType() {}

@@ -14,8 +14,7 @@ import java.util.List;
  * ({@code Raise}), and has the owners drop the keys ({@code Commit}); {@code Done} answers the last two. A <i>fence</i>
  * is a number that grows with each purge, and {@code Outdated} refuses a write whose fence is too low.
  *
- * <p>All these messages came with wire format 4. The caller handles their type and id. Each {@code read} method must
- * mirror its {@code write} method.
+ * <p>The caller handles their type and id. Each {@code read} method must mirror its {@code write} method.
  */
 final class PurgeCodec {
     /** An empty bucket and name, a digest. */
@@ -102,6 +101,22 @@ final class PurgeCodec {
 
     static PurgeReply.Done readDone(long id, ByteReader in) {
         return new PurgeReply.Done(id, FieldCodec.readStatus(in), in.varint("a fence"), in.flag("committed"));
+    }
+
+    static void writeInquiry(ByteWriter out, PurgeRequest.Inquiry m) {
+        out.count(m.partition()).varint(m.fence());
+    }
+
+    static PurgeRequest.Inquiry readInquiry(long id, ByteReader in) {
+        return new PurgeRequest.Inquiry(id, FieldCodec.readPartition(in), in.varint("a fence"));
+    }
+
+    static void writeTestimony(ByteWriter out, PurgeReply.Testimony m) {
+        out.u8(m.knowledge().ordinal());
+    }
+
+    static PurgeReply.Testimony readTestimony(long id, ByteReader in) {
+        return new PurgeReply.Testimony(id, FieldCodec.readConstant(in, "knowledge", PurgeReply.Knowledge.values()));
     }
 
     private static List<KeyDigest> readKeys(ByteReader in) {

@@ -107,6 +107,8 @@ public enum MetricEvent {
     KEY_COLLECTED,
     /** Heard of a purge that this node has not promised: its disk is another one, or an older one. */
     COLLECTION_UNKNOWN_HERE,
+    /** This node has missed a purge that the other owners did not confirm, and has kept its data. */
+    PURGE_OVERRULED,
     /**
      * The owners of a secondary index's entry have stored an update that this node had queued for them. Metric names
      * call such updates debts.

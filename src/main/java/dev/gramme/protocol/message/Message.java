@@ -389,6 +389,7 @@ public sealed interface Message
      * @param ring null if it is left out
      * @param buckets null if they are left out
      * @param accessKeys null if they are left out
+     * @param provenance null unless the receiver is known to understand it
      */
     record Exchange(
             String cluster,
@@ -399,11 +400,32 @@ public sealed interface Message
             Gossip gossip,
             @Nullable RingSnapshot ring,
             @Nullable BucketTable buckets,
-            @Nullable AccessKeyTable accessKeys)
+            @Nullable AccessKeyTable accessKeys,
+            @Nullable Provenance provenance)
             implements WithGossip {
+
+        public Exchange(
+                String cluster,
+                int partitions,
+                int replicas,
+                long lineage,
+                int answersToFollow,
+                Gossip gossip,
+                @Nullable RingSnapshot ring,
+                @Nullable BucketTable buckets,
+                @Nullable AccessKeyTable accessKeys) {
+            this(cluster, partitions, replicas, lineage, answersToFollow, gossip, ring, buckets, accessKeys, null);
+        }
+
+        public Exchange withProvenance(@Nullable Provenance next) {
+            return new Exchange(
+                    cluster, partitions, replicas, lineage, answersToFollow, gossip, ring, buckets, accessKeys, next);
+        }
+
         /** @param keys null to leave them out */
         public Exchange withAccessKeys(@Nullable AccessKeyTable keys) {
-            return new Exchange(cluster, partitions, replicas, lineage, answersToFollow, gossip, ring, buckets, keys);
+            return new Exchange(
+                    cluster, partitions, replicas, lineage, answersToFollow, gossip, ring, buckets, keys, provenance);
         }
     }
 

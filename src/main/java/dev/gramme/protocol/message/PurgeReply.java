@@ -33,4 +33,19 @@ public sealed interface PurgeReply extends Message.KeyReply {
      *     PurgeRequest.Raise}
      */
     record Done(long id, ReplicaStatus status, long fence, boolean committed) implements PurgeReply {}
+
+    /** Answers a {@link PurgeRequest.Inquiry}. */
+    record Testimony(long id, Knowledge knowledge) implements PurgeReply {}
+
+    /** What an owner knows of a purge. The order of the constants is part of the wire format. */
+    enum Knowledge {
+        /** Its running process carried out this purge or a later one, so every member had promised the fence. */
+        CARRIED_OUT,
+        /** Its disk has the promise. */
+        PROMISED,
+        /** It holds data of the partition, and has missed the purge too. */
+        MISSED,
+        /** It has neither the promise nor any data. */
+        NONE
+    }
 }

@@ -53,4 +53,7 @@ public sealed interface PurgeRequest extends Message.PartitionRequest {
             keys = List.copyOf(keys);
         }
     }
+
+    /** Outside any round, asks an owner about a purge that the sender has missed. See {@link PurgeReply.Testimony}. */
+    record Inquiry(long id, int partition, long fence) implements PurgeRequest {}
 }

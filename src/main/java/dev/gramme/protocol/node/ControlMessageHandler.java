@@ -1,6 +1,7 @@
 package dev.gramme.protocol.node;
 
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.membership.CompatibilityCheck;
@@ -13,14 +14,18 @@ import dev.gramme.protocol.membership.Swim;
 import dev.gramme.protocol.message.Gossip;
 import dev.gramme.protocol.message.MemberRecord;
 import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.Provenance;
 import dev.gramme.protocol.message.Rumour;
 import dev.gramme.protocol.node.admin.ClusterJoin;
 import dev.gramme.protocol.node.admin.KeyAgreement;
+import dev.gramme.protocol.node.identity.ClusterIdAgreement;
+import dev.gramme.protocol.node.identity.MemberAdmission;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,6 +63,8 @@ final class ControlMessageHandler implements MembershipEffects {
     private final MemberWarnings memberWarnings = new MemberWarnings();
     private final StartupRefusal startupRefusal;
     private final Swim swim;
+    private final ClusterIdAgreement clusterId;
+    private final MemberAdmission admission;
     private final KeyAgreement keyAgreement;
     private final TableExchange tables;
     private final Discovery discovery;
@@ -79,6 +86,7 @@ final class ControlMessageHandler implements MembershipEffects {
             RingConfirmation ringConfirmation,
             ClusterJoin clusterJoin,
             MemberRecord ownRecord,
+            LongSupplier storedBytes,
             Now now) {
         this.settings = settings;
         this.buckets = buckets;
@@ -90,6 +98,8 @@ final class ControlMessageHandler implements MembershipEffects {
         this.compatibilityCheck = new CompatibilityCheck(settings.cluster(), settings.partitions());
         this.startupRefusal = new StartupRefusal(settings.runId(), settings.timings(), now.nanos());
         this.swim = new Swim(ownRecord, settings.timings(), settings.runId(), this, now.nanos());
+        this.clusterId = new ClusterIdAgreement(ring, swim, this, now.nanos());
+        this.admission = new MemberAdmission(ring, swim, clusterJoin, clusterId, storedBytes);
         this.keyAgreement = new KeyAgreement(settings.self(), settings.runId(), mayLackKeys, swim::ping, now.nanos());
         this.tables = new TableExchange(
                 settings,
@@ -113,6 +123,10 @@ final class ControlMessageHandler implements MembershipEffects {
 
     Swim swim() {
         return swim;
+    }
+
+    MemberAdmission admission() {
+        return admission;
     }
 
     Discovery discovery() {
@@ -156,6 +170,8 @@ final class ControlMessageHandler implements MembershipEffects {
         }
         discovery.tick(now.nanos());
         clusterJoin.tick(discovery, now);
+        admission.tick(now.nanos());
+        clusterId.tick(now.nanos());
         ringConfirmation.membersToAsk(ring.topology().settled().memberIds(), now.nanos()).stream()
                 .filter(swim::isAlive)
                 .forEach(id -> exchange(id, /* withAllMembers= */ false));
@@ -166,7 +182,9 @@ final class ControlMessageHandler implements MembershipEffects {
             refused(from, refusal);
         } else if (message instanceof Message.Exchange exchange) {
             receive(from, exchange);
-        } else if (message instanceof Message.WithGossip news && !from.equals(settings.self())) {
+        } else if (message instanceof Message.WithGossip news
+                && !from.equals(settings.self())
+                && !admission.isInDispute(news.gossip().runId())) {
             Gossip gossip = news.gossip();
             swim.receive(from, message, gossip);
             if (swim.senderKind(from, gossip.runId()) == SenderKind.MEMBER) {
@@ -199,9 +217,27 @@ final class ControlMessageHandler implements MembershipEffects {
         } else if (theirs == null || theirs.runId() != runId) {
             memberWarnings.warnAboutUnknownSender(
                     from, from + " did not send its member record, so its messages are ignored", now.nanos());
-        } else if (swim.introduce(theirs) == SenderKind.MEMBER) {
+        } else if (admits(theirs, exchange) && swim.introduce(theirs) == SenderKind.MEMBER) {
             merge(from, exchange);
         }
+    }
+
+    /** Returns whether the exchange may be merged, and otherwise goes on with the handshake. */
+    private boolean admits(MemberRecord sender, Message.Exchange exchange) {
+        MemberAdmission.Step step = admission.judge(sender, exchange, now.nanos());
+        if (step != MemberAdmission.Step.MERGE && exchange.provenance() != null) {
+            discovery.memberHeard(sender.id());
+        }
+        if (step == MemberAdmission.Step.ANSWER || step == MemberAdmission.Step.ANSWER_LAST) {
+            int replies = step == MemberAdmission.Step.ANSWER ? EXCHANGE_REPLIES : 0;
+            Message.Exchange answer = tables.introduction(sender.id(), /* withAllMembers= */ false, replies)
+                    .withProvenance(admission.provenanceFor(sender));
+            boolean isPeer = swim.records().get(sender.id()) instanceof MemberRecord known
+                    && known.bridge().equals(sender.bridge())
+                    && known.wireFormat() == sender.wireFormat();
+            effects.add(isPeer ? new Effect.Send(sender.id(), answer) : new Effect.Contact(sender.bridge(), answer));
+        }
+        return step == MemberAdmission.Step.MERGE;
     }
 
     /** Returns why the sender can't be a member; empty if it can. */
@@ -233,7 +269,11 @@ final class ControlMessageHandler implements MembershipEffects {
         discovery.memberHeard(from);
         MemberRecord ours = recordOf(settings.self(), gossip);
         isAccepted |= ours != null && ours.runId() == settings.runId();
+        Ring before = ring.newestTopology().settled();
         int answers = tables.merge(from, exchange, now, effects);
+        if (exchange.provenance() instanceof Provenance theirs && !tables.isOfAnotherRing(from, gossip)) {
+            clusterId.heard(from, theirs, before);
+        }
         noteRing(from, gossip);
         lookForRingMembers();
         if (answers > 0) {
@@ -314,7 +354,10 @@ final class ControlMessageHandler implements MembershipEffects {
 
     @Override
     public void send(NodeId to, Message message) {
-        effects.add(new Effect.Send(to, message));
+        Message sent = message instanceof Message.Exchange exchange
+                ? exchange.withProvenance(admission.provenanceFor(swim.records().get(to)))
+                : message;
+        effects.add(new Effect.Send(to, sent));
     }
 
     @Override
@@ -324,7 +367,8 @@ final class ControlMessageHandler implements MembershipEffects {
 
     @Override
     public void contact(String address, boolean withAllMembers) {
-        effects.add(new Effect.Contact(address, tables.introduction(null, withAllMembers, EXCHANGE_REPLIES)));
+        Message.Exchange introduction = tables.introduction(null, withAllMembers, EXCHANGE_REPLIES);
+        effects.add(new Effect.Contact(address, introduction.withProvenance(admission.provenanceFor(address))));
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.gramme.protocol.node;
 import dev.gramme.model.access.AccessKeyChange;
 import dev.gramme.model.access.StoredAccessKeys;
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.ring.ClusterIdentity;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.NodeId;
@@ -240,7 +241,13 @@ public final class ControlPlane {
         ControlMessageHandler messages = messages(now);
 
         RingStatus status = ring.status(new TreeMap<>(messages.swim().records()), liveness(messages), now);
-        return messages.members(status.topology()).snapshot(messages.memberWarnings(), status, now.nanos());
+        return messages.members(status.topology())
+                .snapshot(
+                        messages.memberWarnings(),
+                        status,
+                        ClusterIdentity.text(ring.storedClusterId()),
+                        messages.admission().disputes(),
+                        now.nanos());
     }
 
     /** Created by the first event, because nothing was sent or received before it. */
@@ -257,7 +264,8 @@ public final class ControlPlane {
                     ring,
                     ringConfirmation,
                     clusterJoin,
-                    self.initial(now),
+                    self.initial(ring.progress(now), now),
+                    self::storedBytes,
                     now);
             controlMessageHandler = messages;
         }

@@ -36,7 +36,7 @@ final class LocalMemberRecord {
     }
 
     /** The first record of this process. Its <em>incarnation</em> is a version number: the highest record holds. */
-    MemberRecord initial(Now now) {
+    MemberRecord initial(TransitionProgress progress, Now now) {
         return new MemberRecord(
                 settings.self(),
                 settings.runId(),
@@ -51,7 +51,7 @@ final class LocalMemberRecord {
                 MessageCodec.FORMAT,
                 settings.program(),
                 0,
-                TransitionProgress.NONE);
+                progress);
     }
 
     void changed(Event.SelfChanged event) {

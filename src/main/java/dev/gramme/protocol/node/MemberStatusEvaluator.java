@@ -13,6 +13,7 @@ import dev.gramme.protocol.message.MemberRecord.Standing;
 import dev.gramme.protocol.message.TransitionProgress;
 import dev.gramme.protocol.node.admin.ClusterSnapshot;
 import dev.gramme.protocol.node.admin.ClusterSnapshot.MemberState;
+import dev.gramme.protocol.node.identity.Disputes;
 import dev.gramme.protocol.node.transition.RingStatus;
 import java.util.ArrayList;
 import java.util.List;
@@ -101,7 +102,8 @@ public final class MemberStatusEvaluator {
         return new Liveness(isDoubtful ? Liveness.State.SUSPECT : Liveness.State.UP, record.writable());
     }
 
-    public ClusterSnapshot snapshot(MemberWarnings memberWarnings, RingStatus ring, long nowNanos) {
+    public ClusterSnapshot snapshot(
+            MemberWarnings memberWarnings, RingStatus ring, String clusterId, Disputes disputes, long nowNanos) {
         SortedMap<NodeId, String> addresses = discovery.addresses();
         addresses.put(settings.self(), settings.bridge());
         List<MemberState> states = new ArrayList<>();
@@ -116,7 +118,8 @@ public final class MemberStatusEvaluator {
         if (discovery.isUnanswered()) {
             lines.add(settings.unansweredWarning());
         }
-        return new ClusterSnapshot(states, lines, ring);
+        disputes.problem().ifPresent(lines::add);
+        return new ClusterSnapshot(states, lines, ring, clusterId, disputes);
     }
 
     /** Describes a node for operators. It has no record if this process has not heard of it yet. */

@@ -1,6 +1,7 @@
 package dev.gramme.protocol.node;
 
 import dev.gramme.model.bucket.Catalogue;
+import dev.gramme.model.ring.ClusterIdentity;
 import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Proposal;
@@ -8,6 +9,7 @@ import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.model.version.Invariants;
 import dev.gramme.model.version.Now;
+import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.message.MemberRecord;
 import dev.gramme.protocol.message.RingSnapshot;
@@ -66,6 +68,9 @@ public final class RingAgreement {
     private final RingBootstrap ringBootstrap;
     private final RingAdoption adoption;
     private final RingOperations operations;
+
+    private final boolean isFirstRun;
+    private ClusterIdentity identity;
     private SortedMap<NodeId, MemberRecord> records = new TreeMap<>();
     /** The addresses of the other members, which are stored with the ring so that a restarted node finds them. */
     private SortedMap<NodeId, String> bridges;
@@ -90,6 +95,7 @@ public final class RingAgreement {
             Supplier<Catalogue> buckets,
             TransitionRules rules) {
         this.settings = settings;
+        this.isFirstRun = persisted == null;
         Ring noRing = Ring.empty(settings.partitions(), settings.replicas());
         this.transition = new RingTransition(settings.self(), settings.loops(), noRing, rules);
         this.bridges = persisted == null ? settings.bridges() : persisted.bridges();
@@ -111,6 +117,8 @@ public final class RingAgreement {
         this.adoption = new RingAdoption(settings.self(), transition, ringBootstrap, lineage);
         this.operations = new RingOperations(settings, transition, staged, buckets);
         this.topology = transition.topology();
+        this.identity =
+                persisted == null ? ClusterIdentity.NONE : persisted.identity().withRing(transition.settled());
         this.persister = new TopologyWriteTracker(currentState());
         adoptFirst(ringBootstrap.ringOfOne());
     }
@@ -195,6 +203,30 @@ public final class RingAgreement {
         return adoption.lineage();
     }
 
+    /** The cluster's identity, which may not be on the disk yet. */
+    public ClusterIdentity identity() {
+        return identity;
+    }
+
+    public void setIdentity(ClusterIdentity next) {
+        identity = next;
+    }
+
+    /** Whether this process started without a ring on its disk. */
+    public boolean isFirstRun() {
+        return isFirstRun;
+    }
+
+    /** The cluster id on the disk; 0 if there is none. */
+    public long storedClusterId() {
+        return persister.durable().identity().id();
+    }
+
+    /** The topology that this node will use once it is on the disk. */
+    public Topology newestTopology() {
+        return transition.topology();
+    }
+
     /**
      * Merges a ring table that a member has sent.
      *
@@ -238,6 +270,10 @@ public final class RingAgreement {
         if (transition.settled().version() == 0) {
             ringBootstrap.adopted(theirs);
         }
+        if (transition.settled().isOfLoneFounder()) {
+            // The id is that of a cluster that this node founded only because it had lost its disk.
+            identity = identity.withId(0);
+        }
         settle(theirs);
         if (inProgress != null) {
             transition.adoptWithoutMemory(theirs, inProgress);
@@ -260,6 +296,7 @@ public final class RingAgreement {
 
     private void ringSettled() {
         count(MetricEvent.RING_SETTLED);
+        identity = identity.withRing(transition.settled());
         rival = null;
         operations.transitionChanged();
         ringBootstrap.settled(transition.settled());
@@ -315,6 +352,9 @@ public final class RingAgreement {
     public void membersChanged(SortedMap<NodeId, MemberRecord> known) {
         records = Collections.unmodifiableSortedMap(new TreeMap<>(known));
         adoption.membersChanged(records);
+        if (known.values().stream().anyMatch(record -> record.wireFormat() < Formats.CLUSTER_IDS)) {
+            identity = identity.predatingIds();
+        }
         adoptFirst(ringBootstrap.membersChanged(records));
         bridges = RingGossip.bridges(transition.topology().members(), settings.self(), records, bridges);
         advance();
@@ -367,6 +407,7 @@ public final class RingAgreement {
         settle(Ring.empty(settings.partitions(), settings.replicas()));
         markAllIncomplete();
         adoption.forgetLineage();
+        identity = ClusterIdentity.NONE;
         ringBootstrap.reset();
     }
 
@@ -407,6 +448,7 @@ public final class RingAgreement {
                 changing ? transition.received() : new BitSet(),
                 bridges,
                 adoption.lineage(),
-                changing && transition.isLockAssumed());
+                changing && transition.isLockAssumed(),
+                transition.settled().version() == 0 ? ClusterIdentity.NONE : identity);
     }
 }

@@ -47,6 +47,10 @@ final class SizeFollowing implements SizeFollower.Out {
             isSearching = !hasRing();
             messages.discovery().setJoining(isSearching, now.nanos());
         }
+        if (observation.isTerminating() && messages.admission().disputes().isShutOut()) {
+            // The members will neither take this pod's data nor give it a turn.
+            return List.of(new Effect.Followed(new FollowDecision(RingStep.NONE, /* mayStop= */ true, "", List.of())));
+        }
         Objects.requireNonNull(follower).observed(observation, cluster(messages), now.nanos(), this);
         return takeEffects();
     }

@@ -252,7 +252,7 @@ final class TableExchange {
      * Whether the sender's ring can't be merged with ours. Then it belongs to another cluster, with other buckets and
      * other clients.
      */
-    private boolean isOfAnotherRing(NodeId from, Gossip gossip) {
+    boolean isOfAnotherRing(NodeId from, Gossip gossip) {
         Conflict conflict = conflicts.get(from);
         return conflict != null && conflict.ringHash() == gossip.ringHash();
     }

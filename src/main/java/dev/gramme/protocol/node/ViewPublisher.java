@@ -11,6 +11,8 @@ import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.message.MemberRecord;
 import dev.gramme.protocol.message.MemberRecord.Standing;
 import dev.gramme.protocol.node.rollback.RollbackCheck;
+
+import dev.gramme.protocol.node.identity.Disputes;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -40,12 +42,15 @@ final class ViewPublisher {
 
     private long lastViewChange = -1;
 
+    private Disputes lastDisputes = Disputes.NONE;
+
     ViewPublisher(
             ControlSettings settings,
             Topology topology,
             RingConfirmation ringConfirmation,
             RollbackCheck rollbackCheck) {
         this.rollbackCheck = rollbackCheck;
+
         this.settings = settings;
         this.ringConfirmation = ringConfirmation;
         SortedMap<NodeId, Liveness> alone = new TreeMap<>();
@@ -101,14 +106,17 @@ final class ViewPublisher {
                 && current == view.isCurrent()
                 && rollbackCheck.isPassed() == view.isDiskChecked()
                 && sites.isConfirmed() == view.sites().isConfirmed();
-        // The rest of the view follows from the topology and the members' records.
-        if (seemsSame && messages.swim().changes() == lastViewChange) {
+        // The rest of the view follows from the topology, the members' records and the disputes.
+        Disputes disputes = messages.admission().disputes();
+        if (seemsSame && disputes.equals(lastDisputes) && messages.swim().changes() == lastViewChange) {
             return;
         }
         lastViewChange = messages.swim().changes();
+        lastDisputes = disputes;
         SortedSet<NodeId> outsiders = members.nonMembers();
         SortedMap<NodeId, Integer> olderFormats = olderFormats(records);
         SortedMap<NodeId, Long> runIds = runIds(records);
+        runIds.values().removeIf(messages.admission()::isInDispute);
         if (seemsSame
                 && outsiders.equals(view.nonMembers())
                 && olderFormats.equals(view.olderFormats())

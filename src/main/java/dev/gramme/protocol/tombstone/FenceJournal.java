@@ -79,6 +79,7 @@ final class FenceJournal {
     private final PurgeStore purgeStore;
     private final PartitionFences fences;
     private final Listener listener;
+    private final PurgeWitnesses witnesses;
     /** By partition. */
     private final Map<Integer, PendingWrite> pending = new HashMap<>();
     /** The purged fences on the disk, of partitions that this node gains. */
@@ -93,6 +94,11 @@ final class FenceJournal {
         this.purgeStore = purgeStore;
         this.fences = fences;
         this.listener = listener;
+        this.witnesses = new PurgeWitnesses(self, purgeStore, fences);
+    }
+
+    PurgeWitnesses witnesses() {
+        return witnesses;
     }
 
     boolean isWriting(int partition) {
@@ -109,6 +115,7 @@ final class FenceJournal {
 
     /** Writes a purge for which {@code requester} waits. */
     void purge(NodeId requester, long id, int partition, long fence, List<KeyDigest> keys, Effects out) {
+        witnesses.carriedOut(partition, fence);
         write(
                 List.of(new Mutation.Purge(partition, fence, keys)),
                 new PendingWrite(Kind.PURGE, requester, id, partition, fence),
@@ -159,7 +166,7 @@ final class FenceJournal {
     }
 
     /**
-     * Reacts to purges that this node has missed: sets data aside that may be older than they are.
+     * Reacts to purges that this node has missed: sets older data aside, if the {@link PurgeWitnesses} agree.
      *
      * <p>Owners purge only what every node has promised. If this node hears of a purge that it has not promised, its
      * disk was restored to an earlier state or replaced, or it was not a member at that time. So it sets aside what it
@@ -187,6 +194,7 @@ final class FenceJournal {
         }
         // A purge whose fence this node has promised in the meantime was not missed after all.
         missed.entrySet().removeIf(each -> !fences.isUnpromised(each.getKey(), each.getValue()));
+        missed.entrySet().removeIf(each -> !isWitnessed(each.getKey(), each.getValue(), event));
         Map.Entry<Integer, Long> next = isQuarantining() || purgeStore.hasUnappliedWrites() || !purgeStore.isWritable()
                 ? null
                 : choosePartition(missed, event);
@@ -204,6 +212,25 @@ final class FenceJournal {
                 remember(p, purgedFence, event.nanos());
             }
         });
+    }
+
+    /** Returns whether the partition is to be set aside. Otherwise it is judged again until the fence is promised. */
+    private boolean isWitnessed(int p, long purgedFence, EventContext event) {
+        PurgeWitnesses.Verdict verdict = witnesses.judge(p, purgedFence, event);
+        if (verdict == PurgeWitnesses.Verdict.QUARANTINE) {
+            return true;
+        }
+        if (verdict == PurgeWitnesses.Verdict.KEEP && !isWriting(p) && purgeStore.isWritable()) {
+            witnesses.overruled(p, purgedFence);
+            fences.promiseStarted(p, purgedFence, /* isInternal= */ false);
+            write(
+                    List.of(new Mutation.PromiseFence(p, purgedFence)),
+                    new PendingWrite(Kind.PROMISE, null, 0, p, purgedFence),
+                    event.out());
+            event.out().count(MetricEvent.PURGE_OVERRULED);
+        }
+        remember(p, purgedFence, event.nanos());
+        return false;
     }
 
     /** Whether a record that sets data aside is on its way. It may take up much of the log's queue. */

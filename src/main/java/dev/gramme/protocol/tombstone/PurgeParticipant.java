@@ -92,6 +92,8 @@ final class PurgeParticipant {
                 }
             }
             case PurgeRequest.Commit commit -> commit(from, commit, event);
+            case PurgeRequest.Inquiry inquiry ->
+                sender.send(from, journal.witnesses().testify(inquiry));
         }
     }
 

@@ -80,6 +80,9 @@ public final class TombstonePurge {
         this.rounds = new PurgeRounds(self, purgeStore, fences, this::request, pass);
         this.recentDeletes = new RecentDeletePurge(rounds, limits, purgeStore, backgroundBudget);
         this.discovery = new FenceDiscovery(self, loop, loops, limits.isOff(), fences, journal, first);
+        for (int p = loop; p < first.settled().partitions(); p += loops) {
+            journal.witnesses().started(p);
+        }
     }
 
     /** Whether {@code node} leads the purges of the partition. */
@@ -187,6 +190,8 @@ public final class TombstonePurge {
         run(event, () -> {
             if (reply instanceof PurgeReply.Keys keys) {
                 discovery.replied(from, keys, event.out());
+            } else if (reply instanceof PurgeReply.Testimony testimony) {
+                journal.witnesses().heard(from, testimony);
             }
             rounds.replied(from, reply, event);
         });

@@ -19,6 +19,8 @@ import java.util.Locale;
 @SuppressWarnings("ImmutableEnumChecker") // The checks are functions without state.
 public enum Rule {
     DATA_LOST(Level.CRITICAL, new ReportedProblems("Data is lost on %s")),
+
+    FOREIGN_VOLUME(Level.CRITICAL, new ReportedProblems("A volume that does not belong is reported by %s")),
     MEMBER_DOWN(Level.CRITICAL, MemberRules::down),
     DISK_FULL(Level.CRITICAL, DiskRules::full),
     DISK_DAMAGE(Level.WARNING, new ReportedProblems("Files are damaged or unreadable on %s")),

@@ -2,6 +2,7 @@ package dev.gramme.runtime.loops;
 
 import dev.gramme.model.access.AccessKeyChange;
 import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.message.Message;
@@ -16,6 +17,8 @@ import dev.gramme.protocol.node.admin.KeyComparison;
 import dev.gramme.protocol.node.admin.SiteStatus;
 import dev.gramme.protocol.node.follow.FollowDecision;
 import dev.gramme.runtime.beans.NodeClock;
+import dev.gramme.protocol.node.identity.Disputes;
+import dev.gramme.protocol.node.identity.HeldMessages;
 import dev.gramme.runtime.beans.NotReadyException;
 import dev.gramme.runtime.beans.RingAdmin;
 import dev.gramme.runtime.metrics.NodeMetrics;
@@ -23,9 +26,11 @@ import io.smallrye.mutiny.Uni;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import org.jboss.logging.Logger;
 
 /**
  * Runs the {@link ControlPlane} on a {@link SerialLoop}, a queue that runs one task at a time. The control plane is the
@@ -58,6 +63,7 @@ public final class ControlLoop implements RingAdmin, AutoCloseable {
     private final LoopEnvironment environment;
     private final SerialLoop loop;
     private final ClaimWorker claims;
+    private final HeldMessages held = new HeldMessages();
 
     /** By request, what receives the answer. */
     private final Map<Long, Consumer<?>> waiting = new HashMap<>();
@@ -67,6 +73,7 @@ public final class ControlLoop implements RingAdmin, AutoCloseable {
     private final LongAdder received = new LongAdder();
     private volatile ClusterSnapshot snapshot;
     private volatile Consumer<FollowDecision> onFollowed = decision -> {};
+    private Set<NodeId> loggedDisputes = Set.of();
     private long nextRequest = 1;
     private long reportedFsyncs;
     private long snapshotNanos = System.nanoTime();
@@ -89,6 +96,8 @@ public final class ControlLoop implements RingAdmin, AutoCloseable {
                 environment::runOnEventLoop,
                 e -> environment.stop("the control loop failed: " + e, e));
         this.claims = new ClaimWorker(e -> environment.stop("computing a new ring failed: " + e, e));
+        // Before any message, because an empty node gives up its cluster more readily.
+        loop.execute(this::reportStoredBytes);
     }
 
     public void start() {
@@ -101,6 +110,19 @@ public final class ControlLoop implements RingAdmin, AutoCloseable {
             received.increment();
         }
         loop.offer(() -> handle(event), MessageCodec.sizeHint(message), MAX_QUEUED_BYTES);
+    }
+
+    /** Delivers a message if its sender is admitted soon. */
+    void hold(NodeId from, Message message, Runnable delivery) {
+        long arrivedNanos = System.nanoTime();
+        Runnable task = () -> {
+            if (HeldMessages.passes(from, message, view())) {
+                delivery.run();
+            } else {
+                held.hold(from, message, arrivedNanos, delivery);
+            }
+        };
+        loop.offer(task, MessageCodec.sizeHint(message), MAX_QUEUED_BYTES / 2);
     }
 
     /** Takes an event that must not be lost. */
@@ -247,9 +269,17 @@ public final class ControlLoop implements RingAdmin, AutoCloseable {
                 snapshotNanos = nowNanos;
                 snapshotChanges = plane.changes();
                 snapshot = plane.snapshot(NodeClock.machine());
+                logDisputes(snapshot.disputes());
                 environment.updateSites(snapshot, nowNanos);
             }
         }
+    }
+
+    private void logDisputes(Disputes disputes) {
+        if (!loggedDisputes.containsAll(disputes.reasons().keySet())) {
+            disputes.problem().ifPresent(Logger.getLogger("gramme")::error);
+        }
+        loggedDisputes = disputes.reasons().keySet();
     }
 
     private long snapshotIntervalNanos() {
@@ -297,6 +327,7 @@ public final class ControlLoop implements RingAdmin, AutoCloseable {
             case Effect.PublishView view -> {
                 snapshotChanges = -1;
                 environment.publishView(view.view());
+                held.release(view.view(), System.nanoTime());
                 // The regular snapshots would miss a member that is suspected only briefly.
                 environment.updateMembers(plane.snapshot(NodeClock.machine()));
             }

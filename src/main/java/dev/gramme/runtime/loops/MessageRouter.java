@@ -6,6 +6,7 @@ import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ShardMessage;
 import dev.gramme.protocol.message.TransactionMessage;
 import dev.gramme.protocol.node.Event;
+import dev.gramme.protocol.node.identity.HeldMessages;
 
 /**
  * Hands each message from another node to the part of this node that handles it. Each part runs on a <em>loop</em>, a
@@ -37,6 +38,14 @@ public final class MessageRouter {
     }
 
     public void received(NodeId from, Message message) {
+        if (HeldMessages.passes(from, message, control.view())) {
+            route(from, message);
+        } else {
+            control.hold(from, message, () -> route(from, message));
+        }
+    }
+
+    private void route(NodeId from, Message message) {
         switch (message) {
             case Message.KeyRequest request -> loops.ofKey(request.key()).offer(new Event.Received(from, message));
             case Message.KeyReply reply -> loops.ofRequestId(reply.id()).offer(new Event.Received(from, message));

@@ -97,6 +97,7 @@ final class EventDescriptions {
             case COLLECTION_COMMITTED -> "Purges of tombstones that this node led and completed";
             case COLLECTION_GIVEN_UP -> "Purges of tombstones that this node led and abandoned; they will be retried";
             case KEY_COLLECTED -> "Keys whose tombstones this node has purged";
+            case PURGE_OVERRULED -> "Missed purges that too few owners confirmed, so that this node kept its data";
             case COLLECTION_UNKNOWN_HERE ->
                 "Partitions whose outdated data this node quarantined because it had missed a tombstone purge";
             case INDEX_DEBT_PAID -> "Index updates that this node has delivered to the entries' owners";

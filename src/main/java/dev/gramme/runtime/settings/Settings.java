@@ -61,6 +61,13 @@ public final class Settings {
 
     public static final Setting<String> DATA = declare("data", path("DIR"), "data", "Data directory.");
 
+    public static final Setting<EmptyData> EMPTY_DATA = declare(
+            "empty-data",
+            choice(EmptyData.class),
+            "accept",
+            "refuse: do not start if the data directory is missing or empty, as it is while its volume is not"
+                    + " mounted. accept: start as a new node, or rebuild from the other replicas.");
+
     public static final Setting<String> CLUSTER = declare(
             "cluster",
             text("NAME"),

@@ -267,6 +267,11 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
+    /** Whether no node has ever started in this directory. */
+    public static boolean isUnused(Path root) {
+        return Files.notExists(root.resolve("identity")) && Files.notExists(root.resolve(IDENTITY_COPY));
+    }
+
     public Path root() {
         return root;
     }

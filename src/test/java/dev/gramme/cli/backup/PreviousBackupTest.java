@@ -50,6 +50,7 @@ class PreviousBackupTest {
         BackupManifest content = new BackupManifest(
                 1,
                 "c",
+                null,
                 "cluster",
                 "",
                 lastEnded.toString(),

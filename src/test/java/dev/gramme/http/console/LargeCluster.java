@@ -230,6 +230,7 @@ public final class LargeCluster implements AutoCloseable {
     private ClusterStatus status() {
         return new ClusterStatus(
                 "large",
+                null,
                 "n01",
                 "n01 is a member of ring 1",
                 head(1, MEMBERS),

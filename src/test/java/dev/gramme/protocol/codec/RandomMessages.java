@@ -58,6 +58,7 @@ import dev.gramme.protocol.message.MemberRecord;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.NodeLoad;
 import dev.gramme.protocol.message.PodStatus;
+import dev.gramme.protocol.message.Provenance;
 import dev.gramme.protocol.message.PurgeReply;
 import dev.gramme.protocol.message.PurgeRequest;
 import dev.gramme.protocol.message.RepairRequest;
@@ -74,7 +75,9 @@ import dev.gramme.protocol.message.Vote;
 import dev.gramme.protocol.message.VoteRequest;
 import dev.gramme.protocol.message.WitnessRequest;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -187,8 +190,14 @@ final class RandomMessages {
             case 24 ->
                 new PurgeRequest.Raise(
                         number(), count() % 64, number(), number(), number(), number(), count() % 2 == 0);
-            case 25 -> new PurgeRequest.Commit(number(), count() % 64, number(), number(), leaf().entries());
-            case 26 -> new PurgeReply.Done(number(), status(), number(), random.nextBoolean());
+            case 25 ->
+                random.nextBoolean()
+                        ? new PurgeRequest.Inquiry(number(), count() % 64, number())
+                        : new PurgeRequest.Commit(number(), count() % 64, number(), number(), leaf().entries());
+            case 26 ->
+                random.nextBoolean()
+                        ? new PurgeReply.Testimony(number(), PurgeReply.Knowledge.values()[random.nextInt(4)])
+                        : new PurgeReply.Done(number(), status(), number(), random.nextBoolean());
             case 27 -> {
                 KeyRange range = range();
                 yield new ListRequest.Keys(
@@ -307,8 +316,15 @@ final class RandomMessages {
                         gossip(),
                         random.nextBoolean() ? ringSnapshot() : null,
                         random.nextBoolean() ? buckets() : null,
-                        random.nextInt(3) == 0 ? accessKeys() : null);
+                        random.nextInt(3) == 0 ? accessKeys() : null,
+                        random.nextBoolean() ? provenance() : null);
         };
+    }
+
+    private Provenance provenance() {
+        Set<Provenance.Fact> facts = EnumSet.allOf(Provenance.Fact.class);
+        facts.removeIf(fact -> random.nextBoolean());
+        return new Provenance(random.nextLong(), number(), random.nextLong(), facts, random.nextLong(), text());
     }
 
     private Ballot ballot() {

@@ -76,6 +76,7 @@ public final class ExaminedCluster {
                 0);
         return new ClusterStatus(
                 "test",
+                null,
                 "n1",
                 "",
                 ring,

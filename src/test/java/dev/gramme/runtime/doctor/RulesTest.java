@@ -101,6 +101,8 @@ class RulesTest {
                     CERTIFICATE_EXPIRING,
                     WRONG_CLOCK,
                     SCALING_BLOCKED,
+
+                    FOREIGN_VOLUME,
                     UNSECURED,
                     NODE_PROBLEM -> {
                 cluster.problems.add(rule.problem("its own words"));

@@ -81,6 +81,12 @@ public final class OlderPrograms {
         if (!isMixed || message instanceof Message.Clock) {
             return message;
         }
+        if (message instanceof Message.Exchange exchange && exchange.provenance() != null) {
+            // The records of these nodes name the present format, so they need the handshake.
+            return translate(from, to, exchange.withProvenance(null)) instanceof Message.Exchange older
+                    ? older.withProvenance(exchange.provenance())
+                    : null;
+        }
         int newest = Math.min(formatOf(from), formatOf(to));
         if (message instanceof Message.DiskMarks m && newest < Formats.DISK_MARKS) {
             // In production, the member's record tells that it remembers no marks.

@@ -92,7 +92,8 @@ final class CatalogueMutants {
                                     m.gossip(),
                                     m.ring(),
                                     table,
-                                    m.accessKeys()))
+                                    m.accessKeys(),
+                                    m.provenance()))
                     : effect;
         }
     }

@@ -137,6 +137,7 @@ public class BackupResource {
         // The flags tell gramme backup which features this version has.
         return new BackupOverview(
                 node.clusterName(),
+                ring.cluster().clusterId(),
                 node.id().name(),
                 "MD5",
                 settled.partitions(),

@@ -55,6 +55,7 @@ final class ClusterJson {
         RingStatus ring = cluster.ring();
         return new ClusterStatus(
                 node.clusterName(),
+                cluster.clusterId(),
                 node.id().name(),
                 StatusSentence.of(node.id(), cluster, topology, node.hints(), node.changesLagMillis() > 0),
                 RingJson.head(topology.settled()),

@@ -4,6 +4,7 @@ import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.message.MemberRecord;
 import dev.gramme.protocol.message.TransitionProgress;
+import dev.gramme.protocol.node.identity.Disputes;
 import dev.gramme.protocol.node.transition.RingStatus;
 import java.util.List;
 
@@ -13,8 +14,10 @@ import java.util.List;
  * @param members in order of id, this node and nodes outside the ring included
  * @param problems of the cluster or this node as a whole, one line each; empty if all is well
  * @param ring the state of the ring
+ * @param clusterId empty until the members have agreed on one
  */
-public record ClusterSnapshot(List<MemberState> members, List<String> problems, RingStatus ring) {
+public record ClusterSnapshot(
+        List<MemberState> members, List<String> problems, RingStatus ring, String clusterId, Disputes disputes) {
     /**
      * One node. A <em>transition</em> is a change of the ring in progress.
      *

@@ -1,5 +1,6 @@
 package dev.gramme.protocol.node.transition;
 
+import dev.gramme.model.ring.ClusterIdentity;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Phase;
 import dev.gramme.protocol.message.RingSnapshot;
@@ -28,4 +29,17 @@ public record PersistedTopology(
         BitSet received,
         SortedMap<NodeId, String> bridges,
         long lineage,
-        boolean isLockAssumed) {}
+        boolean isLockAssumed,
+        ClusterIdentity identity) {
+
+    /** As versions without cluster ids stored it. */
+    public PersistedTopology(
+            RingSnapshot table,
+            @Nullable Phase phase,
+            BitSet received,
+            SortedMap<NodeId, String> bridges,
+            long lineage,
+            boolean isLockAssumed) {
+        this(table, phase, received, bridges, lineage, isLockAssumed, ClusterIdentity.BEFORE_IDS);
+    }
+}

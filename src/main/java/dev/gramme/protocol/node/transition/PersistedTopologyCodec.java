@@ -2,6 +2,7 @@ package dev.gramme.protocol.node.transition;
 
 import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.model.ring.ClusterIdentity;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Phase;
 import dev.gramme.model.ring.Ring;
@@ -22,7 +23,8 @@ import java.util.TreeMap;
  *   <li>the ring, with the proposed next ring and the uncommitted changes;
  *   <li>this node's phase in the change, and a bit set of the partitions that it has received;
  *   <li>the other members' ids and addresses (<em>bridges</em>), in order of id;
- *   <li>in formats 2 and 3, the <em>lineage</em>, a number that identifies the cluster.
+ *   <li>from format 2 on, the lineage;
+ *   <li>in format 4, whether a lock is assumed, and the {@link ClusterIdentity}.
  * </ol>
  *
  * <p>Format 3 has the same fields as 2. It stands for the flag {@link PersistedTopology#isLockAssumed}: the node
@@ -30,7 +32,8 @@ import java.util.TreeMap;
  * can read it where possible.
  */
 public final class PersistedTopologyCodec {
-    static final int FORMAT = 3;
+    static final int FORMAT = 4;
+    static final int WITH_ASSUMED_LOCK = 3;
     static final int WITHOUT_ASSUMED_LOCK = 2;
     static final int WITHOUT_LINEAGE = 1;
 
@@ -43,7 +46,8 @@ public final class PersistedTopologyCodec {
 
     public static byte[] encode(PersistedTopology topology) {
         int withoutLock = topology.lineage() == 0 ? WITHOUT_LINEAGE : WITHOUT_ASSUMED_LOCK;
-        int format = topology.isLockAssumed() ? FORMAT : withoutLock;
+        int withoutIdentity = topology.isLockAssumed() ? WITH_ASSUMED_LOCK : withoutLock;
+        int format = topology.identity().equals(ClusterIdentity.BEFORE_IDS) ? withoutIdentity : FORMAT;
         ByteWriter out = new ByteWriter(TYPICAL_BYTES).u8(format);
         RingSnapshotCodec.write(out, topology.table());
         RingSnapshotCodec.writePhase(out, topology.phase());
@@ -52,6 +56,9 @@ public final class PersistedTopologyCodec {
         topology.bridges().forEach((id, bridge) -> out.text(id.name()).text(bridge));
         if (format != WITHOUT_LINEAGE) {
             out.int64(topology.lineage());
+        }
+        if (format == FORMAT) {
+            writeIdentity(out.flag(topology.isLockAssumed()), topology.identity());
         }
         return out.toBytes().array();
     }
@@ -78,8 +85,27 @@ public final class PersistedTopologyCodec {
         if (lineage == 0 && format == WITHOUT_ASSUMED_LOCK) {
             throw in.malformed("a topology of format " + format + " without a lineage");
         }
+        boolean isLockAssumed = format == FORMAT ? in.flag("an assumed lock") : format == WITH_ASSUMED_LOCK;
+        ClusterIdentity identity = format == FORMAT ? readIdentity(in) : ClusterIdentity.BEFORE_IDS;
         in.end("a topology");
-        return new PersistedTopology(table, phase, received, bridges, lineage, format == FORMAT);
+        return new PersistedTopology(table, phase, received, bridges, lineage, isLockAssumed, identity);
+    }
+
+    private static void writeIdentity(ByteWriter out, ClusterIdentity identity) {
+        out.int64(identity.id())
+                .flag(identity.predatesIds())
+                .count(identity.pastRings().size());
+        identity.pastRings().forEach((version, hash) -> out.varint(version).int64(hash));
+    }
+
+    private static ClusterIdentity readIdentity(ByteReader in) {
+        long id = in.int64("a cluster id");
+        boolean predatesIds = in.flag("predates ids");
+        SortedMap<Long, Long> rings = new TreeMap<>();
+        for (int left = in.items("past rings", 1 + Long.BYTES); left > 0; left--) {
+            rings.put(in.varint("version of a ring"), in.int64("hash of a ring"));
+        }
+        return new ClusterIdentity(id, predatesIds, rings);
     }
 
     private static BitSet readReceived(ByteReader in, Ring settled) {

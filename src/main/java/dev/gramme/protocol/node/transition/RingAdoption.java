@@ -152,10 +152,11 @@ public final class RingAdoption {
      * of a cluster that has grown was wiped and has started a cluster of its own again; or an old disk was put back.
      */
     private boolean hasForgottenRing(Ring theirs) {
-        Ring target = transition.topology().target();
+        boolean hasFinishedItsPart = theirs.equals(transition.topology().target())
+                && (transition.phase() == Phase.READY || transition.isLockAssumed());
         return theirs.version() > transition.settled().version()
                 && theirs.members().containsKey(self)
-                && (target == null || !theirs.equals(target));
+                && !hasFinishedItsPart;
     }
 
     /**

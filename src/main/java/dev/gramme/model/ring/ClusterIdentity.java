@@ -1,0 +1,60 @@
+package dev.gramme.model.ring;
+
+import java.util.Collections;
+import java.util.HexFormat;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * What tells a cluster from another one with the same settings. Each node stores it with its ring.
+ *
+ * @param id the <em>cluster id</em>, a random number that the members agree on once; 0 until this node knows it
+ * @param predatesIds whether the cluster has ever had a node whose version knows no cluster ids. If not, a directory
+ *     that such a version wrote is another cluster's
+ * @param pastRings the hashes of the latest rings that this node has used, by version
+ */
+public record ClusterIdentity(long id, boolean predatesIds, SortedMap<Long, Long> pastRings) {
+
+    /** Of a new directory. */
+    public static final ClusterIdentity NONE = new ClusterIdentity(0, false, new TreeMap<>());
+
+    /** Of a directory that version 0.5 or an earlier one wrote. */
+    public static final ClusterIdentity BEFORE_IDS = NONE.predatingIds();
+
+    private static final int MAX_PAST_RINGS = 256;
+
+    public ClusterIdentity {
+        pastRings = Collections.unmodifiableSortedMap(new TreeMap<>(pastRings));
+    }
+
+    /** Returns a cluster id as operators see it; empty for 0. */
+    public static String text(long id) {
+        return id == 0 ? "" : HexFormat.of().toHexDigits(id);
+    }
+
+    public ClusterIdentity withId(long next) {
+        return new ClusterIdentity(next, predatesIds, pastRings);
+    }
+
+    public ClusterIdentity predatingIds() {
+        return predatesIds ? this : new ClusterIdentity(id, true, pastRings);
+    }
+
+    /** Remembers any ring but a first one, which a founder that has lost its disk may rightly compute differently. */
+    public ClusterIdentity withRing(Ring ring) {
+        if (ring.version() <= 1) {
+            return this;
+        }
+        TreeMap<Long, Long> rings = new TreeMap<>(pastRings);
+        rings.put(ring.version(), ring.hash());
+        if (rings.size() > MAX_PAST_RINGS) {
+            rings.pollFirstEntry();
+        }
+        return new ClusterIdentity(id, predatesIds, rings);
+    }
+
+    /** Whether this node has used another ring of that version. */
+    public boolean contradicts(long version, long hash) {
+        return pastRings.getOrDefault(version, hash) != hash;
+    }
+}

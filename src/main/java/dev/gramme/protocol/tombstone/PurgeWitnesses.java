@@ -1,0 +1,160 @@
+package dev.gramme.protocol.tombstone;
+
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Topology;
+import dev.gramme.protocol.codec.Formats;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.RequestOrigin;
+import dev.gramme.protocol.message.PurgeReply;
+import dev.gramme.protocol.message.PurgeReply.Knowledge;
+import dev.gramme.protocol.message.PurgeRequest;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Asks the other owners about a purge that this member never promised, before it quarantines anything.
+ *
+ * <p>Either this node's disk has gone back in time, or the reporting node's is from a time that the cluster has left
+ * behind, as when all volumes are restored from snapshots of different moments. Keeping the data may bring deleted
+ * values back, but discarding it on two owners loses acknowledged writes.
+ */
+final class PurgeWitnesses {
+
+    enum Verdict {
+        QUARANTINE,
+        /** Promise the fence, so that the owners can work together again, and keep the data. */
+        KEEP,
+        WAIT
+    }
+
+    private static final int RETRY_MILLIS = 200;
+
+    private static final class Inquiry {
+        final PurgeRequest.Inquiry request;
+        final SortedMap<NodeId, Knowledge> answers = new TreeMap<>();
+        long dueNanos;
+
+        Inquiry(PurgeRequest.Inquiry request, long dueNanos) {
+            this.request = request;
+            this.dueNanos = dueNanos;
+        }
+    }
+
+    /** The fences above {@code promised}, up to {@code fence}, which this node has promised without taking part. */
+    private record Overruled(long promised, long fence) {}
+
+    private final NodeId self;
+    private final PurgeStore store;
+    private final PartitionFences fences;
+
+    /** By partition, like the other maps. */
+    private final SortedMap<Integer, Inquiry> inquiries = new TreeMap<>();
+
+    private final SortedMap<Integer, Long> carriedOut = new TreeMap<>();
+    private final SortedMap<Integer, Overruled> overruled = new TreeMap<>();
+
+    /** The partitions of which this node had nothing when it started. */
+    private final BitSet startedEmpty = new BitSet();
+
+    PurgeWitnesses(NodeId self, PurgeStore store, PartitionFences fences) {
+        this.self = self;
+        this.store = store;
+        this.fences = fences;
+    }
+
+    void started(int partition) {
+        startedEmpty.set(partition, !store.holds(partition) && !store.keepsHints(partition));
+    }
+
+    void carriedOut(int partition, long fence) {
+        carriedOut.merge(partition, fence, Math::max);
+    }
+
+    /** Call this before the promise of {@link Verdict#KEEP}, which must not count as a witness against others. */
+    void overruled(int partition, long fence) {
+        overruled.merge(
+                partition,
+                new Overruled(fences.promisedFence(partition), fence),
+                (first, next) -> new Overruled(first.promised(), fence));
+    }
+
+    PurgeReply.Testimony testify(PurgeRequest.Inquiry inquiry) {
+        return new PurgeReply.Testimony(inquiry.id(), knowledge(inquiry.partition(), inquiry.fence()));
+    }
+
+    private Knowledge knowledge(int partition, long fence) {
+        if (carriedOut.getOrDefault(partition, 0L) >= fence) {
+            return Knowledge.CARRIED_OUT;
+        }
+        if (fences.isUnpromised(partition, fence)) {
+            return store.holds(partition) ? Knowledge.MISSED : Knowledge.NONE;
+        }
+        return overruled.get(partition) instanceof Overruled range && range.promised() < fence && fence <= range.fence()
+                ? Knowledge.MISSED
+                : Knowledge.PROMISED;
+    }
+
+    void heard(NodeId from, PurgeReply.Testimony testimony) {
+        for (Inquiry inquiry : inquiries.values()) {
+            if (inquiry.request.id() == testimony.id()) {
+                inquiry.answers.put(from, testimony.knowledge());
+                fences.observe(inquiry.request.partition(), /* fence= */ 0, inquiry.request.fence());
+            }
+        }
+    }
+
+    /** Decides about a missed purge, and asks the owners that have not answered yet. */
+    Verdict judge(int partition, long fence, EventContext event) {
+        ClusterView view = event.cluster().view();
+        Topology topology = view.topology();
+        // A purge does not wait for a node that has been removed, and an empty node has nothing to lose.
+        if (!topology.settled().memberIds().contains(self)
+                || !view.serves(self)
+                || (!store.holds(partition) && !store.keepsHints(partition))) {
+            return Verdict.QUARANTINE;
+        }
+        Inquiry inquiry = inquiries.get(partition);
+        if (inquiry == null || inquiry.request.fence() < fence) {
+            inquiry = new Inquiry(
+                    new PurgeRequest.Inquiry(event.out().nextId(RequestOrigin.BACKGROUND), partition, fence),
+                    event.nanos());
+            inquiries.put(partition, inquiry);
+        }
+        List<NodeId> silent = ask(inquiry, topology.remainingOwners(partition, self), event);
+        Collection<Knowledge> answers = inquiry.answers.values();
+        if (Collections.frequency(answers, Knowledge.MISSED)
+                        + (topology.settled().owns(self, partition) ? 1 : 0)
+                >= 2) {
+            return Verdict.KEEP;
+        }
+        if (silent.stream().anyMatch(view::mayAnswer)) {
+            return Verdict.WAIT;
+        }
+        if (answers.contains(Knowledge.CARRIED_OUT) || Collections.frequency(answers, Knowledge.PROMISED) >= 2) {
+            return Verdict.QUARANTINE;
+        }
+        // What a new disk has received is hardly older than the purge, so it need not wait for an owner that is down.
+        return silent.isEmpty() || startedEmpty.get(partition) ? Verdict.KEEP : Verdict.WAIT;
+    }
+
+    /** Returns the owners that have not answered. One whose version can't be asked is taken to confirm the purge. */
+    private static List<NodeId> ask(Inquiry inquiry, List<NodeId> owners, EventContext event) {
+        ClusterView view = event.cluster().view();
+        owners.stream()
+                .filter(owner -> !view.understands(owner, Formats.PURGE_WITNESSES))
+                .forEach(owner -> inquiry.answers.put(owner, Knowledge.CARRIED_OUT));
+        List<NodeId> silent = owners.stream()
+                .filter(owner -> !inquiry.answers.containsKey(owner))
+                .toList();
+        if (event.nanos() - inquiry.dueNanos >= 0) {
+            inquiry.dueNanos = event.nanosIn(RETRY_MILLIS);
+            silent.stream().filter(view::mayAnswer).forEach(owner -> event.out().send(owner, inquiry.request));
+        }
+        return silent;
+    }
+}
