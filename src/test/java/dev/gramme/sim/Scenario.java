@@ -60,6 +60,8 @@ public record Scenario(
             of("a wiped disk", Fault.WIPE_ONCE, Fault.ISOLATE_ONE),
             of("disks wiped one after another", Fault.WIPE_REPEATEDLY, Fault.DUPLICATE, Fault.REORDER)
                     .withFaultSeconds(25),
+            of("foreign volumes", Fault.FOREIGN_VOLUMES, Fault.DUPLICATE, Fault.REORDER)
+                    .withFaultSeconds(14),
             of("lost hints", Fault.LOSE_HINTS, Fault.FLAPPING).with(Workload.WEAK_QUORUMS),
             of("a rolled-back disk", Fault.ROLL_BACK_DISK, Fault.CRASH),
             of("a snapshot restored twice", Fault.RESTORE_SNAPSHOT)
@@ -421,6 +423,7 @@ public record Scenario(
                 Fault.LAGGING_SITES,
                 Fault.LOSE_SITE,
                 Fault.DRAIN_IN_TURN,
+                Fault.FOREIGN_VOLUMES,
                 Fault.CHANGE_REPLICAS,
                 Fault.CHANGE_ZONE,
                 Fault.LOSE_VERSIONS,

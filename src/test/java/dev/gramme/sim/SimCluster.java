@@ -24,6 +24,7 @@ import dev.gramme.sim.checks.AvailabilityRule;
 import dev.gramme.sim.checks.BackgroundWorkIsAdmitted;
 import dev.gramme.sim.checks.CachedStatesAreCurrent;
 import dev.gramme.sim.checks.CatalogueKeepsChanges;
+import dev.gramme.sim.checks.ClustersStayApart;
 import dev.gramme.sim.checks.IdempotencyKeysNameOneWrite;
 import dev.gramme.sim.checks.ItemUpdatesCountOnce;
 import dev.gramme.sim.checks.LiveChecker;
@@ -56,6 +57,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -76,6 +78,7 @@ public final class SimCluster {
     private static final String COSTS = "costs";
 
     private final Scenario scenario;
+    private final long seed;
     private final Tampering tampering;
     private final Randomness random;
     private final Timeline timeline = new Timeline();
@@ -95,6 +98,7 @@ public final class SimCluster {
     private final WritesStayReadable readability = new WritesStayReadable(this);
     private final RingChangesFollowRules ringChangeRules = new RingChangesFollowRules(this);
     private final BackgroundWorkIsAdmitted admittedWork = new BackgroundWorkIsAdmitted(timeline);
+    private final ClustersStayApart separation = new ClustersStayApart(timeline);
     private final IdempotencyKeysNameOneWrite idempotencyKeys = new IdempotencyKeysNameOneWrite(timeline);
     private final CachedStatesAreCurrent cachedStates = new CachedStatesAreCurrent(timeline);
     private final VotesAreDurable votes = new VotesAreDurable(this);
@@ -115,6 +119,7 @@ public final class SimCluster {
 
     SimCluster(Scenario scenario, long seed, Tampering tampering, Trace trace) {
         this.scenario = scenario;
+        this.seed = seed;
         this.tampering = tampering;
         this.random = new Randomness(seed);
         this.trace = trace;
@@ -210,6 +215,33 @@ public final class SimCluster {
                 .withNodes(replicas, replicas + 2)
                 .with(Workload.STRONG);
         return new SimCluster(scenario, dice.next(), tampering, new Trace(null));
+    }
+
+    /** Returns another installation with the same settings, not yet started. */
+    public SimCluster twin() {
+        SimCluster twin = new SimCluster(scenario, seed, tampering, new Trace(null));
+        // Otherwise its nodes would draw the same run ids.
+        twin.nodes()
+                .forEach(node ->
+                        IntStream.range(0, 10_000).forEach(i -> node.dice().next()));
+        return twin;
+    }
+
+    /** Returns a cluster like {@link #withPurges}, with this many nodes and 16 partitions. */
+    public static SimCluster forVolumes(Randomness dice, int nodes, int replicas, Tampering tampering) {
+        Scenario scenario = Scenario.of(COSTS)
+                .withReplicas(replicas)
+                .withNodes(nodes, nodes)
+                .with(Workload.STRONG);
+        return LongStream.generate(dice::next)
+                .mapToObj(each -> new SimCluster(scenario, each, tampering, new Trace(null)))
+                .filter(cluster -> cluster.partitions() == 16)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    public ClustersStayApart separation() {
+        return separation;
     }
 
     public Scenario scenario() {
@@ -469,6 +501,7 @@ public final class SimCluster {
                 admittedWork,
                 cachedStates,
                 rings,
+                separation,
                 idempotencyKeys,
                 votes,
                 rollbacks,

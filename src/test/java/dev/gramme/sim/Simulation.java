@@ -211,6 +211,7 @@ public final class Simulation {
         tables.forEach(each -> report(OnlyDueItemsVanish.class, each.lostItems()));
         cluster.ringChangeRules().ringSettled();
         cluster.rollbacks().converged();
+        cluster.separation().checkOneId(cluster);
         cluster.readability().hintsDelivered();
         report(RepeatsChangeNothing.class, new RepeatsChangeNothing(cluster).check(restClients));
         String unlisted = lister.listsBuckets() ? lister.listAll() : null;

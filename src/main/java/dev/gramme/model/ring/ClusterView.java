@@ -220,8 +220,8 @@ public final class ClusterView {
     }
 
     /**
-     * Returns the id of the current run of {@code node}, which changes with each restart; 0 if this node has not heard
-     * of it since it started.
+     * Returns the id of the current run of {@code node}, which changes with each restart; 0 if it has not been up
+     * since this node started, or is refused.
      */
     public long runId(NodeId node) {
         return runIds.getOrDefault(node, 0L);

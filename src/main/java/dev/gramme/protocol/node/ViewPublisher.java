@@ -8,11 +8,11 @@ import dev.gramme.model.ring.Topology;
 import dev.gramme.protocol.clock.ClusterTime;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.membership.Swim;
 import dev.gramme.protocol.message.MemberRecord;
 import dev.gramme.protocol.message.MemberRecord.Standing;
-import dev.gramme.protocol.node.rollback.RollbackCheck;
-
 import dev.gramme.protocol.node.identity.Disputes;
+import dev.gramme.protocol.node.rollback.RollbackCheck;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -115,8 +115,7 @@ final class ViewPublisher {
         lastDisputes = disputes;
         SortedSet<NodeId> outsiders = members.nonMembers();
         SortedMap<NodeId, Integer> olderFormats = olderFormats(records);
-        SortedMap<NodeId, Long> runIds = runIds(records);
-        runIds.values().removeIf(messages.admission()::isInDispute);
+        SortedMap<NodeId, Long> runIds = runIds(messages);
         if (seemsSame
                 && outsiders.equals(view.nonMembers())
                 && olderFormats.equals(view.olderFormats())
@@ -139,9 +138,15 @@ final class ViewPublisher {
         return olderFormats;
     }
 
-    private SortedMap<NodeId, Long> runIds(SortedMap<NodeId, MemberRecord> records) {
+    /** A node that is not admitted has the run id 0. */
+    private SortedMap<NodeId, Long> runIds(ControlMessageHandler messages) {
         SortedMap<NodeId, Long> runIds = new TreeMap<>();
-        records.forEach((id, record) -> runIds.put(id, record.runId()));
+        Swim swim = messages.swim();
+        swim.records().forEach((id, record) -> {
+            // If a node has been down since this one started, another cluster's node may be using its name.
+            boolean hasBeenUp = view.runId(id) != 0 || swim.isAlive(id) || swim.silenceNanos(id) >= 0;
+            runIds.put(id, hasBeenUp && !messages.admission().isInDispute(record.runId()) ? record.runId() : 0);
+        });
         runIds.put(settings.self(), settings.runId());
         return runIds;
     }

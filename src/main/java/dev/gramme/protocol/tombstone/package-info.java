@@ -73,7 +73,8 @@
  *
  * <p>Owners purge only what every member has promised. If a node hears of a purge that it never promised, its disk is
  * new or was restored to an earlier state, or the node was not a member then. So it may hold older copies of purged
- * keys. In one log record it
+ * keys. A member first asks the owners ({@link PurgeWitnesses}), and keeps its data unless they confirm the purge.
+ * Otherwise, in one log record, the node
  *
  * <ul>
  *   <li>quarantines all that it holds of the partition, whether it owns it or not, except versions that it created
@@ -124,6 +125,8 @@
  * <h2>What is not covered</h2>
  *
  * <ul>
+ *   <li><b>A missed purge without witnesses.</b> If two owners go back to before a purge, or one of only two while the
+ *       other restarts, they keep their data, including values that were deleted since.
  *   <li><b>Hints of a removed node.</b> A node that was removed by force, or cut off during its removal, may still keep
  *       hints. Owners refuse them after a purge.
  *   <li><b>A disk restored under a running node.</b> If the node restarts before it hears of a purge, it can't tell

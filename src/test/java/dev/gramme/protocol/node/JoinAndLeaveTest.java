@@ -259,8 +259,7 @@ class JoinAndLeaveTest {
     }
 
     private static PersistedTopology kept(Process process) {
-        RingSnapshot table = new RingSnapshot(process.plane.view().ring(), null, List.of());
-        return new PersistedTopology(table, null, new BitSet(), new TreeMap<>(process.peers), 0, false);
+        return Objects.requireNonNull(process.savedTopology);
     }
 
     private static void join(Process process, String... seeds) {
@@ -292,8 +291,11 @@ class JoinAndLeaveTest {
         one.run(10_000);
         assertEquals(grown.settled(), foreign.plane.view().ring());
         assertEquals(ring, one.at(1).plane.view().ring());
-        assertTrue(foreign.snapshot("n1").problem().contains("another cluster of the same name"));
-        assertTrue(one.at(1).snapshot("n4").problem().contains("descends from another first ring"));
+        assertEquals(
+                Set.of(ControlCluster.node(1)),
+                foreign.snapshot().disputes().reasons().keySet());
+        assertEquals(
+                Set.of(foreign.id), one.at(1).snapshot().disputes().reasons().keySet());
     }
 
     @Test

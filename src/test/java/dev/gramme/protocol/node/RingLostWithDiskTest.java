@@ -120,15 +120,19 @@ class RingLostWithDiskTest {
     }
 
     @Test
-    void a_member_that_took_part_in_the_transition_marks_no_loss() {
+    void a_member_marks_a_loss_unless_it_had_finished_its_part_in_the_transition() {
         RingAgreement member = firstOfAll();
         member.merge(new RingSnapshot(alone, proposal(alone, 2), List.of()), 0, N2);
         Effect.PersistTopology changing = topologyToPersist(member);
         assertEquals(0, changing.incompleteBefore());
         persist(member, changing);
-        RingAgreement again = agreement(alone, changing.topology());
-        again.merge(new RingSnapshot(two, proposal(two, 3), List.of()), 0, N2);
-        assertEquals(0, topologyToPersist(again).incompleteBefore());
+        for (Phase phase : Phase.values()) {
+            RingAgreement again = agreement(
+                    alone,
+                    new PersistedTopology(changing.topology().table(), phase, new BitSet(), new TreeMap<>(), 0, false));
+            again.merge(new RingSnapshot(two, proposal(two, 3), List.of()), 0, N2);
+            assertEquals(phase != Phase.READY, topologyToPersist(again).incompleteBefore() > 0, phase.name());
+        }
     }
 
     @Test

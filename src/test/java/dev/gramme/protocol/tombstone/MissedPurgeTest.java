@@ -15,8 +15,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.gramme.model.ring.Topologies;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.message.PurgeReply;
+import dev.gramme.protocol.message.PurgeRequest;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A node hears of a purge that it never promised, and sets aside what may be older. */
 class MissedPurgeTest {
@@ -188,5 +193,41 @@ class MissedPurgeTest {
         member.hearsOfPurge(7);
 
         assertEquals(7, store.hintsStayFrom);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "PROMISED, PROMISED, quarantines",
+        "CARRIED_OUT, , quarantines",
+        "CARRIED_OUT, MISSED, keeps",
+        "PROMISED, NONE, keeps",
+        "PROMISED, , waits"
+    })
+    void the_other_owners_decide_whether_data_is_quarantined(
+            PurgeReply.Knowledge ofB, PurgeReply.@Nullable Knowledge ofC, String expected) {
+        store.holds = true;
+        PurgeFixture.Node owner = fixture.node(A, Topologies.settled(RING));
+        owner.knowledge.put(B, ofB);
+        if (ofC == null) {
+            owner.down.add(C);
+        } else {
+            owner.knowledge.put(C, ofC);
+        }
+        owner.hearsOfPurge(7);
+
+        assertEquals(expected.equals("waits"), store.records.isEmpty());
+        assertEquals(expected.equals("quarantines"), store.timesMarkedIncomplete > 0);
+    }
+
+    @Test
+    void an_owner_that_has_kept_its_data_is_no_witness_of_the_purge() {
+        store.holds = true;
+        PurgeFixture.Node owner = fixture.node(A, Topologies.settled(RING));
+        owner.knowledge.put(B, PurgeReply.Knowledge.MISSED);
+        owner.hearsOfPurge(7);
+        owner.lastWriteFinished(true);
+
+        owner.purge.handle(B, new PurgeRequest.Inquiry(1, P, 7), owner.event());
+        assertEquals(new PurgeReply.Testimony(1, PurgeReply.Knowledge.MISSED), store.sent.getLast());
     }
 }

@@ -99,11 +99,15 @@ final class PurgeFixture {
         final TombstonePurge purge;
         final TreeSet<NodeId> nonMembers = new TreeSet<>();
 
+        final TreeSet<NodeId> down = new TreeSet<>();
+        final TreeMap<NodeId, PurgeReply.Knowledge> knowledge = new TreeMap<>();
         long nanos;
+        private final NodeId self;
         private final TreeMap<NodeId, Liveness> liveness = new TreeMap<>();
         private Topology topology;
 
         Node(NodeId id, Topology topology) {
+            this.self = id;
             this.topology = topology;
             this.fences = new PartitionFences(id, topology, store);
             this.purge = new TombstonePurge(id, 0, 1, limits, store, fences, backgroundBudget, topology);
@@ -111,7 +115,8 @@ final class PurgeFixture {
         }
 
         EventContext event() {
-            topology.members().forEach(member -> liveness.put(member, Liveness.UP));
+            topology.members()
+                    .forEach(member -> liveness.put(member, down.contains(member) ? Liveness.DOWN : Liveness.UP));
             ClusterState clusterState = new ClusterState(
                     Views.of(topology, liveness, nonMembers, new TreeMap<>(), new TreeMap<>()),
                     Catalogue.EMPTY,
@@ -130,6 +135,7 @@ final class PurgeFixture {
                 nanos += 2_000_000_000L;
                 purge.tick(event());
                 purge.eventEnded(event());
+                witnessesAnswer();
             }
         }
 
@@ -144,6 +150,23 @@ final class PurgeFixture {
         void hearsOfPurge(long purgedFence) {
             fences.observe(P, 0, purgedFence);
             purge.eventEnded(event());
+            witnessesAnswer();
+        }
+
+        private void witnessesAnswer() {
+            for (Message message : List.copyOf(store.sent)) {
+                if (message instanceof PurgeRequest.Inquiry inquiry) {
+                    store.sent.remove(message);
+                    topology.remainingOwners(inquiry.partition(), self).stream()
+                            .filter(owner -> !down.contains(owner))
+                            .forEach(owner -> purge.replied(
+                                    owner,
+                                    new PurgeReply.Testimony(
+                                            inquiry.id(), knowledge.getOrDefault(owner, PurgeReply.Knowledge.PROMISED)),
+                                    event()));
+                    purge.eventEnded(event());
+                }
+            }
         }
 
         /** The last record becomes durable or fails. */

@@ -101,7 +101,6 @@ class RulesTest {
                     CERTIFICATE_EXPIRING,
                     WRONG_CLOCK,
                     SCALING_BLOCKED,
-
                     FOREIGN_VOLUME,
                     UNSECURED,
                     NODE_PROBLEM -> {

@@ -414,6 +414,19 @@ public final class SimDisk {
         });
     }
 
+    /** Returns an action that gives a disk what is durable here now. */
+    public Consumer<SimDisk> image() {
+        DiskContents contents = durable.copy();
+        SimIncompletePartitions incomplete = incompletePartitions.copy();
+        SavedMarks saved = marks;
+        return disk -> {
+            disk.marks = saved;
+            disk.durable = contents.copy();
+            disk.incompletePartitions = incomplete.copy();
+            disk.reopen();
+        };
+    }
+
     public void dropAllHints() {
         durable.dropAllHints();
         reopen();

@@ -65,6 +65,10 @@ public final class SimTopologyFile {
         pending.clear();
     }
 
+    public void restore(@Nullable PersistedTopology earlier) {
+        content = earlier;
+    }
+
     public void wipe() {
         content = null;
     }

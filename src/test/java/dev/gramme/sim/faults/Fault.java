@@ -177,6 +177,8 @@ public enum Fault {
     WRONG_CLOCK,
     /** All wall clocks are set forwards or back by hours, at once. Named scenarios only. */
     CLOCKS_STEP,
+    /** One node, and then all, run on the volumes of another installation for a while. Named scenarios only. */
+    FOREIGN_VOLUMES,
     /** A member gets another zone. Named scenarios only. */
     CHANGE_ZONE;
 

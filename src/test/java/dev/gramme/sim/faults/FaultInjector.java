@@ -90,6 +90,8 @@ public final class FaultInjector {
                 new Snapshots(cluster, () -> healed, dice).restoreWithLateWitness();
             } else if (fault == Fault.RESTORE_ALL_SNAPSHOTS) {
                 new Snapshots(cluster, () -> healed, dice).restoreAll();
+            } else if (fault == Fault.FOREIGN_VOLUMES) {
+                new ForeignVolumes(cluster, () -> healed).begin(dice);
             } else if (fault == Fault.LOSE_SITE) {
                 new LostSite(cluster).begin(dice);
             } else if (fault == Fault.DRAIN_IN_TURN) {
@@ -213,6 +215,7 @@ public final class FaultInjector {
                     LAGGING_SITES,
                     LOSE_SITE,
                     DRAIN_IN_TURN,
+                    FOREIGN_VOLUMES,
                     CHANGE_REPLICAS,
                     LOSE_VERSIONS,
                     RETURN_AFTER_REMOVAL -> {}

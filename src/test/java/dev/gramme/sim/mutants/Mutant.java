@@ -12,6 +12,7 @@ import dev.gramme.sim.checks.BackgroundWorkIsAdmitted;
 import dev.gramme.sim.checks.CachedStatesAreCurrent;
 import dev.gramme.sim.checks.CatalogueKeepsChanges;
 import dev.gramme.sim.checks.ClusterConverges;
+import dev.gramme.sim.checks.ClustersStayApart;
 import dev.gramme.sim.checks.IdempotencyKeysNameOneWrite;
 import dev.gramme.sim.checks.IndexesEqualTheirValues;
 import dev.gramme.sim.checks.LocalWritesStayReadable;
@@ -211,6 +212,8 @@ enum Mutant {
     KEEPS_FORMER_PARTITIONS("nodes leave", ClusterConverges.class, RingChangeMutants.KeepsFormerPartitions::new),
     KEEPS_ACTOR_AFTER_DROP("weights change", RingChangesFollowRules.class, RingChangeMutants.KeepsActorAfterDrop::new),
     TRUSTS_RING_ON_DISK("removed members return", StrictReadsSeeWrites.class, MemberMutants.TrustsRingOnDisk::new),
+    IGNORES_CLUSTER_IDS("foreign volumes", ClustersStayApart.class, IdentityMutants.IgnoresClusterIds::new),
+    SERVES_UNADMITTED_NODES("foreign volumes", ClustersStayApart.class, IdentityMutants.ServesUnadmittedNodes::new),
     GIVES_UP_ON_SUSPECTS(
             "three nodes pause in turn", ReachableQuorumsSucceed.class, MemberMutants.GivesUpOnSuspects::new),
     IGNORES_OLDER_PROGRAMS("a rolling upgrade", ReachableQuorumsSucceed.class, MemberMutants.IgnoresOlderPrograms::new),

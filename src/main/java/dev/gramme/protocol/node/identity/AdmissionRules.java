@@ -68,8 +68,8 @@ record AdmissionRules(NodeId self, Topology topology, ClusterIdentity identity, 
     }
 
     /**
-     * Whether this node made its first ring only because it had lost its disk. That ring has no witnesses to ask. So a
-     * node with data believes only one that knew it before the loss, which a leftover volume can't have done.
+     * Whether this node has a first ring only because its disk was lost or restored. That ring has no witnesses. So a
+     * node with data believes only a process that knew it before, which one on a leftover volume can't have done.
      */
     private boolean hasFoundedByMistake(Provenance theirs) {
         Ring ring = topology.settled();
@@ -78,7 +78,8 @@ record AdmissionRules(NodeId self, Topology topology, ClusterIdentity identity, 
         if (!isProvisional || theirs.ringVersion() == 1 || !theirs.has(Fact.LISTS_RECEIVER)) {
             return false;
         }
-        return (isFirstRun && theirs.has(Fact.KNEW_RECEIVER))
+        boolean isSameCluster = identity.id() == theirs.clusterId();
+        return ((isFirstRun || isSameCluster) && theirs.has(Fact.KNEW_RECEIVER))
                 || (isEmpty && (ring.isOfLoneFounder() || theirs.has(Fact.BACKED)));
     }
 

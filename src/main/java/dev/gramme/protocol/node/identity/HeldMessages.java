@@ -26,7 +26,10 @@ public final class HeldMessages {
 
     /** Whether a message needs no holding. Gossip has its own checks, and reports are only shown to operators. */
     public static boolean passes(NodeId from, Message message, ClusterView view) {
-        return view.runId(from) != 0 || message instanceof Message.WithGossip || message instanceof Message.Refusal || message instanceof Message.Load;
+        return view.runId(from) != 0
+                || message instanceof Message.WithGossip
+                || message instanceof Message.Refusal
+                || message instanceof Message.Load;
     }
 
     /** Keeps a message, unless too many wait already. */

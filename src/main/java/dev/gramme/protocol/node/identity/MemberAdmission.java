@@ -81,9 +81,14 @@ public final class MemberAdmission {
         }
         boolean hasJudged = isOlder || theirs.judgedRun() == swim.localRecord().runId();
         String ours = objectionTo(sender, theirs);
-        String against = hasJudged ? theirs.objection() : "";
-        callers.heard(sender, theirs, ours.isEmpty() ? against : ours, nowNanos);
-        if (ours.isEmpty() && against.isEmpty() && (hasJudged || !hasRing)) {
+        boolean isDecided = hasJudged || !hasRing;
+        String objection = ours.isEmpty() && hasJudged ? theirs.objection() : ours;
+        if (!isDecided && objection.isEmpty() && callers.of(sender.runId()) instanceof Caller before) {
+            // The message was meant for this node's previous process, so it ends no dispute.
+            objection = before.objection();
+        }
+        callers.heard(sender, theirs, objection, nowNanos);
+        if (objection.isEmpty() && isDecided) {
             return Step.MERGE;
         }
         if (!hasJudged) {

@@ -1,0 +1,135 @@
+package dev.gramme.sim.faults;
+
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.core.Effects;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.node.Event;
+import dev.gramme.sim.SimCluster;
+import dev.gramme.sim.SimNode;
+import dev.gramme.sim.engine.Randomness;
+import dev.gramme.sim.engine.Timeline;
+import dev.gramme.sim.network.SimNetwork;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Starts one node, or all, on the volumes of another installation with the same settings, and later on their own
+ * again. The other installation is a second simulated cluster whose nodes take the place of the real ones in the
+ * network, so that the checkers never see its disks.
+ */
+final class ForeignVolumes {
+
+    private static final String BUCKET = "of-the-other-installation";
+
+    /** Longer than a message is in flight, or is held for a node that is not admitted. */
+    private static final long REMOUNT_NANOS = 600 * Timeline.MILLI;
+
+    private final SimCluster cluster;
+    private final SimCluster other;
+    private final BooleanSupplier healed;
+
+    ForeignVolumes(SimCluster cluster, BooleanSupplier healed) {
+        this.cluster = cluster;
+        this.other = cluster.twin();
+        this.healed = healed;
+    }
+
+    void begin(Randomness dice) {
+        other.nodes().forEach(SimNode::start);
+        advanceOther(3 * Timeline.SECOND);
+        Objects.requireNonNull(other.nodes().getFirst().process())
+                .post(new Event.SetBucket(
+                        1, BucketProperties.builder(BUCKET).quorums(2, 2).build()));
+        advanceOther(Timeline.SECOND);
+        other.nodes().forEach(SimNode::crash);
+        advanceOther(Timeline.SECOND);
+        for (SimNode node : cluster.nodes()) {
+            cluster.network().attach(node.id(), new Machine(node, other.node(node.id())));
+            other.network().attach(node.id(), new Uplink(node));
+        }
+        keepPace();
+        repeat(dice, /* onAll= */ false);
+    }
+
+    private void advanceOther(long nanos) {
+        other.timeline().runUntil(other.timeline().nowNanos() + nanos);
+    }
+
+    private void keepPace() {
+        if (healed.getAsBoolean()) {
+            cluster.nodes().forEach(node -> cluster.separation().checkLacks(node, BUCKET));
+        } else {
+            advanceOther(Timeline.MILLI);
+            cluster.timeline().after(Timeline.MILLI, this::keepPace);
+        }
+    }
+
+    private void repeat(Randomness dice, boolean onAll) {
+        for (SimNode node : onAll ? cluster.nodes() : List.of(dice.pick(cluster.nodes()))) {
+            long nanos = dice.between(1_500, 4_000) * Timeline.MILLI;
+            after(Timeline.SECOND, node::crash);
+            after(Timeline.SECOND + Timeline.MILLI, other.node(node.id())::start);
+            after(Timeline.SECOND + nanos, other.node(node.id())::crash);
+            after(Timeline.SECOND + nanos + REMOUNT_NANOS, node::start);
+        }
+        if (!onAll) {
+            after(6 * Timeline.SECOND, () -> repeat(dice, /* onAll= */ true));
+        }
+    }
+
+    private void after(long nanos, Runnable step) {
+        cluster.timeline().after(nanos, () -> {
+            cluster.disturbed();
+            step.run();
+        });
+    }
+
+    /** An address in the real network, at which either node may listen. */
+    private record Machine(SimNode own, SimNode foreign) implements SimNetwork.Host {
+        @Override
+        public boolean isUp() {
+            return own.isUp() || foreign.isUp();
+        }
+
+        @Override
+        public String address() {
+            return own.address();
+        }
+
+        @Override
+        public void receive(NodeId from, Message message) {
+            (own.isUp() ? own : foreign).receive(from, message);
+        }
+
+        @Override
+        public void undeliverable(NodeId to, Message message) {
+            own.undeliverable(to, message);
+        }
+    }
+
+    /** Passes the other installation's messages for a node into the real network. */
+    private record Uplink(SimNode node) implements SimNetwork.Host {
+        @Override
+        public boolean isUp() {
+            return true;
+        }
+
+        @Override
+        public String address() {
+            return node.address();
+        }
+
+        @Override
+        public void receive(NodeId from, Message message) {
+            if (node.isUp()) {
+                node.cluster().separation().crossed(from, node.id(), message);
+            }
+            node.cluster().network().send(from, node.id(), address(), message, Effects.NO_DEADLINE);
+        }
+
+        @Override
+        public void undeliverable(NodeId to, Message message) {}
+    }
+}
