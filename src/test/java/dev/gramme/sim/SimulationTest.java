@@ -22,7 +22,7 @@ class SimulationTest {
     private static final int MAX_REPORTED = 5;
     private static final int SEEDS_PER_PROGRESS_LINE = 100;
 
-    /** {@link TombstonePurgeSimulationTest} looks for these in scenarios where they are likely. */
+    /** {@link TombstonePurgeSimulationTest} and {@code VolumeSimulationTest} look for these where they are likely. */
     private static final Set<MetricEvent> EVENTS_WITH_OWN_TESTS =
             EnumSet.of(MetricEvent.OUTDATED_ANSWER_PASSED_OVER, MetricEvent.PURGE_OVERRULED);
 

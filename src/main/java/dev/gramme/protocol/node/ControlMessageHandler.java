@@ -182,10 +182,13 @@ final class ControlMessageHandler implements MembershipEffects {
             refused(from, refusal);
         } else if (message instanceof Message.Exchange exchange) {
             receive(from, exchange);
-        } else if (message instanceof Message.WithGossip news
-                && !from.equals(settings.self())
-                && !admission.isInDispute(news.gossip().runId())) {
+        } else if (message instanceof Message.WithGossip news && !from.equals(settings.self())) {
             Gossip gossip = news.gossip();
+            if (admission.isInDispute(gossip.runId())) {
+                // Another member has introduced the two, so the reason for the dispute may be gone.
+                exchange(from, /* withAllMembers= */ false);
+                return;
+            }
             swim.receive(from, message, gossip);
             if (swim.senderKind(from, gossip.runId()) == SenderKind.MEMBER) {
                 discovery.memberHeard(from);

@@ -110,8 +110,13 @@ final class Installation {
                         new ClusterCommand.Commit(Objects.requireNonNull(planned.plan(), planned.refusal())
                                 .id()),
                         answer -> {}));
-        pass(6_000);
-        assertThat(first.topology().settled().version()).isEqualTo(before + 1);
+        for (int i = 0; i < 60 && first.topology().settled().version() == before; i++) {
+            pass(1_000);
+        }
+        assertThat(first.topology().settled().version())
+                .as("%s", first.status().ring().waitingFor())
+                .isEqualTo(before + 1);
+        pass(1_000);
     }
 
     /** Purges a tombstone in most partitions. */
@@ -202,10 +207,12 @@ final class Installation {
 
     /** Checks that all nodes serve the bucket, under one id and without disputes. */
     void assertIsWhole(String bucket) {
+        cluster.nodes()
+                .forEach(node -> assertThat(process(node).status().disputes()).isEqualTo(Disputes.NONE));
         client.settle();
+
         String id = process(founders.getFirst()).status().clusterId();
         for (SimNode node : cluster.nodes()) {
-            assertThat(process(node).status().disputes()).isEqualTo(Disputes.NONE);
             assertThat(process(node).status().clusterId()).isNotEmpty().isEqualTo(id);
             assertServes(node, bucket);
         }

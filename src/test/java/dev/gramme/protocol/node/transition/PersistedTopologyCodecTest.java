@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.model.encoding.MalformedException;
+import dev.gramme.model.ring.ClusterIdentity;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Phase;
 import dev.gramme.model.ring.Proposal;
@@ -16,6 +17,7 @@ import dev.gramme.testing.generators.RandomCluster;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -79,5 +81,21 @@ class PersistedTopologyCodecTest {
                 bridges,
                 0x1234_5678_9abc_def0L,
                 false);
+    }
+
+    @Test
+    void the_identity_of_the_cluster_is_stored_with_or_without_an_assumed_lock() {
+        ClusterIdentity identity = new ClusterIdentity(-7, true, new TreeMap<>(Map.of(2L, -1L, 3L, 5L)));
+        for (boolean isLockAssumed : List.of(false, true)) {
+            PersistedTopology stored = new PersistedTopology(
+                    new RingSnapshot(Ring.empty(8, 3), null, List.of()),
+                    null,
+                    new BitSet(),
+                    new TreeMap<>(),
+                    9,
+                    isLockAssumed,
+                    identity);
+            assertEquals(stored, PersistedTopologyCodec.decode(PersistedTopologyCodec.encode(stored)));
+        }
     }
 }
