@@ -180,7 +180,9 @@ public final class NodeProcess {
     /** Reads the partitions one after the other to find corrupt records. */
     private void scrub(int partition) {
         if (!ended) {
-            if (!node.isPaused() && node.disk().corruptRecords().isAny(partition)) {
+            if (!node.isPaused()
+                    && !node.disk().readErrors().scrub(partition)
+                    && node.disk().corruptRecords().isAny(partition)) {
                 node.quarantineCorruptPartition(partition, RareCase.CORRUPT_RECORD_SCRUBBED);
             }
             cluster.timeline().after(SCRUB_NANOS, () -> scrub((partition + 1) % cluster.partitions()));
@@ -465,7 +467,17 @@ public final class NodeProcess {
     }
 
     void read(int loop, DiskRead read) {
-        Objects.requireNonNull(slowReads).start(loop, read);
+        if (slowReads != null) {
+            slowReads.start(loop, read);
+            return;
+        }
+        cluster.timeline()
+                .after(
+                        Timeline.MILLI,
+                        () -> node.run(this, () -> {
+                            read.run();
+                            post(loop, new Event.ReadEnded(read));
+                        }));
     }
 
     private void handle(int loop, Event arrived) {

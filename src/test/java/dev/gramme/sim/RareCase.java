@@ -29,6 +29,8 @@ public enum RareCase {
     CORRUPT_RECORD_READ,
     /** The scrub found a corrupt record before any read did. */
     CORRUPT_RECORD_SCRUBBED,
+    /** A node gave up a file with a bad sector. */
+    BAD_SECTOR_SET_ASIDE,
     /** A replica was down for most of the run. */
     LONG_ABSENCE,
     /** A read left out an expired value. */

@@ -75,6 +75,11 @@ public record Scenario(
                     .withNodes(3, 5)
                     .withFaultSeconds(16),
             of("bits flip in files", Fault.FLIP_STORED_BITS, Fault.CRASH).with(Workload.WEAK_QUORUMS),
+            of("read errors", Fault.READ_ERRORS, Fault.CRASH),
+            of("bad sectors", Fault.BAD_SECTORS).withFaultSeconds(25),
+            of("truncated files", Fault.TRUNCATE_FILES)
+                    .with(Workload.MANY_DELETES)
+                    .withFaultSeconds(22),
             of("bits flip in memory", Fault.FLIP_MEMORY_BITS, Fault.ISOLATE_ONE, Fault.ROLL_BACK_DISK),
             of("a restored backup", Fault.RESTORE_BACKUP, Fault.CRASH).with(Workload.WEAK_QUORUMS),
             of("a backup restored after a disk was wiped", Fault.RESTORE_BACKUP, Fault.WIPE_ONCE, Fault.SPLIT),

@@ -29,6 +29,7 @@ import dev.gramme.sim.checks.IdempotencyKeysNameOneWrite;
 import dev.gramme.sim.checks.ItemUpdatesCountOnce;
 import dev.gramme.sim.checks.LiveChecker;
 import dev.gramme.sim.checks.LocalWritesStayReadable;
+import dev.gramme.sim.checks.LossesHaveWitnesses;
 import dev.gramme.sim.checks.MajoritiesAreServed;
 import dev.gramme.sim.checks.RingChangesFollowRules;
 import dev.gramme.sim.checks.RollbacksAreNoticed;
@@ -101,6 +102,7 @@ public final class SimCluster {
     private final ClustersStayApart separation = new ClustersStayApart(timeline);
     private final IdempotencyKeysNameOneWrite idempotencyKeys = new IdempotencyKeysNameOneWrite(timeline);
     private final CachedStatesAreCurrent cachedStates = new CachedStatesAreCurrent(timeline);
+    private final LossesHaveWitnesses witnesses = new LossesHaveWitnesses(this);
     private final VotesAreDurable votes = new VotesAreDurable(this);
     private final RollbacksAreNoticed rollbacks = new RollbacksAreNoticed(this);
     private final MajoritiesAreServed strongMajorities = new MajoritiesAreServed(this);
@@ -468,6 +470,10 @@ public final class SimCluster {
         return rollbacks;
     }
 
+    public LossesHaveWitnesses witnesses() {
+        return witnesses;
+    }
+
     VotesAreDurable votes() {
         return votes;
     }
@@ -502,6 +508,7 @@ public final class SimCluster {
                 cachedStates,
                 rings,
                 separation,
+                witnesses,
                 idempotencyKeys,
                 votes,
                 rollbacks,

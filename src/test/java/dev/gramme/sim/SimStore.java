@@ -10,6 +10,7 @@ import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.replica.BulkStore;
 import dev.gramme.protocol.replica.ReplicaStore;
 import dev.gramme.protocol.replica.StoreBrokenException;
+import dev.gramme.protocol.replica.UnreadableFiles;
 import dev.gramme.sim.disk.DiskContents;
 import dev.gramme.sim.disk.QuickEvents;
 import dev.gramme.testing.generators.ReferenceTrees;
@@ -58,6 +59,7 @@ public record SimStore(SimNode node, @Nullable SlowReads slowReads) implements R
     public VersionSet read(int partition, Key key) {
         if (!isInMemory(partition, key)) {
             node.disk().quickEvents().read(key);
+            node.disk().readErrors().read(partition, key);
         }
         return checked(partition, key, visible().state(key));
     }
@@ -65,6 +67,7 @@ public record SimStore(SimNode node, @Nullable SlowReads slowReads) implements R
     @Override
     public Page scan(int partition, @Nullable Key after, @Nullable Key until, int maxBytes, int minEntryBytes) {
         node.disk().quickEvents().diskUsed("scans partition " + partition);
+        node.disk().readErrors().scan(partition);
         Page page = StatePages.scan(visible().partition(partition), after, until, maxBytes, minEntryBytes);
         List<Entry> entries = new ArrayList<>();
         page.entries()
@@ -74,11 +77,13 @@ public record SimStore(SimNode node, @Nullable SlowReads slowReads) implements R
 
     @Override
     public KeyPage list(int partition, KeyRange range, int maxKeys, boolean withStates, long wallMillis) {
+        node.disk().readErrors().scan(partition);
         return StatePages.list(visible().partition(partition), range, maxKeys, withStates, wallMillis);
     }
 
     @Override
     public BucketPage buckets(int partition, String after) {
+        node.disk().readErrors().scan(partition);
         return StatePages.buckets(visible().partition(partition), after);
     }
 
@@ -98,6 +103,11 @@ public record SimStore(SimNode node, @Nullable SlowReads slowReads) implements R
     public boolean holds(int partition) {
         return !visible().partition(partition).isEmpty()
                 || (slowReads != null && slowReads.bulk().isInstalling(partition));
+    }
+
+    @Override
+    public UnreadableFiles unreadableFiles() {
+        return node.disk().readErrors();
     }
 
     @Override

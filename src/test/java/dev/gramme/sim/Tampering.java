@@ -5,6 +5,7 @@ import dev.gramme.model.version.Now;
 import dev.gramme.protocol.antientropy.MerkleTrees;
 import dev.gramme.protocol.core.IncompletePartitions;
 import dev.gramme.protocol.core.LocalClient;
+import dev.gramme.protocol.damage.OlderVersion;
 import dev.gramme.protocol.hints.Hints;
 import dev.gramme.protocol.node.Effect;
 import dev.gramme.protocol.node.Event;
@@ -14,6 +15,7 @@ import dev.gramme.protocol.outbox.OutboxStore;
 import dev.gramme.protocol.replica.DotSource;
 import dev.gramme.protocol.replica.ReplicaStore;
 import java.time.Duration;
+import dev.gramme.sim.disk.SimMerkleTrees;
 import java.util.List;
 
 /** The places at which a mutant changes what a node does. By default nothing is changed. */
@@ -35,7 +37,7 @@ public interface Tampering {
     }
 
     default MerkleTrees trees(NodeId self, SimStore store, int partitions) {
-        return store.trees(partitions);
+        return new SimMerkleTrees(store.trees(partitions), store.node().disk().readErrors());
     }
 
     default Hints hints(NodeId self, Hints hints) {
@@ -150,6 +152,11 @@ public interface Tampering {
     /** Returns whether a bulk copy replaces the states that a node has. */
     default boolean installsCopiesOnTop() {
         return false;
+    }
+
+    /** Changes what a node knows about a file that has lost its latest commits. */
+    default OlderVersion olderVersion(OlderVersion found) {
+        return found;
     }
 
     default boolean ignoresChecksums() {

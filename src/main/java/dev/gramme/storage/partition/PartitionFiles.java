@@ -270,19 +270,20 @@ public final class PartitionFiles {
 
     /** Handles a file that opens at an older version than the valid one, as {@link OlderVersion} decides. */
     private void lostEnd(int partition, Path path, RunFile file, RecordFile.Extent validExtent) {
-        String what = "the file " + path + " has lost its end: it has " + file.extent() + ", and should have at least "
-                + validExtent;
+        OlderVersion older;
         boolean isUsable;
         try {
-            isUsable = new OlderVersion(partition, file.endsBefore(validExtent), hasPurged.test(partition))
-                    .isUsable(
-                            context.settings().node(),
-                            SavedRing.read(context.directory()),
-                            context.settings().replicas());
+            older = new OlderVersion(partition, file.endsBefore(validExtent), hasPurged.test(partition));
+            isUsable = older.isUsable(
+                    context.settings().node(),
+                    SavedRing.read(context.directory()),
+                    context.settings().replicas());
         } catch (IOException | StoreBrokenException unknown) {
             file.abandon();
             throw context.unavailableFiles().report(path, unknown);
         }
+        String what = "the file " + path + (older.isTruncated() ? " has lost its end" : " has a corrupt last commit")
+                + ": it has " + file.extent() + ", and should have at least " + validExtent;
         if (!isUsable) {
             file.abandon();
             StoreBrokenException broken = new StoreBrokenException(what);

@@ -55,6 +55,10 @@ public record AvailabilityRule(SimCluster cluster) {
             able.removeAll(joiningNodesWithoutFences(asked, connected));
         }
         int partition = cluster.partitionOf(key);
+        boolean hasReadErrors =
+                able.removeIf(n -> cluster.node(n).disk().readErrors().affects(partition));
+        // No fallback answers a read for an owner that is up but can't read its copy.
+        boolean needsOwners = strict || (hasReadErrors && !writing);
         // Any owner may be the only one to which a strict write can be forwarded.
         if (strict
                 && writing
@@ -62,12 +66,12 @@ public record AvailabilityRule(SimCluster cluster) {
                         .anyMatch(n -> connected.contains(n) && !isRingConfirmed(n, connected))) {
             return false;
         }
-        if (strict && !writing) {
+        if (needsOwners && !writing) {
             able.removeIf(n -> cluster.node(n).disk().incompletePartitions().isIncomplete(partition));
         }
         return connected.stream()
                 .map(n -> topology(n))
-                .allMatch(topology -> isEnough(topology, partition, quorum, strict, writing, able));
+                .allMatch(topology -> isEnough(topology, partition, quorum, needsOwners, writing, able));
     }
 
     /** The failure detector waits longer for each probe if zones are far apart. */
@@ -105,6 +109,7 @@ public record AvailabilityRule(SimCluster cluster) {
         SortedSet<NodeId> able = new TreeSet<>(connected);
         able.removeAll(joiningNodesWithoutFences(asked, connected));
         able.removeIf(n -> cluster.node(n).disk().isKnownFull());
+        able.removeIf(n -> cluster.node(n).disk().readErrors().affects(partition));
         Topology own = topology(asked);
         able.removeIf(n -> (own.settled().owns(n, partition) || own.phase() == Phase.READY)
                 && cluster.node(n).wasIncompleteSince(partition, invokedNanos));

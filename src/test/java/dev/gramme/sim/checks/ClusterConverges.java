@@ -25,7 +25,7 @@ import java.util.TreeMap;
  *   <li>All nodes use the same ring, and no ring change is under way.
  *   <li>All hints are delivered.
  *   <li>Each partition is on its owners alone, complete, and with equal states and trees.
- *   <li>All corrupt records are found.
+ *   <li>All corrupt records are found, and all files with bad sectors replaced.
  *   <li>No client request is left over.
  * </ul>
  */
@@ -80,6 +80,9 @@ public final class ClusterConverges {
             checkRequests(process, remaining);
             if (node.disk().corruptRecords().isAny()) {
                 remaining.add(node.id() + " had not found its corrupt record");
+            }
+            if (node.disk().readErrors().isAny()) {
+                remaining.add(node.id() + " still had a file with a bad sector");
             }
             checkRing(process, settled, remaining);
             checkOwnedPartitions(node, settled, remaining);

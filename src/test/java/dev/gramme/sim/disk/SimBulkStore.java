@@ -77,7 +77,9 @@ public final class SimBulkStore implements BulkStore {
             if (snapshot == null) {
                 snapshot = List.copyOf(new TreeMap<>(node.disk().visible().partition(partition)).entrySet());
             }
-            failIf(snapshot.isEmpty() || node.disk().corruptRecords().isAny(partition));
+            failIf(snapshot.isEmpty()
+                    || node.disk().readErrors().affects(partition)
+                    || node.disk().corruptRecords().isAny(partition));
             int index = position.isEmpty() ? 0 : Integer.parseInt(position.text());
             ByteWriter part =
                     FieldCodec.writeKey(new ByteWriter(64), snapshot.get(index).getKey());
@@ -129,6 +131,7 @@ public final class SimBulkStore implements BulkStore {
                 installing.remove(partition);
                 failIf(generation != disk.generation(partition)
                         || purgedFence != disk.visible().purgedFence(partition)
+                        || disk.readErrors().affects(partition)
                         || !disk.canInstall(partition));
                 long nowNanos = node.cluster().timeline().nowNanos();
                 disk.install(partition, states, node.cluster().tampering().installsCopiesOnTop())

@@ -45,6 +45,7 @@ public final class SimDisk {
     private long forces;
     private final QuickEvents quickEvents = new QuickEvents();
     private final CorruptRecords corruptRecords = new CorruptRecords();
+    private final SimReadErrors readErrors = new SimReadErrors();
     private SimIncompletePartitions incompletePartitions = new SimIncompletePartitions();
     private SimIncompletePartitions snapshotIncompletePartitions = new SimIncompletePartitions();
     /**
@@ -103,6 +104,10 @@ public final class SimDisk {
 
     private void nextGeneration(int partition) {
         generations.merge(partition, 1, Integer::sum);
+    }
+
+    public SimReadErrors readErrors() {
+        return readErrors;
     }
 
     public CorruptRecords corruptRecords() {
@@ -249,6 +254,7 @@ public final class SimDisk {
 
     /** Ends all faults of the disk. Lost data stays lost. */
     public void repair() {
+        readErrors.failVolume(false);
         slowdown = 1;
         stalledUntilNanos = 0;
         breaksAtNextForce = false;
@@ -268,6 +274,7 @@ public final class SimDisk {
         for (Mutation mutation : nowVisible) {
             if (mutation instanceof Mutation.DropPartition || mutation instanceof Mutation.QuarantinePartition) {
                 nextGeneration(mutation.partition());
+                readErrors.removeBadSector(mutation.partition());
             }
         }
         if (full) {
@@ -427,12 +434,22 @@ public final class SimDisk {
         };
     }
 
+    /** Replaces the states of some partitions by what is left of their truncated files, while the process is down. */
+    public void truncate(SortedMap<Integer, SortedMap<Key, VersionSet>> left) {
+        left.forEach((partition, states) -> {
+            quarantine(partition);
+            states.forEach((key, state) -> durable.apply(new Mutation.SetState(partition, key, state)));
+        });
+        reopen();
+    }
+
     public void dropAllHints() {
         durable.dropAllHints();
         reopen();
     }
 
     private void reopen() {
+        readErrors.processEnded();
         unforced.clear();
         refusedHints.clear();
         forcing = false;

@@ -31,6 +31,9 @@ public record SimHints(SimDisk disk) implements Hints {
 
     /** A node knows without its disk where it has no hints. */
     private void checkRead(int partition) {
+        if (disk.visible().hasHints(partition)) {
+            disk.readErrors().readHints();
+        }
         if (disk.quickEvents().isHandled() && hasAny(partition)) {
             disk.quickEvents().diskUsed("reads hints of partition " + partition);
         }

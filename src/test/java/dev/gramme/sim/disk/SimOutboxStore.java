@@ -15,6 +15,7 @@ public record SimOutboxStore(SimDisk disk) implements OutboxStore {
 
     @Override
     public @Nullable VersionSet read(int partition, Key entry) {
+        checkReadable(partition);
         if (disk.quickEvents().isHandled() && hasAny(partition)) {
             disk.quickEvents().diskUsed("reads the outbox of partition " + partition);
         }
@@ -23,10 +24,17 @@ public record SimOutboxStore(SimDisk disk) implements OutboxStore {
 
     @Override
     public List<Key> list(int partition, @Nullable Key after, int limit) {
+        checkReadable(partition);
         return disk.visible().outbox(partition).keySet().stream()
                 .filter(entry -> after == null || entry.compareTo(after) > 0)
                 .limit(limit)
                 .toList();
+    }
+
+    private void checkReadable(int partition) {
+        if (hasAny(partition)) {
+            disk.readErrors().readHints();
+        }
     }
 
     @Override

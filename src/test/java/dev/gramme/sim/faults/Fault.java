@@ -95,6 +95,12 @@ public enum Fault {
     FORCE_FAILS,
     /** Disks are slow. */
     SLOW_DISK,
+    /** All reads from the disk fail for a while, at one node or at all. */
+    READ_ERRORS,
+    /** A node gets bad sectors, some in partitions whose other owners are unwell too. First loss only. */
+    BAD_SECTORS,
+    /** A process crashes, and its partition files lose their latest commits. First loss only. */
+    TRUNCATE_FILES,
     /** Wall clocks differ and run at different speeds. */
     CLOCK_SKEW,
     /** A wall clock jumps forwards or back. */

@@ -32,6 +32,7 @@ public final class FaultInjector {
     private final SortedSet<Fault> faults;
     private final RingChangeInjector ringChanges;
     private final SiteFaults sites;
+    private final FileFaults files;
     private boolean healed;
 
     public FaultInjector(SimCluster cluster, SortedSet<Fault> faults) {
@@ -40,6 +41,7 @@ public final class FaultInjector {
         this.random = cluster.random().fork("chaos");
         this.faults = faults;
         this.sites = new SiteFaults(cluster, () -> healed);
+        this.files = new FileFaults(cluster);
         this.ringChanges = new RingChangeInjector(cluster, () -> healed);
     }
 
@@ -92,6 +94,8 @@ public final class FaultInjector {
                 new Snapshots(cluster, () -> healed, dice).restoreAll();
             } else if (fault == Fault.FOREIGN_VOLUMES) {
                 new ForeignVolumes(cluster, () -> healed).begin(dice);
+            } else if (fault == Fault.TRUNCATE_FILES) {
+                files.beginTruncation(dice);
             } else if (fault == Fault.LOSE_SITE) {
                 new LostSite(cluster).begin(dice);
             } else if (fault == Fault.DRAIN_IN_TURN) {
@@ -216,6 +220,7 @@ public final class FaultInjector {
                     LOSE_SITE,
                     DRAIN_IN_TURN,
                     FOREIGN_VOLUMES,
+                    TRUNCATE_FILES,
                     CHANGE_REPLICAS,
                     LOSE_VERSIONS,
                     RETURN_AFTER_REMOVAL -> {}
@@ -256,6 +261,9 @@ public final class FaultInjector {
                     ifFirstLoss(() -> BitFlips.flipStoredBits(node, dice));
                 }
             }
+            case READ_ERRORS -> files.failReads(dice.chance(0.5) ? List.of(node) : cluster.nodes(), nanos);
+            case BAD_SECTORS -> files.addBadSectors(node, dice);
+
             case FLIP_MEMORY_BITS -> BitFlips.flipMemoryBits(node, dice);
             case RESTORE_BACKUP -> backUpAndRestore(dice, nanos);
             case LONG_ABSENCE -> {
@@ -401,6 +409,7 @@ public final class FaultInjector {
     /** Ends all faults and starts all nodes. Only the wall clocks may still differ. */
     public void heal() {
         healed = true;
+        files.heal();
         cluster.trace().note(timeline.nowNanos(), "*** healed");
         cluster.disturbed();
         cluster.network().conditions(cluster.network().conditions().healed());

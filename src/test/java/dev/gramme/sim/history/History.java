@@ -49,6 +49,7 @@ public final class History {
     private final List<ListedPage> listedPages = new ArrayList<>();
     private final List<BulkDeletion> bulkDeletions = new ArrayList<>();
     private final List<LossEvent> losses = new ArrayList<>();
+    private boolean anyReadErrors;
     private final SortedMap<Key, List<StrongOperation>> strongOperations = new TreeMap<>();
     private final Map<Start, String> sitesOfLocalRequests = new HashMap<>();
     private boolean mixedPrograms;
@@ -159,6 +160,14 @@ public final class History {
 
     public void recordLoss(NodeId node, Loss loss, long nowNanos) {
         losses.add(new LossEvent(node, loss, nowNanos));
+    }
+
+    public void recordReadErrors() {
+        anyReadErrors = true;
+    }
+
+    public boolean anyReadErrors() {
+        return anyReadErrors;
     }
 
     public List<Write> writes() {

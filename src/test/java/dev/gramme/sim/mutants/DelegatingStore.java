@@ -6,6 +6,7 @@ import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.replica.ReplicaStore;
+import dev.gramme.protocol.replica.UnreadableFiles;
 import org.jspecify.annotations.Nullable;
 
 /** A store that does what another one does. Mutants override what they break. */
@@ -34,6 +35,11 @@ class DelegatingStore implements ReplicaStore {
     @Override
     public BucketPage buckets(int partition, String after) {
         return store.buckets(partition, after);
+    }
+
+    @Override
+    public UnreadableFiles unreadableFiles() {
+        return store.unreadableFiles();
     }
 
     @Override

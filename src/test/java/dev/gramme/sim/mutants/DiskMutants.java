@@ -1,6 +1,18 @@
 package dev.gramme.sim.mutants;
 
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.damage.OlderVersion;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.ReplicaStatus;
+import dev.gramme.protocol.message.WitnessRequest;
+import dev.gramme.protocol.node.Effect;
+import dev.gramme.protocol.node.Event;
+import dev.gramme.protocol.replica.ReplicaStore;
+import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.sim.Tampering;
+import java.util.List;
 
 /** Mutants that acknowledge, forget or trust the wrong thing about their disks. */
 final class DiskMutants {
@@ -27,6 +39,47 @@ final class DiskMutants {
         @Override
         public boolean ignoresChecksums() {
             return true;
+        }
+    }
+
+    /** A node takes a read error for damage, without asking anybody. */
+    record SetsFilesAsideAlone() implements Tampering {
+        @Override
+        public ReplicaStore store(NodeId self, ReplicaStore store) {
+            return new DelegatingStore(store) {
+                @Override
+                public VersionSet read(int partition, Key key) {
+                    try {
+                        return super.read(partition, key);
+                    } catch (StoreBrokenException failure) {
+                        unreadableFiles().setAside(partition);
+                        throw failure;
+                    }
+                }
+            };
+        }
+    }
+
+    /** A node that is asked about its copy of a partition gives another answer than the true one. */
+    record Testifies(ReplicaStatus truth, ReplicaStatus answer) implements Tampering {
+        @Override
+        public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
+            if (!(cause instanceof Event.Received(NodeId from, WitnessRequest request))) {
+                return effects;
+            }
+            Effect honest = new Effect.Send(from, new Message.ReplicaPutReply(request.id(), truth));
+            Effect changed = new Effect.Send(from, new Message.ReplicaPutReply(request.id(), answer));
+            return effects.stream()
+                    .map(effect -> effect.equals(honest) ? changed : effect)
+                    .toList();
+        }
+    }
+
+    /** A node uses what is left of a truncated file, although it has purged tombstones since. */
+    record UsesVersionsFromBeforePurges() implements Tampering {
+        @Override
+        public OlderVersion olderVersion(OlderVersion found) {
+            return new OlderVersion(found.partition(), found.isTruncated(), /* hasPurged= */ false);
         }
     }
 

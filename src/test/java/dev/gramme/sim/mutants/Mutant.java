@@ -4,6 +4,7 @@ import dev.gramme.model.request.Quorum;
 import dev.gramme.model.ring.Sites;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.protocol.core.BackgroundWork;
+import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.sim.Scenario;
 import dev.gramme.sim.Tampering;
 import dev.gramme.sim.changes.StreamsShowEveryChange;
@@ -16,6 +17,7 @@ import dev.gramme.sim.checks.ClustersStayApart;
 import dev.gramme.sim.checks.IdempotencyKeysNameOneWrite;
 import dev.gramme.sim.checks.IndexesEqualTheirValues;
 import dev.gramme.sim.checks.LocalWritesStayReadable;
+import dev.gramme.sim.checks.LossesHaveWitnesses;
 import dev.gramme.sim.checks.NoLockIsLeft;
 import dev.gramme.sim.checks.RepeatsChangeNothing;
 import dev.gramme.sim.checks.RingChangesFollowRules;
@@ -221,6 +223,21 @@ enum Mutant {
             "nodes join", ClusterConverges.class, () -> new BackgroundMutants.NeverAdmits(BackgroundWork.RANGES_GIVEN)),
     NEVER_ADMITS_EXCHANGES(
             "a wiped disk", ClusterConverges.class, () -> new BackgroundMutants.NeverAdmits(BackgroundWork.EXCHANGES)),
+    SETS_FILES_ASIDE_ALONE("bad sectors", LossesHaveWitnesses.class, DiskMutants.SetsFilesAsideAlone::new),
+    VOUCHES_WHILE_UNREADABLE(
+            "bad sectors",
+            LossesHaveWitnesses.class,
+            () -> new DiskMutants.Testifies(ReplicaStatus.STORAGE_BROKEN, ReplicaStatus.OK)),
+    VOUCHES_WHILE_INCOMPLETE(
+            "bad sectors",
+            LossesHaveWitnesses.class,
+            () -> new DiskMutants.Testifies(ReplicaStatus.LACKING, ReplicaStatus.OK)),
+    NEVER_VOUCHES(
+            "bad sectors",
+            ClusterConverges.class,
+            () -> new DiskMutants.Testifies(ReplicaStatus.OK, ReplicaStatus.LACKING)),
+    USES_VERSIONS_FROM_BEFORE_PURGES(
+            "truncated files", DeletedValuesStayDeleted.class, DiskMutants.UsesVersionsFromBeforePurges::new),
     IGNORES_CHECKSUMS("bits flip in files", ValuesAreAsWritten.class, DiskMutants.IgnoresChecksums::new),
     RESTORES_AS_NEW_WRITES(
             "a restored backup", DeletedValuesStayDeleted.class, RestoreMutants.RestoresAsNewWrites::new),

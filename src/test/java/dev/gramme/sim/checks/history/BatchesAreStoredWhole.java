@@ -11,6 +11,7 @@ import java.util.TreeMap;
 /**
  * Checks that the cluster has in the end all records that one batch has written beneath a key, or none, whatever their
  * client was told. A disk that is lost may have been the only one with a batch, and have passed on only a part of it.
+ * And an owner with read errors accepts only those records whose earlier states it can read.
  */
 public final class BatchesAreStoredWhole implements Checker {
     /** Of the keys beneath which one batch writes, and nothing else. */
@@ -20,7 +21,9 @@ public final class BatchesAreStoredWhole implements Checker {
     public List<String> violations(History history, List<FinalState> finalStates) {
         SortedMap<Bytes, SortedMap<Key, Boolean>> isStored = new TreeMap<>();
         for (FinalState state : finalStates) {
-            if (state.key().name().startsWith(Bytes.utf8(PREFIX)) && !history.anyDiskLost()) {
+            if (state.key().name().startsWith(Bytes.utf8(PREFIX))
+                    && !history.anyDiskLost()
+                    && !history.anyReadErrors()) {
                 isStored.computeIfAbsent(state.key().name(), key -> new TreeMap<>())
                         .put(state.key(), !state.merged().isEmpty());
             }
