@@ -271,6 +271,11 @@ public class GrammeNode implements LocalNode {
     }
 
     @Override
+    public List<String> unavailableFiles() {
+        return running().parts.storage.status().unavailableFiles();
+    }
+
+    @Override
     public long changesLagMillis() {
         return running().parts.loops.changesLagMillis();
     }

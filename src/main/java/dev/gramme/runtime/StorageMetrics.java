@@ -80,7 +80,7 @@ final class StorageMetrics {
                 s -> s.damage().size());
         gauge(
                 "gramme.files.unavailable",
-                "Files of the data directory that this node can't open at the moment; it keeps trying",
+                "Files of the data directory that this node can't open or read at the moment; it keeps trying",
                 s -> s.unavailableFiles().size());
         registerFiles();
         scrub("gramme.scrub.records", "Records that the scrub has read and found intact", ScrubStatus::records);

@@ -829,6 +829,11 @@ public class MemoryNode
     }
 
     @Override
+    public List<String> unavailableFiles() {
+        return List.of();
+    }
+
+    @Override
     public Uni<SnapshotReply> snapshot(long id, SnapshotStep step) {
         return Uni.createFrom().item(SnapshotReply.failed("it has no snapshot"));
     }

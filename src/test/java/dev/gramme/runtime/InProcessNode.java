@@ -169,6 +169,11 @@ public final class InProcessNode implements LocalNode, AutoCloseable {
         return node.parts.loops.changesLagMillis();
     }
 
+    @Override
+    public List<String> unavailableFiles() {
+        return node.parts.storage.status().unavailableFiles();
+    }
+
     public Changes changes() {
         return node.parts.changes;
     }

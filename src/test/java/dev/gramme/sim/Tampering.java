@@ -14,8 +14,8 @@ import dev.gramme.protocol.node.rollback.SavedMarks;
 import dev.gramme.protocol.outbox.OutboxStore;
 import dev.gramme.protocol.replica.DotSource;
 import dev.gramme.protocol.replica.ReplicaStore;
-import java.time.Duration;
 import dev.gramme.sim.disk.SimMerkleTrees;
+import java.time.Duration;
 import java.util.List;
 
 /** The places at which a mutant changes what a node does. By default nothing is changed. */

@@ -10,6 +10,7 @@ import dev.gramme.runtime.beans.LocalNode;
 import dev.gramme.runtime.beans.RingAdmin;
 import io.smallrye.health.api.HealthGroup;
 import jakarta.inject.Singleton;
+import java.util.List;
 import java.util.Optional;
 import org.eclipse.microprofile.health.HealthCheck;
 import org.eclipse.microprofile.health.HealthCheckResponse;
@@ -17,7 +18,7 @@ import org.eclipse.microprofile.health.HealthCheckResponse;
 /**
  * The health check {@code /q/health/group/cluster}, which tells an operator whether the cluster is fully healthy, for
  * example before the next disk is replaced. It passes while every member is up, every disk takes writes, all owners of
- * every partition are live, and this node has no <i>incomplete</i> partition: one of which it may have lost data, and
+ * every partition are live, and this node has no unavailable file and no <i>incomplete</i> partition: one of which it may have lost data, and
  * that it is still rebuilding from the other owners. A ring with fewer members than N can pass, unless it has too few
  * for the default W.
  *
@@ -50,6 +51,7 @@ public final class ClusterCheck implements HealthCheck {
         ClusterView view = ringAdmin.view();
         QuorumAvailability quorums = QuorumAvailability.of(
                 view, 1, BucketProperties.defaultQuorum(view.ring().replicas()));
+        List<String> files = node.unavailableFiles();
         RingStatus ring = ringAdmin.cluster().ring();
         String foreign = ringAdmin.cluster().disputes().problem().orElse("");
         int incomplete = antiEntropy.partitionsIncomplete();
@@ -69,6 +71,7 @@ public final class ClusterCheck implements HealthCheck {
                 .withData("restarting", restarting(quorums, state.draining()))
                 .withData("readOnly", QuorumAvailability.names(quorums.readOnly()))
                 .withData("rolledBack", node.rollback().orElse(""))
+                .withData("unavailableFile", files.isEmpty() ? "" : files.getFirst())
                 .withData("partitions", quorums.partitions())
                 .withData("n", view.ring().replicas())
                 .withData("ownersPerPartition", view.ring().ownersPerPartition())
@@ -82,6 +85,7 @@ public final class ClusterCheck implements HealthCheck {
                         && foreign.isEmpty()
                         && quorums.down().isEmpty()
                         && quorums.readOnly().isEmpty()
+                        && files.isEmpty()
                         && quorums.belowN() == 0
                         && quorums.unwritable() == 0
                         && !isDataLost

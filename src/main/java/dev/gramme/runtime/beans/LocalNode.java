@@ -31,6 +31,9 @@ public interface LocalNode {
     /** What is wrong with this machine's clock, and what to do about it. */
     Optional<String> clockProblem();
 
+    /** A sentence for each file that this node can't use at the moment, with the cause and the remedy. */
+    List<String> unavailableFiles();
+
     /** The number of hints that this node keeps, by owner. */
     SortedMap<NodeId, Long> hints();
 

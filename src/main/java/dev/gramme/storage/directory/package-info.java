@@ -15,8 +15,9 @@
  * log is noticed ({@link LogEndMark}). Each metadata file has a checksum and is replaced as a whole
  * ({@link AtomicFile}).
  *
- * <p><b>Damaged or only unavailable?</b> A file that the system refuses to open is not damaged. {@link StoreFailure}
- * classifies failures, and {@link DamageConfirmation} requires a second failure before a file is quarantined.
+ * <p><b>Damaged or only unavailable?</b> A file that can't be opened or read is not damaged. {@link StoreFailure}
+ * classifies failures, and {@link DamageConfirmation} requires wrong bytes, twice, before a file is quarantined.
+ * {@link dev.gramme.protocol.damage} decides about read errors that last.
  */
 @NullMarked
 package dev.gramme.storage.directory;

@@ -57,7 +57,7 @@ public record AvailabilityRule(SimCluster cluster) {
         int partition = cluster.partitionOf(key);
         boolean hasReadErrors =
                 able.removeIf(n -> cluster.node(n).disk().readErrors().affects(partition));
-        // No fallback answers a read for an owner that is up but can't read its copy.
+        // A read can't count on a fallback in place of an owner that is up but can't read its copy.
         boolean needsOwners = strict || (hasReadErrors && !writing);
         // Any owner may be the only one to which a strict write can be forwarded.
         if (strict

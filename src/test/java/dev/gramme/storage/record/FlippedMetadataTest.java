@@ -11,8 +11,6 @@ import dev.gramme.storage.CheckpointMark;
 import dev.gramme.storage.Fixture;
 import dev.gramme.storage.NodeStorage;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -20,8 +18,6 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.stream.IntStream;
-import org.h2.mvstore.DataUtils;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -106,16 +102,9 @@ class FlippedMetadataTest {
 
     @Test
     void a_pointer_of_the_layout_that_leads_to_an_unknown_chunk_is_damage() throws IOException {
-        ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(intact.resolve(PARTITION_FILE)));
-        int chunk = Math.toIntExact(version(PARTITION_FILE).block() << 12);
-        String header = new String(bytes.array(), chunk, 200, StandardCharsets.ISO_8859_1);
-        long root = Long.parseLong(header.replaceFirst("(?s).*?root:(\\w+).*", "$1"), 16);
-        // The page begins with its length, a check value, its number, its map, its count of keys and its type.
-        bytes.position(chunk + DataUtils.getPageOffset(root) + Integer.BYTES + Short.BYTES);
-        IntStream.range(0, 3).forEach(field -> DataUtils.readVarInt(bytes));
-        assertThat((int) bytes.get()).isEqualTo(DataUtils.PAGE_TYPE_NODE);
+        int offset = MetadataBytes.chunkInLayoutPointer(intact.resolve(PARTITION_FILE), version(PARTITION_FILE));
 
-        assertThat(flip(PARTITION_FILE, bytes.position() + 1, 2)).isEqualTo(Outcome.REPORTED);
+        assertThat(flip(PARTITION_FILE, offset, 2)).isEqualTo(Outcome.REPORTED);
     }
 
     private static Outcome flip(String file, int offset, int bit) throws IOException {
