@@ -27,8 +27,9 @@ final class ImmediateReads implements DiskReads {
         then.accept(read, event);
     }
 
+    /** Runs the step, but never reports its end, for which there is no event. */
     @Override
     public <T> void runBulk(Supplier<T> step, BiConsumer<Optional<T>, EventContext> then) {
-        throw new UnsupportedOperationException("these tests have no files");
+        step.get();
     }
 }

@@ -1,0 +1,145 @@
+package dev.gramme.protocol.damage;
+
+import static dev.gramme.protocol.coordinator.FiveNodes.OWNERS;
+import static dev.gramme.protocol.coordinator.FiveNodes.PARTITION;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.Liveness;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.ring.RingMember;
+import dev.gramme.model.ring.Views;
+import dev.gramme.model.ring.claim.Claim;
+import dev.gramme.model.version.Now;
+import dev.gramme.protocol.codec.Formats;
+import dev.gramme.protocol.coordinator.FiveNodes;
+import dev.gramme.protocol.core.BackgroundBudget;
+import dev.gramme.protocol.core.ClusterState;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.NoPurges;
+import dev.gramme.protocol.core.PartialEffects;
+import dev.gramme.protocol.core.RequestOrigin;
+import dev.gramme.protocol.core.pending.PendingRequests;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.WitnessRequest;
+import dev.gramme.protocol.node.MemoryDisk;
+import dev.gramme.sim.disk.SimReadErrors;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The first of three owners has a bad sector, and asks the other two. */
+class BadSectorRepairTest {
+    private static final NodeId SELF = OWNERS.getFirst();
+    private static final NodeId LAST = OWNERS.getLast();
+    private static final long MINUTE_MILLIS = 60_000;
+
+    private final SimReadErrors errors = new SimReadErrors();
+    private final PendingRequests requests = new PendingRequests();
+    private final BadSectorRepair repair = new BadSectorRepair(SELF, 0, 1, errors, requests);
+    private final MemoryDisk lastDisk = new MemoryDisk(3);
+    private final Map<NodeId, Witness> witnesses =
+            Map.of(OWNERS.get(1), witness(OWNERS.get(1), new MemoryDisk(2)), LAST, witness(LAST, lastDisk));
+    private ClusterState cluster = FiveNodes.without();
+    private long millis;
+    private long lastId;
+
+    private static Witness witness(NodeId node, MemoryDisk disk) {
+        return new Witness(node, disk, disk.losses, new BackgroundBudget() {
+            @Override
+            public boolean isOpen(long nowNanos) {
+                return true;
+            }
+
+            @Override
+            public int sliceBytes(int mostBytes) {
+                return mostBytes;
+            }
+
+            @Override
+            public void used(long bytes, long nowNanos) {}
+        });
+    }
+
+    @BeforeEach
+    void findBadSector() {
+        errors.addBadSector(PARTITION);
+        errors.scrub(PARTITION);
+    }
+
+    @Test
+    void a_file_is_set_aside_only_after_its_error_has_lasted() {
+        assertThat(isSetAsideWithin(BadSectorRepair.PATIENCE_MILLIS)).isFalse();
+        assertThat(isSetAsideWithin(2_000)).isTrue();
+    }
+
+    @Test
+    void an_owner_reads_its_copy_before_it_vouches_for_it() {
+        lastDisk.broken = true;
+        assertThat(isSetAsideWithin(MINUTE_MILLIS)).isFalse();
+
+        lastDisk.broken = false;
+        assertThat(isSetAsideWithin(MINUTE_MILLIS)).isTrue();
+    }
+
+    @Test
+    void an_owner_that_is_down_is_waited_for() {
+        cluster = FiveNodes.without(LAST);
+        assertThat(isSetAsideWithin(MINUTE_MILLIS)).isFalse();
+
+        cluster = FiveNodes.without();
+        assertThat(isSetAsideWithin(2_000)).isTrue();
+    }
+
+    @Test
+    void an_owner_with_an_older_version_is_not_asked_and_the_file_stays() {
+        ClusterView view = cluster.view();
+        cluster = NoPurges.cluster(Views.of(
+                view.topology(),
+                view.liveness(),
+                new TreeSet<>(),
+                new TreeMap<>(Map.of(LAST, Formats.WITNESSES - 1)),
+                new TreeMap<>()));
+
+        assertThat(isSetAsideWithin(MINUTE_MILLIS)).isFalse();
+        assertThat(lastId).isZero();
+    }
+
+    @Test
+    void the_only_copy_stays() {
+        Ring alone = Claim.first(8, 1, List.of(new RingMember(SELF, "z", RingMember.DEFAULT_WEIGHT)));
+        cluster = NoPurges.cluster(Views.of(alone, new TreeMap<>(Map.of(SELF, Liveness.UP))));
+
+        assertThat(isSetAsideWithin(MINUTE_MILLIS)).isFalse();
+    }
+
+    private boolean isSetAsideWithin(long moreMillis) {
+        for (long end = millis + moreMillis; millis < end; millis += 100) {
+            repair.tick(at(SELF));
+            witnesses.forEach((node, witness) -> witness.tick(at(node)));
+        }
+        return !errors.hasBadSector(PARTITION);
+    }
+
+    private EventContext at(NodeId node) {
+        return new EventContext(cluster, new Now(millis * EventContext.NANOS_PER_MILLI, millis), new PartialEffects() {
+            @Override
+            public long nextId(RequestOrigin origin) {
+                return ++lastId;
+            }
+
+            @Override
+            public void send(NodeId to, Message message) {
+                if (message instanceof WitnessRequest request) {
+                    witnesses.get(to).handle(node, request, at(to));
+                } else {
+                    requests.replied(node, (Message.KeyReply) message, at(to));
+                }
+            }
+        });
+    }
+}
