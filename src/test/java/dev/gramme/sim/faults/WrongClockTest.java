@@ -13,11 +13,13 @@ import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.request.Terms;
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Now;
+import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.node.Event;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
@@ -30,6 +32,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -91,6 +94,31 @@ class WrongClockTest {
         writeAloneAndAhead(this::restart);
 
         assertThat(bucketsWithoutTea()).isEqualTo(isMutant ? List.of(PLAIN, Bucket.DOCUMENTS) : List.of());
+    }
+
+    @Test
+    void a_node_whose_ring_is_confirmed_but_not_its_time_expires_no_strong_value() {
+        AtomicBoolean losesReplies = new AtomicBoolean();
+        start(new Tampering() {
+            @Override
+            public Event event(NodeId self, Event event) {
+                return losesReplies.get() && event instanceof Event.Received(NodeId from, Message.ClockReply reply)
+                        ? new Event.Tick()
+                        : event;
+            }
+        });
+        write(Bucket.STRONG, "tea", FOR_A_DAY);
+        losesReplies.set(true);
+        wrong.clock().jump(TWO_DAYS);
+        restart();
+        for (int i = 0; i < KEYS; i++) {
+            wrong.process().get(new GetCommand(Key.of(Bucket.STRONG, "k" + i), RequestOptions.STRICT), any -> {});
+        }
+        advance(1_000);
+        losesReplies.set(false);
+        advance(3_000);
+
+        assertThat(read(Bucket.STRONG)).containsOnly("[tea]");
     }
 
     @Test
