@@ -13,7 +13,7 @@ public record Now(long nanos, long wallMillis, long latestMillis, Trust trust) {
     public static final String NOT_CONFIRMED =
             "the other members have not confirmed this node's clock yet: try again, or use another node";
 
-    /** What a node may do with its time of day. */
+    /** How far a node may rely on its time of day. */
     public enum Trust {
         /** The clock is not set, or its first check is in flight. Writes that depend on their time are refused. */
         UNKNOWN,
@@ -31,7 +31,7 @@ public record Now(long nanos, long wallMillis, long latestMillis, Trust trust) {
         return trust == Trust.CONFIRMED;
     }
 
-    /** The time for steps that make an expiry permanent. Until it is confirmed, that is the first millisecond of 1970. */
+    /** The time for steps that make an expiry permanent. Until it is confirmed, that is the start of 1970. */
     public long confirmedMillis() {
         return isConfirmed() ? wallMillis : 1;
     }

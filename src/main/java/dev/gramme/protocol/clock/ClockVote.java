@@ -34,7 +34,7 @@ final class ClockVote {
         return clocks.length >= majority;
     }
 
-    /** The latest time that a majority has reached. Whatever the silent members' clocks show, the median is no earlier. */
+    /** The latest time that a majority has reached. The median of all clocks is no earlier. */
     private long reached() {
         return clocks[clocks.length - majority];
     }

@@ -4,7 +4,7 @@ import dev.gramme.model.version.Now;
 import dev.gramme.protocol.message.Message;
 
 /**
- * What one member has said about the time, as {@linkplain ClusterTime offsets}.
+ * One member's answer about the time, as {@linkplain ClusterTime offsets}.
  *
  * @param clock of its machine's clock
  * @param time of the time that it uses

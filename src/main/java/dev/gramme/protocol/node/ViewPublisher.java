@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  * connected to. Both are checked after each event, and published only when they have changed.
  *
  * <p>The view also says whether the ring is <em>current</em>, which means that a majority of the members has confirmed
- * it since this node started and none reports a later one, and that the time is confirmed. It says the same for the members of this node's
- * <em>site</em> (data centre) alone.
+ * it since this node started and none reports a later one. It says the same for the members of this node's
+ * <em>site</em> (data centre) alone. Only the former also needs a confirmed time.
  */
 final class ViewPublisher {
     private final ControlSettings settings;

@@ -28,7 +28,7 @@ public interface LocalNode {
     /** Problems of the cluster or of this node, one line each; empty if all is well. */
     List<String> problems();
 
-    /** What is wrong with this machine's clock, and what to do about it. */
+    /** The problem with this machine's clock, and its remedy. */
     Optional<String> clockProblem();
 
     /** A sentence for each file that this node can't use at the moment, with the cause and the remedy. */

@@ -2,7 +2,7 @@ package dev.gramme.runtime.beans;
 
 import dev.gramme.model.version.Now;
 
-/** The time by which the node decides. Whatever concerns expiry must use it instead of the machine's clock. */
+/** The time by which the node decides. Code that concerns expiry must use it instead of the machine's clock. */
 public interface NodeClock {
 
     /** Reads the machine's clocks, without any correction. */

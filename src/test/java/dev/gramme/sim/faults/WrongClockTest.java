@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What one wrong clock does to values that have a day to live. Each mutant shows that the test can fail. */
+/** The effect of one wrong clock on values that have a day to live. Each mutant shows that the test can fail. */
 @Tag("slow")
 class WrongClockTest {
     private static final long TWO_DAYS = 2 * 86_400_000L;

@@ -24,7 +24,7 @@ public final class Datings {
                 .put(nanos, clock.aheadMillis() + now.latestMillis() - now.wallMillis());
     }
 
-    /** Returns how far ahead of the simulated time the attempt may have been dated, if that was by {@code untilNanos}. */
+    /** Returns the errors with which the attempt may have been dated, up to {@code untilNanos}. */
     public LongStream aheadMillis(Write.Attempt attempt, long untilNanos) {
         Map<Long, Long> during = aheadMillis
                 .getOrDefault(attempt.asked(), Collections.emptyNavigableMap())
