@@ -78,8 +78,11 @@ public final class BulkDeletion {
         isCancelledAtEnd = isCancelled;
     }
 
-    /** Returns whether a node crashed before it had to force the record that the delete is cancelled. */
+    /** Returns whether the record of the cancellation was not yet forced at a crash, or several disks have lost it. */
     public boolean mayHaveLostItsCancellation(History history) {
+        if (history.nodesWith(History.Loss.SILENT, cancelledNanos, Long.MAX_VALUE) > 1) {
+            return true;
+        }
         return isCancelled()
                 && history.maxUnforcedNanos() > 0
                 && history.nodesWith(
