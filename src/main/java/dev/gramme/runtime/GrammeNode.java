@@ -1,8 +1,8 @@
 package dev.gramme.runtime;
 
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.protocol.node.ProcessStage;
 import dev.gramme.protocol.node.follow.FollowTimings;
+import dev.gramme.protocol.node.follow.ProcessStage;
 import dev.gramme.protocol.node.follow.StopWait;
 import dev.gramme.runtime.beans.FollowedChange;
 import dev.gramme.runtime.beans.LocalNode;

@@ -84,7 +84,7 @@ public final class ControlCluster {
 
         public SortedMap<NodeId, String> peers = new TreeMap<>();
         public boolean paused;
-        boolean isDiskFull;
+        public boolean isDiskFull;
         boolean dead;
 
         private Process(
@@ -148,7 +148,7 @@ public final class ControlCluster {
     private final TreeSet<String> cut = new TreeSet<>();
     private final SortedMap<String, Process> byAddress = new TreeMap<>();
     private final List<Process> processes = new ArrayList<>();
-    final SortedMap<NodeId, SavedMarks> marksOnDisk = new TreeMap<>();
+    public final SortedMap<NodeId, SavedMarks> marksOnDisk = new TreeMap<>();
     private long millis = 1_000_000;
 
     /** The longest delay of a message. */
@@ -230,7 +230,7 @@ public final class ControlCluster {
     }
 
     /** Starts a member again with its disk. */
-    Process restart(int number) {
+    public Process restart(int number) {
         Process before = at(number);
         before.dead = true;
         AccessKeyTable keys = before.savedKeys;

@@ -1,11 +1,13 @@
-package dev.gramme.protocol.node;
+package dev.gramme.protocol.node.rollback;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.node.ControlCluster;
 import dev.gramme.protocol.node.ControlCluster.Process;
-import dev.gramme.protocol.node.rollback.SavedMarks;
+import dev.gramme.protocol.node.Effect;
+import dev.gramme.protocol.node.Event;
 import java.util.Objects;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;

@@ -1,4 +1,4 @@
-package dev.gramme.protocol.node;
+package dev.gramme.protocol.node.follow;
 
 import dev.gramme.model.ring.Topology;
 
