@@ -6,7 +6,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What tells a cluster from another one with the same settings. Each node stores it with its ring.
+ * Tells a cluster from another one with the same settings. Each node stores it with its ring.
  *
  * @param id the <em>cluster id</em>, a random number that the members agree on once; 0 until this node knows it
  * @param predatesIds whether the cluster has ever had a node whose version knows no cluster ids. If not, a directory

@@ -37,7 +37,7 @@ public sealed interface PurgeReply extends Message.KeyReply {
     /** Answers a {@link PurgeRequest.Inquiry}. */
     record Testimony(long id, Knowledge knowledge) implements PurgeReply {}
 
-    /** What an owner knows of a purge. The order of the constants is part of the wire format. */
+    /** An owner's knowledge of a purge. The order of the constants is part of the wire format. */
     enum Knowledge {
         /** Its running process carried out this purge or a later one, so every member had promised the fence. */
         CARRIED_OUT,

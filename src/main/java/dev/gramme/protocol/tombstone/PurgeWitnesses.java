@@ -138,7 +138,7 @@ final class PurgeWitnesses {
         if (answers.contains(Knowledge.CARRIED_OUT) || Collections.frequency(answers, Knowledge.PROMISED) >= 2) {
             return Verdict.QUARANTINE;
         }
-        // What a new disk has received is hardly older than the purge, so it need not wait for an owner that is down.
+        // The data on a new disk is hardly older than the purge, so it need not wait for an owner that is down.
         return silent.isEmpty() || startedEmpty.get(partition) ? Verdict.KEEP : Verdict.WAIT;
     }
 

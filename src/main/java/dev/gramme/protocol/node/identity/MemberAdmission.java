@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MemberAdmission {
 
-    /** What to do with an exchange. */
+    /** The reaction to an exchange. */
     public enum Step {
         MERGE,
         /** Merge nothing, and send this node's provenance. */

@@ -6,6 +6,7 @@ import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.protocol.message.MemberRecord;
 import dev.gramme.protocol.message.RingSnapshot;
+import java.util.Objects;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -152,8 +153,9 @@ public final class RingAdoption {
      * of a cluster that has grown was wiped and has started a cluster of its own again; or an old disk was put back.
      */
     private boolean hasForgottenRing(Ring theirs) {
-        boolean hasFinishedItsPart = theirs.equals(transition.topology().target())
-                && (transition.phase() == Phase.READY || transition.isLockAssumed());
+        boolean hasFinishedItsPart =
+                Objects.equals(theirs, transition.topology().target())
+                        && (transition.phase() == Phase.READY || transition.isLockAssumed());
         return theirs.version() > transition.settled().version()
                 && theirs.members().containsKey(self)
                 && !hasFinishedItsPart;
