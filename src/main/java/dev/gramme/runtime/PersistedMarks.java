@@ -51,6 +51,10 @@ final class PersistedMarks {
                 storage.incompletePartitions().markAllIncomplete();
                 isRebuilding = true;
             }
+            if (write.isWiped()) {
+                storage.incompletePartitions().markAllDamaged();
+                isRebuilding = true;
+            }
             storage.saveMarks(write.marks().encode());
             isFailing = false;
         } catch (RuntimeException | Error e) {

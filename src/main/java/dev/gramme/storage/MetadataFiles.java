@@ -7,6 +7,7 @@ import dev.gramme.storage.directory.DataDirectoryException;
 import dev.gramme.storage.directory.StoreFailure;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Arrays;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -18,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * damaged file.
  */
 final class MetadataFiles {
+    private static final System.Logger LOG = System.getLogger(MetadataFiles.class.getName());
+    private static final String COPY = ".copy";
+
     private final DataDirectory directory;
     private final DamageReport damageReport;
     private final ConcurrentNavigableMap<String, byte[]> contents = new ConcurrentSkipListMap<>();
@@ -65,6 +69,30 @@ final class MetadataFiles {
         } catch (IOException unavailable) {
             throw unavailable(directory, unavailable);
         }
+    }
+
+    /** Like {@link #save}, for contents that no other node may have, and without which the data is misread. */
+    void saveTwice(String name, byte[] content) {
+        save(name, content);
+        save(name + COPY, content);
+    }
+
+    /** Returns what {@link #saveTwice} saved, from the copy if the file is damaged or missing; null if both are. */
+    byte @Nullable [] loadEither(String name) {
+        byte[] original = load(name, () -> {});
+        byte[] copy = load(name + COPY, () -> {});
+        byte[] content = original == null ? copy : original;
+        if (content != null && !Arrays.equals(original, copy)) {
+            try {
+                save(original == null ? name : name + COPY, content);
+            } catch (UncheckedIOException notNow) {
+                LOG.log(
+                        System.Logger.Level.WARNING,
+                        "The file " + name + " has no second copy until it changes",
+                        notNow);
+            }
+        }
+        return content;
     }
 
     static DataDirectoryException unavailable(DataDirectory directory, Exception failure) {

@@ -211,7 +211,7 @@ public final class NodeStorage implements AutoCloseable {
      * @throws UncheckedIOException if they can't be written. Then the old ones stay
      */
     public void saveBuckets(byte[] blob) {
-        engine.metadataFiles.save("buckets", blob);
+        engine.metadataFiles.saveTwice("buckets", blob);
     }
 
     /**
@@ -221,17 +221,17 @@ public final class NodeStorage implements AutoCloseable {
      * @throws DataDirectoryException if the system refuses access
      */
     public byte @Nullable [] loadBuckets() {
-        return engine.metadataFiles.load("buckets", () -> {});
+        return engine.metadataFiles.loadEither("buckets");
     }
 
     /** Saves recent changes of the buckets' properties in the file with this number, as {@link #saveBuckets} does. */
     public void saveBucketChanges(int number, byte[] blob) {
-        engine.metadataFiles.save("buckets-" + number, blob);
+        engine.metadataFiles.saveTwice("buckets-" + number, blob);
     }
 
     /** Returns what {@link #saveBucketChanges} saved last, as {@link #loadBuckets} does. */
     public byte @Nullable [] loadBucketChanges(int number) {
-        return engine.metadataFiles.load("buckets-" + number, () -> {});
+        return engine.metadataFiles.loadEither("buckets-" + number);
     }
 
     /** Saves the marks by which rollbacks are detected, as {@link #saveBuckets} saves the buckets' properties. */

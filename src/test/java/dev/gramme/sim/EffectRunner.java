@@ -14,6 +14,7 @@ import dev.gramme.protocol.node.Effect;
 import dev.gramme.protocol.node.Event;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -98,7 +99,14 @@ final class EffectRunner {
             node.dots().renewHintActor();
             incompletePartitions.markAllIncomplete(0);
         }
-        node.disk().saveMarks(write.marks(), isSaved -> process.post(new Event.MarksSaved(isRolledBack, isSaved)));
+        if (write.isWiped()) {
+            incompletePartitions.markAllIncomplete(0);
+            IntStream.range(0, cluster.partitions()).forEach(node.disk().incompletePartitions()::markDamaged);
+        }
+        node.disk()
+                .saveMarks(
+                        write.marks(),
+                        isSaved -> process.post(new Event.MarksSaved(isRolledBack || write.isWiped(), isSaved)));
     }
 
     private void runData(int loop, Effect.OfData effect) {

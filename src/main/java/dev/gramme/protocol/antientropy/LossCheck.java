@@ -36,6 +36,8 @@ import java.util.TreeMap;
 public final class LossCheck {
     private static final System.Logger LOG = System.getLogger(LossCheck.class.getName());
     private static final long RETRY_MILLIS = 1_000;
+    /** Short, because the owners of a new cluster refuse to answer for a moment. */
+    private static final long ASK_AGAIN_MILLIS = 100;
 
     private final NodeId self;
     private final int loop;
@@ -72,7 +74,7 @@ public final class LossCheck {
      */
     public boolean decide(int partition, EventContext event) {
         Inquiry inquiry = inquiries.get(partition);
-        if (inquiry == null || inquiry.isOutdated(event)) {
+        if (inquiry == null || inquiry.isOutdated(event) || inquiry.isDueAgain(event)) {
             inquiry = new Inquiry(partition, event);
             inquiries.put(partition, inquiry);
             inquiry.ask(event);
@@ -109,13 +111,13 @@ public final class LossCheck {
         }
     }
 
-    /** Lets failed inquiries begin again, and asks whether lost partitions still are. */
+    /** Retries marks that could not be written, and asks whether lost partitions still are. */
     public void tick(EventContext event) {
         if (!retries.isDue(event.nanos())) {
             return;
         }
         retries.pause(RETRY_MILLIS, event.nanos());
-        inquiries.values().removeIf(inquiry -> inquiry.isOutdated(event) || inquiry.isInVain());
+        inquiries.values().removeIf(inquiry -> inquiry.isOutdated(event) || inquiry.hasFailed);
         Ring settled = event.cluster().view().topology().settled();
         for (int partition = loop; partition < settled.partitions(); partition += loops) {
             if (partitions.isLost(partition) && settled.owns(self, partition)) {
@@ -129,6 +131,7 @@ public final class LossCheck {
         private final int partition;
         private final long loss;
         private final long epoch;
+        private final long askAgainNanos;
         private final Set<ReplicaStatus> answers = EnumSet.noneOf(ReplicaStatus.class);
         private int awaited;
         private boolean isAnySilent;
@@ -136,6 +139,7 @@ public final class LossCheck {
 
         Inquiry(int partition, EventContext event) {
             this.partition = partition;
+            this.askAgainNanos = event.nanosIn(ASK_AGAIN_MILLIS);
             this.loss = partitions.lossOf(partition);
             this.epoch = event.cluster().view().topology().epoch();
         }
@@ -164,8 +168,8 @@ public final class LossCheck {
             return !hasFailed && (answers.contains(ReplicaStatus.OK) || (awaited == 0 && !isAnySilent));
         }
 
-        boolean isInVain() {
-            return awaited == 0 && !isConclusive();
+        boolean isDueAgain(EventContext event) {
+            return awaited == 0 && !hasFailed && !isConclusive() && event.nanos() - askAgainNanos >= 0;
         }
 
         @Override

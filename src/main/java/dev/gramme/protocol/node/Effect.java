@@ -140,8 +140,10 @@ public sealed interface Effect {
      *
      * @param witness if not null, this member has shown that the disk was rolled back. First take new actors and mark
      *     all partitions incomplete, and store nothing if that fails
+     * @param isWiped whether a member remembers an earlier disk, whose loss is therefore certain. Likewise, first mark
+     *     all partitions damaged
      */
-    record SaveMarks(SavedMarks marks, @Nullable NodeId witness) implements OfControl {}
+    record SaveMarks(SavedMarks marks, @Nullable NodeId witness, boolean isWiped) implements OfControl {}
 
     /** Continue with the actor of the last run, if it was shut down cleanly and no data has been lost since. */
     record ResumeActor() implements OfControl {}

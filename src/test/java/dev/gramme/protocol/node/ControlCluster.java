@@ -324,7 +324,7 @@ public final class ControlCluster {
             case Effect.SaveMarks write when process.isDiskFull -> deliver(process, new Event.MarksSaved(false, false));
             case Effect.SaveMarks write -> {
                 marksOnDisk.put(process.id, write.marks());
-                deliver(process, new Event.MarksSaved(write.witness() != null, true));
+                deliver(process, new Event.MarksSaved(write.witness() != null || write.isWiped(), true));
             }
             case Effect.ResumeActor ignored -> {}
             case Effect.Followed followed -> throw new AssertionError("these nodes follow no size");

@@ -45,7 +45,7 @@ final class RollbackMutants {
         public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
             return effects.stream()
                     .map(effect -> effect instanceof Effect.SaveMarks write
-                            ? new Effect.SaveMarks(write.marks(), null)
+                            ? new Effect.SaveMarks(write.marks(), null, write.isWiped())
                             : effect)
                     .toList();
         }

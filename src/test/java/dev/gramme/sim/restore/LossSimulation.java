@@ -114,6 +114,11 @@ final class LossSimulation {
     }
 
     private void destroyCopies(List<SimNode> owners) {
+        // Only a node that keeps its disk can tell that the cluster is not new.
+        if (cluster.nodes().size() > owners.size() && dice.chance(0.3)) {
+            owners.forEach(this::wipe);
+            return;
+        }
         for (SimNode owner : owners) {
             if (owner != owners.getFirst() && dice.chance(0.3)) {
                 wipe(owner);

@@ -11,6 +11,7 @@ import static dev.gramme.storage.Fixture.read;
 import static dev.gramme.storage.Fixture.set;
 import static dev.gramme.storage.Fixture.settings;
 import static dev.gramme.storage.Fixture.state;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -338,6 +339,20 @@ class ScrubTest {
             assertTrue(Files.exists(directory.resolve("quarantine").resolve("hints.mv")));
             assertEquals(List.of(), storage.hints().next(OTHER, 0, 1, 50, Long.MAX_VALUE));
             assertEquals(Map.of(), storage.hints().counts());
+        }
+    }
+
+    @Test
+    void the_properties_of_buckets_survive_damage_to_one_copy_after_the_other() throws IOException {
+        try (NodeStorage storage = NodeStorage.open(settings(directory))) {
+            storage.saveBuckets(new byte[] {1, 2, 3});
+        }
+        for (String damaged : List.of("buckets", "buckets.copy", "buckets")) {
+            flip(directory.resolve(damaged), 2);
+            try (NodeStorage storage = NodeStorage.open(settings(directory))) {
+                assertThat(storage.loadBuckets()).containsExactly(1, 2, 3);
+                assertThat(storage.status().damage()).hasSize(1);
+            }
         }
     }
 

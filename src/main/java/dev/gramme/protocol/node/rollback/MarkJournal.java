@@ -21,6 +21,9 @@ final class MarkJournal {
     /** The witness of a rollback for which the partitions have yet to be marked incomplete. */
     private @Nullable NodeId witness;
 
+    /** Whether an earlier disk was lost, and the partitions have yet to be marked damaged. */
+    private boolean isWiped;
+
     private boolean isChanged;
     private long nextWriteNanos = Long.MIN_VALUE;
 
@@ -38,9 +41,9 @@ final class MarkJournal {
         return durable;
     }
 
-    /** Whether a rollback is known, and the partitions may still pass for complete. */
+    /** Whether a rollback or a wipe is known, and the partitions may still pass for intact. */
     boolean isRollbackPending() {
-        return witness != null || (inFlight != null && inFlight.witness() != null);
+        return witness != null || isWiped || (inFlight != null && (inFlight.witness() != null || inFlight.isWiped()));
     }
 
     /** Makes this run's first mark. It waits for a witness, so that a crash loop does not fill the history. */
@@ -60,8 +63,12 @@ final class MarkJournal {
         return !latest.latestOf(runId).equals(DiskMark.NONE);
     }
 
-    /** Accounts for a mark of an earlier disk. The partitions must have been incomplete since. */
-    void beginGenerationAfter(DiskMark lost) {
+    void wiped(DiskMark lost) {
+        isWiped = true;
+        beginGenerationAfter(lost);
+    }
+
+    private void beginGenerationAfter(DiskMark lost) {
         change(latest.withGenerationAfter(lost, runId), /* isUrgent= */ true);
     }
 
@@ -91,9 +98,10 @@ final class MarkJournal {
 
     void writeIfDue(long nowNanos, List<Effect> effects) {
         if (isChanged && inFlight == null && nowNanos >= nextWriteNanos) {
-            inFlight = new Effect.SaveMarks(latest, witness);
+            inFlight = new Effect.SaveMarks(latest, witness, isWiped);
             effects.add(inFlight);
             witness = null;
+            isWiped = false;
             isChanged = false;
             nextWriteNanos = nowNanos + INTERVAL_NANOS;
         }
@@ -107,6 +115,7 @@ final class MarkJournal {
         } else {
             isChanged = true;
         }
+        isWiped |= write.isWiped() && !outcome.isRebuilding();
         if (!outcome.isRebuilding() && witness == null) {
             witness = write.witness();
         }

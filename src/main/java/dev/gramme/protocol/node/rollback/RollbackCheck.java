@@ -43,7 +43,7 @@ public final class RollbackCheck {
     private boolean hasWaitedAlone;
     private boolean isActorResumed;
 
-    /** @param isDiskNew whether the disk holds no ring, so that all its partitions are incomplete anyway */
+    /** @param isDiskNew whether the disk holds no ring */
     public RollbackCheck(ControlSettings settings, SavedMarks saved, boolean isDiskNew, Topology topology) {
         this.self = settings.self();
         this.runId = settings.runId();
@@ -52,7 +52,11 @@ public final class RollbackCheck {
         this.journal = new MarkJournal(runId, saved);
         this.topology = topology;
         findWitnesses();
-        this.hasHeardEnough = isDiskNew || awaited().isEmpty();
+        this.hasHeardEnough = hasRing() && awaited().isEmpty();
+    }
+
+    private boolean hasRing() {
+        return topology.settled().version() > 0;
     }
 
     /** Whether the partitions that this node takes for complete may count in quorums. */
@@ -97,7 +101,7 @@ public final class RollbackCheck {
             return false;
         }
         if (isDiskNew && remembered.runId() != runId) {
-            journal.beginGenerationAfter(remembered);
+            journal.wiped(remembered);
             return false;
         }
         journal.rolledBack(remembered, witness);
@@ -131,7 +135,7 @@ public final class RollbackCheck {
                 }
             }
         });
-        if (!hasHeardEnough) {
+        if (!hasHeardEnough && hasRing()) {
             countAnswers(swim, nowNanos);
         }
         if (!isActorResumed && isPassed() && isRunKnownToAll()) {
@@ -191,8 +195,7 @@ public final class RollbackCheck {
     }
 
     private boolean isRunKnownToAll() {
-        return topology.settled().version() > 0
-                && witnesses.values().stream().allMatch(witness -> witness.hasSavedRun(runId));
+        return hasRing() && witnesses.values().stream().allMatch(witness -> witness.hasSavedRun(runId));
     }
 
     private Effect answer(NodeId to, long receiverRunId) {

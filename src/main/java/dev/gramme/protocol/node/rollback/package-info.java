@@ -8,7 +8,8 @@
  * grows. It then tells the other members, its <em>witnesses</em>, which save the mark within a second. An idle cluster
  * makes no marks and sends nothing. No crash can take back a mark that a witness knows, so a disk that lacks one was
  * rolled back. The node then takes new actors and marks all its partitions incomplete. That discards nothing, so one
- * witness is enough, however late it answers.
+ * witness is enough, however late it answers. An empty disk whose node has made marks before was wiped, so its
+ * partitions are also marked damaged.
  *
  * <p>Two rules preserve the evidence until it has been used:
  *

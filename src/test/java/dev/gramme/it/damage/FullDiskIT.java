@@ -1,4 +1,4 @@
-package dev.gramme.it;
+package dev.gramme.it.damage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
