@@ -99,7 +99,7 @@ final class ControlMessageHandler implements MembershipEffects {
         this.startupRefusal = new StartupRefusal(settings.runId(), settings.timings(), now.nanos());
         this.swim = new Swim(ownRecord, settings.timings(), settings.runId(), this, now.nanos());
         this.clusterId = new ClusterIdAgreement(ring, swim, this, now.nanos());
-        this.admission = new MemberAdmission(ring, swim, clusterJoin, clusterId, storedBytes);
+        this.admission = new MemberAdmission(ring, swim, clusterJoin::isInProgress, clusterId, storedBytes);
         this.keyAgreement = new KeyAgreement(settings.self(), settings.runId(), mayLackKeys, swim::ping, now.nanos());
         this.tables = new TableExchange(
                 settings,

@@ -11,7 +11,6 @@ import dev.gramme.protocol.message.Provenance;
 import dev.gramme.protocol.message.Provenance.Fact;
 import dev.gramme.protocol.message.RingSnapshot;
 import dev.gramme.protocol.node.RingAgreement;
-import dev.gramme.protocol.node.admin.ClusterJoin;
 import dev.gramme.protocol.node.identity.AdmissionRules.Witness;
 import dev.gramme.protocol.node.identity.Callers.Caller;
 import java.util.ArrayList;
@@ -22,6 +21,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -48,17 +48,22 @@ public final class MemberAdmission {
     private final NodeId self;
     private final RingAgreement ring;
     private final Swim swim;
-    private final ClusterJoin join;
+    private final BooleanSupplier isJoining;
     private final ClusterIdAgreement clusterId;
     private final LongSupplier storedBytes;
     private final Callers callers = new Callers();
 
+    /** @param isJoining whether an operator has told this node to give up its ring for another cluster's */
     public MemberAdmission(
-            RingAgreement ring, Swim swim, ClusterJoin join, ClusterIdAgreement clusterId, LongSupplier storedBytes) {
+            RingAgreement ring,
+            Swim swim,
+            BooleanSupplier isJoining,
+            ClusterIdAgreement clusterId,
+            LongSupplier storedBytes) {
         this.self = swim.localRecord().id();
         this.ring = ring;
         this.swim = swim;
-        this.join = join;
+        this.isJoining = isJoining;
         this.clusterId = clusterId;
         this.storedBytes = storedBytes;
     }
@@ -111,7 +116,7 @@ public final class MemberAdmission {
     private String objectionTo(MemberRecord sender, Provenance theirs) {
         AdmissionRules rules = new AdmissionRules(
                 self, ring.newestTopology(), ring.identity(), storedBytes.getAsLong() == 0, ring.isFirstRun());
-        return join.isInProgress()
+        return isJoining.getAsBoolean()
                 ? ""
                 : rules.objection(sender, theirs, () -> {
                     List<Witness> witnesses = new ArrayList<>(List.of(witness(sender, theirs)));
@@ -146,7 +151,7 @@ public final class MemberAdmission {
             return null;
         }
         Ring settled = ring.newestTopology().settled();
-        Provenance own = join.isInProgress()
+        Provenance own = isJoining.getAsBoolean()
                 ? new Provenance(0, 0, 0, EnumSet.noneOf(Fact.class), 0, "")
                 : new Provenance(
                         clusterId.announced(), settled.version(), settled.hash(), facts(settled, to.id()), 0, "");
