@@ -76,6 +76,9 @@
  *       operators and the heartbeats of transactions go only to members that understand them. The stamps of a
  *       stream's pages, flushes, ended streams and quorums that were reset to their defaults are in this format too,
  *       and so are bulk copies, the Merkle leaves in transfers, and the polls of nodes that follow a size.
+ *   <li><b>Format 16</b> adds the questions by which a node gets a second witness: about provenance, disk marks,
+ *       clocks, missed purges, and other owners' copies. Older members are not asked. To them, an owner that has lost
+ *       data is only incomplete.
  * </ul>
  */
 @NullMarked
