@@ -213,6 +213,19 @@ class ReadErrorsTest {
     }
 
     @Test
+    void a_missing_file_that_comes_back_is_not_deleted() throws IOException {
+        node.close();
+        Path away = Files.move(node.file(), temporary.resolve("away"));
+        node.open();
+        Files.copy(away, node.file());
+
+        node.put(VICTIM, node.noise(10));
+        node.flush();
+
+        assertThat(directory.resolve("quarantine/0000.mv")).hasSameBinaryContentAs(away);
+    }
+
+    @Test
     void hints_outlast_read_errors() {
         VersionSet hint = Fixture.state(1, "hint");
         persistNow(node.storage, new Mutation.SetHint(0, VICTIM, OTHER, hint));

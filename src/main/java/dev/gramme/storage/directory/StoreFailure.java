@@ -86,8 +86,8 @@ public enum StoreFailure {
             }
         }
         return of(failure) == UNREADABLE
-                ? "Check the disk. If the error persists, stop the node and replace the file with a copy made by"
-                        + " 'dd bs=4096 conv=noerror,sync', which gives up the unreadable blocks"
+                ? "Check the disk. For a bad sector that the node does not repair by itself, stop the node, move the"
+                        + " file aside, and copy it back with 'dd bs=4096 conv=noerror,sync'"
                 : "Check the disk, and the permissions of the file";
     }
 }

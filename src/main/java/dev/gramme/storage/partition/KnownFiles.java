@@ -225,6 +225,10 @@ public final class KnownFiles {
         }
     }
 
+    boolean isDamaged(int partition) {
+        return incomplete.isDamaged(partition);
+    }
+
     void exportBegins(int partition) {
         exports.incrementAndGet(partition);
     }

@@ -15,7 +15,9 @@ import dev.gramme.storage.run.Snapshot;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
@@ -47,6 +49,10 @@ public final class PartitionFiles {
     private final PartitionQuarantine quarantine;
     private final PartitionWriter writer;
     private final UnreadablePartitions unreadable;
+
+    /** The partitions whose files this process has created, and has not missed since. */
+    private final Set<Integer> created = ConcurrentHashMap.newKeySet();
+
     private volatile IntPredicate hasPurged = partition -> false;
     private volatile Runnable onChange = () -> {};
 
@@ -221,9 +227,7 @@ public final class PartitionFiles {
         reportMissing(partition);
         RecordFile.Extent validExtent = known.extent(partition);
         if (validExtent == null) {
-            // A file without a valid version may be left from a crash. The log has all of it, and it may never have
-            // been fsynced.
-            writer.deleteFile(path);
+            removeUnnamed(partition, path);
         }
         try {
             file = tryOpen(partition, path, validExtent == null ? RecordFile.Extent.UNKNOWN : validExtent);
@@ -237,6 +241,19 @@ public final class PartitionFiles {
         }
         open.opened(partition, file);
         return file;
+    }
+
+    /**
+     * Makes way for a new file. One without a valid version is usually left from a crash, and the log has all of it. But
+     * in a damaged partition it may be a missing file that has come back.
+     */
+    private void removeUnnamed(int partition, Path path) {
+        if (known.isDamaged(partition) && !created.contains(partition)) {
+            quarantine.moveOutdated(partition);
+        } else {
+            writer.deleteFile(path);
+        }
+        created.add(partition);
     }
 
     /** The caller holds the partition's lock. */
@@ -307,6 +324,7 @@ public final class PartitionFiles {
                 open.close(partition);
                 known.forget(partition);
             });
+            created.remove(partition);
             context.unavailableFiles().forget(path);
             onDamage.accept("the file " + path + " is missing");
         }
