@@ -30,6 +30,6 @@ final class ImmediateReads implements DiskReads {
     /** Runs the step, but never reports its end, for which there is no event. */
     @Override
     public <T> void runBulk(Supplier<T> step, BiConsumer<Optional<T>, EventContext> then) {
-        step.get();
+        var unused = step.get();
     }
 }

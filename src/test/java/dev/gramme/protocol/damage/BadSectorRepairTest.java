@@ -14,7 +14,6 @@ import dev.gramme.model.ring.claim.Claim;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.coordinator.FiveNodes;
-import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.NoPurges;
@@ -25,6 +24,7 @@ import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.WitnessRequest;
 import dev.gramme.protocol.node.MemoryDisk;
 import dev.gramme.sim.disk.SimReadErrors;
+import dev.gramme.testing.generators.TestBudget;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -49,20 +49,7 @@ class BadSectorRepairTest {
     private long lastId;
 
     private static Witness witness(NodeId node, MemoryDisk disk) {
-        return new Witness(node, disk, disk.losses, new BackgroundBudget() {
-            @Override
-            public boolean isOpen(long nowNanos) {
-                return true;
-            }
-
-            @Override
-            public int sliceBytes(int mostBytes) {
-                return mostBytes;
-            }
-
-            @Override
-            public void used(long bytes, long nowNanos) {}
-        });
+        return new Witness(node, disk, disk.losses, new TestBudget());
     }
 
     @BeforeEach
