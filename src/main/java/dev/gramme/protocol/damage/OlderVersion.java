@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record OlderVersion(int partition, boolean isTruncated, boolean hasPurged) {
     /**
-     * Corruption never uncovers older values. What is left of a truncated file is used, unless it could spread deleted
+     * Corruption never uncovers older values. The rest of a truncated file is used, unless it could spread deleted
      * values whose tombstones are gone to other owners.
      *
      * @param saved the ring on this node's disk; null if there is none

@@ -34,8 +34,8 @@ final class NextSegment {
     private SpareSegments.@Nullable Blank file;
 
     /**
-     * Whether the log's thread is creating a segment itself. The following one must wait, because an end mark that names
-     * it vouches for all earlier ones too.
+     * Whether the log's thread is creating a segment itself. The following one must wait, because an end mark that
+     * names it vouches for all earlier ones too.
      */
     private boolean isLogCreating;
 

@@ -244,8 +244,8 @@ public final class PartitionFiles {
     }
 
     /**
-     * Makes way for a new file. One without a valid version is usually left from a crash, and the log has all of it. But
-     * in a damaged partition it may be a missing file that has come back.
+     * Makes way for a new file. One without a valid version is usually left from a crash, and the log has all of it.
+     * But in a damaged partition it may be a missing file that has come back.
      */
     private void removeUnnamed(int partition, Path path) {
         if (known.isDamaged(partition) && !created.contains(partition)) {
