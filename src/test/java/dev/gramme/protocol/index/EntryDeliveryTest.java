@@ -6,6 +6,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.coordinator.FiveNodes;
+import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.PartialEffects;
@@ -19,7 +20,9 @@ import dev.gramme.protocol.node.EmptyOutboxStore;
 import dev.gramme.protocol.outbox.DeliveryQueue;
 import dev.gramme.protocol.outbox.EntryState;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class EntryDeliveryTest {
@@ -33,6 +36,8 @@ class EntryDeliveryTest {
             FiveNodes.without().view().ring().owners(FiveNodes.without().partitionOf(ENTRY));
     private final NodeId self = owners.getFirst();
     private final EntryDelivery delivery = new EntryDelivery(self, null, queue, requests);
+    private final Map<Long, NodeId> receivers = new HashMap<>();
+    private ClusterState cluster = FiveNodes.without(owners.get(1), owners.get(2));
 
     @Test
     void without_a_majority_the_reachable_owners_still_get_a_state_that_came_during_a_delivery() {
@@ -50,6 +55,24 @@ class EntryDeliveryTest {
                 .containsExactly(5L, 6L);
     }
 
+    /** Otherwise another purge may come before each attempt. */
+    @Test
+    void a_state_that_has_only_missed_a_purge_is_sent_again_at_once_with_its_fence() {
+        cluster = FiveNodes.without();
+        long fence = 7;
+        add(new EntryState(5, true, 0));
+        tick(atSecond(1));
+        for (IndexRequest request : sent) {
+            IndexReply refusal = new IndexReply(request.id(), List.of(new IndexReply.Answer(0, false, 0, fence)));
+            pending.replied(receivers.get(request.id()), refusal, atSecond(1));
+        }
+        sent.clear();
+
+        tick(atSecond(2));
+
+        assertThat(sent).map(request -> request.items().getFirst().fence()).containsExactly(fence, fence, fence);
+    }
+
     private void add(EntryState state) {
         DeliveryQueue.Additions additions = queue.additions();
         additions.add(0, ENTRY, state, null);
@@ -62,22 +85,20 @@ class EntryDeliveryTest {
     }
 
     private EventContext atSecond(int second) {
-        return new EventContext(
-                FiveNodes.without(owners.get(1), owners.get(2)),
-                new Now(second * 1_000_000_000L, 0),
-                new PartialEffects() {
-                    @Override
-                    public void send(NodeId to, Message message) {
-                        sent.add((IndexRequest) message);
-                    }
+        return new EventContext(cluster, new Now(second * 1_000_000_000L, 0), new PartialEffects() {
+            @Override
+            public void send(NodeId to, Message message) {
+                sent.add((IndexRequest) message);
+                receivers.put(sent.getLast().id(), to);
+            }
 
-                    @Override
-                    public long nextId(RequestOrigin origin) {
-                        return sent.size();
-                    }
+            @Override
+            public long nextId(RequestOrigin origin) {
+                return sent.size();
+            }
 
-                    @Override
-                    public void count(MetricEvent event) {}
-                });
+            @Override
+            public void count(MetricEvent event) {}
+        });
     }
 }

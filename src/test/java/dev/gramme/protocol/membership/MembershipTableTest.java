@@ -118,6 +118,10 @@ class MembershipTableTest {
     }
 
     static MemberRecord record(String name, long runId, long incarnation) {
+        return record(name, runId, incarnation, "z");
+    }
+
+    static MemberRecord record(String name, long runId, long incarnation, String zone) {
         return new MemberRecord(
                 new NodeId(name),
                 runId,
@@ -125,7 +129,7 @@ class MembershipTableTest {
                 MemberRecord.Standing.SERVING,
                 "127.0.0.1:7800",
                 "127.0.0.1:8080",
-                "z",
+                zone,
                 100,
                 true,
                 1,

@@ -12,6 +12,8 @@ import dev.gramme.protocol.message.Rumour;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests one node. The tests play the other members. */
 class SwimRulesTest {
@@ -341,6 +343,24 @@ class SwimRulesTest {
                         .filter(rumour ->
                                 rumour.member().equals(A) || rumour.member().equals(nobody))
                         .toList());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"here, DOWN", "there, SUSPECT"})
+    void only_the_own_site_can_declare_a_neighbour_down(String siteOfAccuser, MemberStatus expected) {
+        Swim inSite = new Swim(
+                MembershipTableTest.record("me", 1, 10, "here"),
+                Timings.DEFAULT.withZoneRoundTrip(120),
+                1,
+                new RecordingEffects(),
+                0);
+        inSite.introduce(MembershipTableTest.record("a", 1, 5, "here"));
+        inSite.introduce(MembershipTableTest.record("b", 1, 5, siteOfAccuser));
+        Gossip verdict = new Gossip(1, 0, 0, 0, List.of(new Rumour.Accused(A, 5, true, B)));
+
+        inSite.receive(B, new Message.Rumours(verdict), verdict);
+
+        assertEquals(expected, inSite.status(A));
     }
 
     private void meet(String name, long runId, long incarnation) {

@@ -278,6 +278,14 @@ public final class MiniCluster {
         return lastRequest;
     }
 
+    public void sendTogether(NodeId at, List<PutCommand> commands) {
+        handle(
+                at,
+                new Event.PutTogether(commands.stream()
+                        .map(command -> new Event.Put(++lastRequest, command))
+                        .toList()));
+    }
+
     public long send(NodeId at, GetCommand command) {
         queue.add(new Delivery(at, new Event.Get(++lastRequest, command)));
         run();

@@ -11,9 +11,11 @@ import dev.gramme.model.request.Action;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.request.Terms;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Sites;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
@@ -23,6 +25,7 @@ import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.UnsentChanges;
+import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ShardMessage;
 import dev.gramme.protocol.message.Vote;
 import dev.gramme.protocol.message.VoteRequest;
@@ -33,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -138,6 +142,32 @@ class RoundCostTest {
         }
         requests.forEach(this::written);
         assertEquals(0, cluster.count(MetricEvent.PUT_FORWARD_RETRIED));
+    }
+
+    @Test
+    void a_short_timeout_gives_a_proposer_in_another_site_no_rival() {
+        ClusterView view = cluster.view();
+        Sites sites = Sites.of(view.topology(), forwarder, "", 120);
+        cluster.setView(
+                forwarder,
+                new ClusterView(
+                        view.topology(),
+                        view.liveness(),
+                        new TreeSet<>(),
+                        new TreeMap<>(),
+                        new TreeMap<>(),
+                        true,
+                        sites));
+        List<NodeId> proposers = new ArrayList<>();
+        cluster.lost = flight -> flight.message() instanceof Message.CoordinatePut && proposers.add(flight.to());
+
+        cluster.put(
+                forwarder,
+                cluster.command(KEY, CausalContext.EMPTY, "b")
+                        .withMode(Terms.NONE)
+                        .withTimeoutMillis(300));
+
+        assertEquals(List.of(owners.getFirst()), proposers);
     }
 
     @Test

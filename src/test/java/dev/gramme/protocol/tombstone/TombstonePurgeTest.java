@@ -1,14 +1,19 @@
 package dev.gramme.protocol.tombstone;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gramme.model.request.Action;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.request.Terms;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.BackgroundWork;
@@ -22,6 +27,7 @@ import dev.gramme.protocol.node.PlaneSettings;
 import dev.gramme.protocol.node.admin.BackupReply;
 import dev.gramme.protocol.node.admin.BackupSection;
 import dev.gramme.protocol.node.background.Gates;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -155,6 +161,22 @@ class TombstonePurgeTest {
         nodes.deliver(nodes.nonOwner(KEY), owners.get(0), new Message.CoordinatePut(77, command, 0, 0));
 
         assertForgotten();
+    }
+
+    @Test
+    void a_strong_read_from_a_node_that_has_missed_the_purge_is_served() {
+        writeAndDelete();
+        nodes.pass(3 * AGE_MILLIS);
+        assertForgotten();
+        nodes.bucket(KEY.bucket(), ConflictPolicy.STRONG);
+        List<Message> answers = new ArrayList<>();
+        nodes.lost = flight -> flight.to().equals(nodes.nonOwner(KEY)) && answers.add(flight.message());
+        PutCommand read =
+                new PutCommand(KEY, CausalContext.EMPTY, 0, new Action.Read(), RequestOptions.DEFAULT, 0, Terms.NONE);
+
+        nodes.deliver(nodes.nonOwner(KEY), owners.get(0), new Message.CoordinatePut(77, read, 0, 0));
+
+        assertThat(answers).singleElement().extracting("outcome").isInstanceOf(PutOutcome.Written.class);
     }
 
     @Test

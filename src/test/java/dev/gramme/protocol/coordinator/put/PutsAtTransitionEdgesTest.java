@@ -158,6 +158,23 @@ class PutsAtTransitionEdgesTest {
     }
 
     @Test
+    void a_put_outlasts_former_owners_that_are_known_to_be_down_before_its_coordinator_settles() {
+        TransitionCluster five = TransitionCluster.of(5, 5);
+        readyToEnd(five, five.nodes.ids.subList(2, 5));
+        Key key = ownedBy(five, five.id(1), five.id(2));
+        NodeId coordinator = stayingOwners(five, key).getFirst();
+        List<NodeId> leaving = five.nodes.ids.subList(0, 2);
+        leaving.forEach(five.nodes::silentlyDown);
+        PutCommand command = five.nodes.command(key, CausalContext.EMPTY, "v");
+        long request = five.nodes.send(coordinator, with(command, options(0, 2, true, 1_000)));
+
+        leaving.forEach(five.nodes::down);
+        end(five, coordinator);
+
+        assertInstanceOf(PutOutcome.Written.class, five.nodes.puts.get(request));
+    }
+
+    @Test
     void a_put_that_waits_for_new_owners_succeeds_when_the_transition_is_withdrawn() {
         TransitionCluster five = TransitionCluster.of(5, 3);
         five.propose(five.nodes.ids);

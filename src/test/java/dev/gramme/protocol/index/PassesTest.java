@@ -1,0 +1,95 @@
+package dev.gramme.protocol.index;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gramme.model.request.BucketPage;
+import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.KeyPage;
+import dev.gramme.model.request.KeyRange;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Now;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.coordinator.FiveNodes;
+import dev.gramme.protocol.core.ClusterState;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.PartialEffects;
+import dev.gramme.protocol.core.pending.PendingRequests;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.node.EmptyOutboxStore;
+import dev.gramme.protocol.outbox.DeliveryQueue;
+import dev.gramme.testing.generators.TestBudget;
+import java.util.List;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+
+class PassesTest implements IndexStore {
+    private final ClusterState cluster = FiveNodes.without();
+    private final Passes passes = new Passes(
+            FiveNodes.OWNERS.getFirst(),
+            0,
+            1,
+            cluster.view().ring().partitions(),
+            this,
+            new DeliveryQueue(new EmptyOutboxStore(), entry -> true),
+            new EntryRequests(new PendingRequests()));
+    private boolean isIncomplete = true;
+    private int checks;
+    private long millis;
+
+    /** Entries of a dropped index may still arrive after the first check. */
+    @Test
+    void waiting_for_an_incomplete_partition_does_not_lengthen_the_pause_between_checks() {
+        pass(30_000);
+        assertThat(checks).isZero();
+
+        isIncomplete = false;
+        pass(30_000);
+
+        assertThat(checks).isGreaterThan(1);
+    }
+
+    private void pass(long forMillis) {
+        for (long end = millis + forMillis; millis < end; millis += 100) {
+            passes.tick(
+                    new TestBudget(),
+                    new EventContext(cluster, new Now(millis * 1_000_000, millis), new PartialEffects() {}));
+        }
+    }
+
+    @Override
+    public BucketPage buckets(int partition, String after) {
+        checks += partition == FiveNodes.PARTITION ? 1 : 0;
+        return new BucketPage(List.of(), true);
+    }
+
+    @Override
+    public KeyPage list(int partition, KeyRange range, int maxKeys, long wallMillis) {
+        return new KeyPage(List.of(), null);
+    }
+
+    @Override
+    public boolean isIncomplete(int partition) {
+        return isIncomplete;
+    }
+
+    @Override
+    public boolean isWritable() {
+        return true;
+    }
+
+    @Override
+    public VersionSet read(int partition, Key key) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public List<Long> merge(List<Message.KeyState> states, EventContext event) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void get(GetCommand command, Consumer<GetOutcome> then, EventContext event) {
+        throw new UnsupportedOperationException();
+    }
+}
