@@ -19,11 +19,31 @@ final class BundleCodec {
 
     private BundleCodec() {}
 
-    static void write(ByteWriter out, List<? extends Message> messages) {
+    static void writeRequests(ByteWriter out, Message.Requests m) {
+        write(out, m.all());
+    }
+
+    static Message.Requests readRequests(ByteReader in) {
+        return new Message.Requests(read(in, Message.KeyRequest.class));
+    }
+
+    static void writeReplies(ByteWriter out, Message.Replies m) {
+        write(out, m.all());
+    }
+
+    static Message.Replies readReplies(ByteReader in) {
+        return new Message.Replies(read(in, Message.KeyReply.class));
+    }
+
+    static int sizeHint(Message.Requests m) {
+        return m.all().stream().mapToInt(MessageCodec::sizeHint).sum();
+    }
+
+    private static void write(ByteWriter out, List<? extends Message> messages) {
         out.list(messages, message -> out.bytes(MessageCodec.encode(message)));
     }
 
-    static <M extends Message> List<M> read(ByteReader in, Class<M> kind) {
+    private static <M extends Message> List<M> read(ByteReader in, Class<M> kind) {
         int size = in.items("messages", MIN_MESSAGE_BYTES);
         if (size == 0) {
             throw in.malformed("an empty bundle");
@@ -31,15 +51,19 @@ final class BundleCodec {
         List<M> messages = new ArrayList<>(size);
         for (int i = 0; i < size; i++) {
             Bytes bytes = in.bytes("a message");
-            int type = bytes.size() < 2 ? 0 : bytes.array()[1];
-            Message message =
-                    type == MessageType.REQUESTS || type == MessageType.REPLIES ? null : MessageCodec.decode(bytes);
+            int type = bytes.size() < 2 ? 0 : Byte.toUnsignedInt(bytes.array()[1]);
+            Message message = isBundle(MessageTypes.numbered(type)) ? null : MessageCodec.decode(bytes);
             if (!kind.isInstance(message) || (i > 0 && !belongsTo(messages.getFirst(), message))) {
                 throw in.malformed("a message of type " + type + " does not belong into this bundle");
             }
             messages.add(kind.cast(message));
         }
         return messages;
+    }
+
+    private static boolean isBundle(@Nullable MessageType<?> type) {
+        return type != null
+                && (type.messageClass() == Message.Requests.class || type.messageClass() == Message.Replies.class);
     }
 
     /**

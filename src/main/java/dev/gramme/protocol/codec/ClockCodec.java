@@ -8,18 +8,17 @@ import dev.gramme.protocol.message.Message;
 final class ClockCodec {
     private ClockCodec() {}
 
-    static void write(ByteWriter out, Message.Clock message) {
-        switch (message) {
-            case Message.ClockRequest m -> out.u8(MessageType.CLOCK_REQUEST).int64(m.sentNanos());
-            case Message.ClockReply m -> {
-                out.u8(MessageType.CLOCK_REPLY).int64(m.sentNanos()).int64(m.clockMillis());
-                out.int64(m.timeMillis()).int64(m.doubtMillis()).flag(m.isAgreed());
-            }
-        }
+    static void writeRequest(ByteWriter out, Message.ClockRequest m) {
+        out.int64(m.sentNanos());
     }
 
     static Message.ClockRequest readRequest(ByteReader in) {
         return new Message.ClockRequest(in.int64("a request's time"));
+    }
+
+    static void writeReply(ByteWriter out, Message.ClockReply m) {
+        out.int64(m.sentNanos()).int64(m.clockMillis());
+        out.int64(m.timeMillis()).int64(m.doubtMillis()).flag(m.isAgreed());
     }
 
     static Message.ClockReply readReply(ByteReader in) {

@@ -126,6 +126,12 @@ public final class FieldCodec {
         return in.varint("request id");
     }
 
+    static void writeFence(ByteWriter out, int format, long fence) {
+        if (format >= Formats.FENCES) {
+            out.varint(fence);
+        }
+    }
+
     /**
      * Reads a fence, the number that tells how recent data is compared with the purges of tombstones. Messages in older
      * revisions of the wire format have none, which counts as 0.

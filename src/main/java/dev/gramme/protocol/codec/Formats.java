@@ -8,6 +8,9 @@ package dev.gramme.protocol.codec;
  * what each format adds.
  */
 public final class Formats {
+    /** Still in use, because every message is sent in the oldest format that can express it. */
+    static final int FIRST = 1;
+
     static final int EXPIRY = 2;
 
     /** The messages of anti-entropy. */

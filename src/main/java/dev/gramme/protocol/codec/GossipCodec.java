@@ -109,6 +109,46 @@ public final class GossipCodec {
         return incarnation;
     }
 
+    static void writePing(ByteWriter out, Message.Ping m) {
+        write(out.varint(m.sequence()), m.gossip());
+    }
+
+    static Message.Ping readPing(ByteReader in) {
+        return new Message.Ping(in.varint("sequence"), read(in));
+    }
+
+    static void writeAck(ByteWriter out, Message.Ack m) {
+        write(out.varint(m.sequence()), m.gossip());
+    }
+
+    static Message.Ack readAck(ByteReader in) {
+        return new Message.Ack(in.varint("sequence"), read(in));
+    }
+
+    static void writeNack(ByteWriter out, Message.Nack m) {
+        write(out.varint(m.sequence()), m.gossip());
+    }
+
+    static Message.Nack readNack(ByteReader in) {
+        return new Message.Nack(in.varint("sequence"), read(in));
+    }
+
+    static void writePingRequest(ByteWriter out, Message.PingRequest m) {
+        write(FieldCodec.writeNode(out.varint(m.sequence()), m.target()), m.gossip());
+    }
+
+    static Message.PingRequest readPingRequest(ByteReader in) {
+        return new Message.PingRequest(in.varint("sequence"), FieldCodec.readNode(in), read(in));
+    }
+
+    static void writeRumours(ByteWriter out, Message.Rumours m) {
+        write(out, m.gossip());
+    }
+
+    static Message.Rumours readRumours(ByteReader in) {
+        return new Message.Rumours(read(in));
+    }
+
     static void writeExchange(ByteWriter out, int format, Message.Exchange m) {
         out.text(m.cluster()).count(m.partitions()).count(m.replicas()).u8(m.answersToFollow());
         write(out, m.gossip());

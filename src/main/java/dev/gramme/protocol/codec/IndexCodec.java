@@ -52,8 +52,8 @@ final class IndexCodec {
         return new Indexes(all, true);
     }
 
-    static void write(ByteWriter out, IndexRequest request) {
-        out.int64(request.rings()).count(request.items().size());
+    static void writeRequest(ByteWriter out, IndexRequest request) {
+        out.varint(request.id()).int64(request.rings()).count(request.items().size());
         for (IndexRequest.Item item : request.items()) {
             FieldCodec.writeKey(out.count(item.number()).count(item.partition()), item.entry());
             StateCodec.write(out, item.state());
@@ -61,7 +61,8 @@ final class IndexCodec {
         }
     }
 
-    static IndexRequest readRequest(long id, ByteReader in) {
+    static IndexRequest readRequest(ByteReader in) {
+        long id = FieldCodec.readId(in);
         long rings = in.int64("rings");
         return new IndexRequest(id, rings, in.list("entries", MIN_ITEM_BYTES, () -> readItem(in)));
     }
@@ -82,14 +83,15 @@ final class IndexCodec {
                 .sum();
     }
 
-    static void write(ByteWriter out, IndexReply reply) {
-        out.list(reply.answers(), answer -> {
+    static void writeReply(ByteWriter out, IndexReply reply) {
+        out.varint(reply.id()).list(reply.answers(), answer -> {
             out.count(answer.number()).flag(answer.isDone());
             out.varint(answer.contradictedAt()).varint(answer.fence());
         });
     }
 
-    static IndexReply readReply(long id, ByteReader in) {
+    static IndexReply readReply(ByteReader in) {
+        long id = FieldCodec.readId(in);
         List<IndexReply.Answer> answers = new ArrayList<>();
         for (int left = in.items("answers", MIN_ANSWER_BYTES); left > 0; left--) {
             answers.add(new IndexReply.Answer(

@@ -18,8 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes the requests and replies of listings: pages of a bucket's keys, pages of bucket names, and a node's <i>last
- * dots</i> (the ids of its latest writes). Each {@code write} method has a {@code read} method that must mirror it. The
- * caller handles the message's type and id.
+ * dots</i> (the ids of its latest writes). Each {@code write} method has a {@code read} method that must mirror it.
  *
  * <p>Since wire format {@link Formats#RECORDS}, a listing can include <i>records</i>, values with a sort key. Names
  * then have two parts, and a page has the digest and possibly the state of each record.
@@ -54,14 +53,16 @@ public final class ListCodec {
         };
     }
 
-    static void writeKeys(ByteWriter out, ListRequest.Keys m) {
-        writeRange(out.count(m.partition()).varint(m.ring()), m.range()).count(m.maxKeys());
-        if (m.range().hasRecords()) {
+    static void writeKeys(ByteWriter out, int format, ListRequest.Keys m) {
+        writeRange(out.varint(m.id()).count(m.partition()).varint(m.ring()), m.range())
+                .count(m.maxKeys());
+        if (format >= Formats.RECORDS) {
             out.flag(m.withStates());
         }
     }
 
-    static ListRequest.Keys readKeys(long id, ByteReader in, int format) {
+    static ListRequest.Keys readKeys(ByteReader in, int format) {
+        long id = FieldCodec.readId(in);
         boolean hasRecords = format >= Formats.RECORDS;
         return new ListRequest.Keys(
                 id,
@@ -95,16 +96,16 @@ public final class ListCodec {
     }
 
     static void writeBuckets(ByteWriter out, ListRequest.Buckets m) {
-        out.count(m.partition()).text(m.after());
+        out.varint(m.id()).count(m.partition()).text(m.after());
     }
 
-    static ListRequest.Buckets readBuckets(long id, ByteReader in) {
-        return new ListRequest.Buckets(id, FieldCodec.readPartition(in), in.text("bucket"));
+    static ListRequest.Buckets readBuckets(ByteReader in) {
+        return new ListRequest.Buckets(FieldCodec.readId(in), FieldCodec.readPartition(in), in.text("bucket"));
     }
 
     static void writeKeyPage(ByteWriter out, int format, ListReply.Keys m) {
         boolean hasRecords = format >= Formats.RECORDS;
-        out.u8(m.status().ordinal()).count(m.page().keys().size());
+        out.varint(m.id()).u8(m.status().ordinal()).count(m.page().keys().size());
         for (KeyPage.ListedKey key : m.page().keys()) {
             writeName(out, key.name(), hasRecords).flag(key.certain());
             if (key.name().isRecord()) {
@@ -117,7 +118,8 @@ public final class ListCodec {
         }
     }
 
-    static ListReply.Keys readKeyPage(long id, ByteReader in, int format) {
+    static ListReply.Keys readKeyPage(ByteReader in, int format) {
+        long id = FieldCodec.readId(in);
         boolean hasRecords = format >= Formats.RECORDS;
         ReplicaStatus status = FieldCodec.readStatus(in);
         int size = in.items("keys", MIN_KEY_BYTES);
@@ -144,14 +146,15 @@ public final class ListCodec {
     }
 
     static void writeBucketPage(ByteWriter out, ListReply.Buckets m) {
-        out.u8(m.status().ordinal()).count(m.page().buckets().size());
+        out.varint(m.id()).u8(m.status().ordinal()).count(m.page().buckets().size());
         m.page()
                 .buckets()
                 .forEach(size -> out.text(size.bucket()).varint(size.keys()).varint(size.bytes()));
         out.flag(m.page().complete());
     }
 
-    static ListReply.Buckets readBucketPage(long id, ByteReader in) {
+    static ListReply.Buckets readBucketPage(ByteReader in) {
+        long id = FieldCodec.readId(in);
         ReplicaStatus status = FieldCodec.readStatus(in);
         int size = in.items("buckets", MIN_BUCKET_BYTES);
         List<BucketPage.BucketSize> buckets = new ArrayList<>(size);
@@ -163,19 +166,19 @@ public final class ListCodec {
     }
 
     static void writeDots(ByteWriter out, ListRequest.Dots m) {
-        out.count(m.partition());
+        out.varint(m.id()).count(m.partition());
     }
 
-    static ListRequest.Dots readDots(long id, ByteReader in) {
-        return new ListRequest.Dots(id, FieldCodec.readPartition(in));
+    static ListRequest.Dots readDots(ByteReader in) {
+        return new ListRequest.Dots(FieldCodec.readId(in), FieldCodec.readPartition(in));
     }
 
     static void writeLastDots(ByteWriter out, ListReply.Dots m) {
-        ContextCodec.writeContext(out.u8(m.status().ordinal()), m.last());
+        ContextCodec.writeContext(out.varint(m.id()).u8(m.status().ordinal()), m.last());
     }
 
-    static ListReply.Dots readLastDots(long id, ByteReader in) {
-        return new ListReply.Dots(id, FieldCodec.readStatus(in), ContextCodec.readContext(in));
+    static ListReply.Dots readLastDots(ByteReader in) {
+        return new ListReply.Dots(FieldCodec.readId(in), FieldCodec.readStatus(in), ContextCodec.readContext(in));
     }
 
     private static ByteWriter writeName(ByteWriter out, FullName name, boolean withSort) {

@@ -9,7 +9,7 @@ import dev.gramme.protocol.message.Message;
 
 /**
  * Converts the messages between nodes to bytes and back. This is the entry point for other packages;
- * {@link MessageEncoder} and {@link MessageDecoder} do the work.
+ * {@link MessageTypes} says how each message is handled.
  *
  * <p>A <i>format</i> is a numbered revision of the wire protocol, and each member announces the newest one that it
  * understands. An encoded message consists of the number of the oldest format that can express it, its
@@ -34,7 +34,9 @@ public final class MessageCodec {
 
     /** Appends {@code message} to {@code out}, without a copy. */
     public static void encode(Message message, ByteWriter out) {
-        MessageEncoder.encode(message, out);
+        MessageType<?> type = MessageTypes.of(message);
+        int format = type.formatOf(message);
+        type.writeFields(out.u8(format).u8(type.number()), format, message);
     }
 
     /**
@@ -42,7 +44,7 @@ public final class MessageCodec {
      * the message.
      */
     public static int formatOf(Message message) {
-        return MessageFormats.of(message);
+        return MessageTypes.of(message).formatOf(message);
     }
 
     /** Returns the format that every member must understand while a bucket has these properties; 0 for any. */
@@ -52,12 +54,17 @@ public final class MessageCodec {
 
     /** Estimates how many bytes {@code message} takes. */
     public static int sizeHint(Message message) {
-        return MessageSizes.of(message);
+        return MessageTypes.of(message).sizeOf(message);
+    }
+
+    /** Returns the lane in which {@code message} waits if its encoding has this size. */
+    public static Lane laneOf(Message message, int sizeBytes) {
+        return MessageTypes.of(message).lane().forSize(sizeBytes);
     }
 
     /**
      * @throws UnsupportedMessageException if the message is newer than this version
-     * @throws MalformedException if the bytes are not a message
+     * @throws MalformedException unless the bytes are exactly one message, in the oldest format that can express it
      */
     public static Message decode(Bytes bytes) {
         return decode(new ByteReader(bytes));
@@ -65,6 +72,26 @@ public final class MessageCodec {
 
     /** Does the same as {@link #decode(Bytes)} with everything that {@code in} has left. */
     public static Message decode(ByteReader in) {
-        return MessageDecoder.decode(in);
+        int format = in.u8("the format's version");
+        int number = in.u8("the message's type");
+        if (format > FORMAT) {
+            throw new UnsupportedMessageException("a message of type " + number + " in format " + format
+                    + "; this version supports formats up to " + FORMAT);
+        }
+        if (format < Formats.FIRST) {
+            throw in.malformed("a message of format " + format + ", which does not exist");
+        }
+        MessageType<?> type = MessageTypes.numbered(number);
+        if (type == null) {
+            throw new UnsupportedMessageException("a message of unknown type " + number + " in format " + format);
+        }
+        Message message = type.reader().read(in, format);
+        in.end("a message of type " + number);
+        int needed = type.formatOf(message);
+        if (needed != format) {
+            throw in.malformed(
+                    "a message of type " + number + " in format " + format + ", which needs format " + needed);
+        }
+        return message;
     }
 }

@@ -1,5 +1,7 @@
 package dev.gramme.protocol.codec;
 
+import static dev.gramme.protocol.codec.Formats.FIRST;
+
 import dev.gramme.model.access.AccessKeyTable;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.document.Change;
@@ -17,105 +19,94 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
-import dev.gramme.protocol.message.BulkPiece;
-import dev.gramme.protocol.message.BulkRequest;
-import dev.gramme.protocol.message.IndexReply;
-import dev.gramme.protocol.message.IndexRequest;
-import dev.gramme.protocol.message.IntactReply;
-import dev.gramme.protocol.message.IntactRequest;
 import dev.gramme.protocol.message.ListReply;
 import dev.gramme.protocol.message.ListRequest;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.message.PurgeReply;
 import dev.gramme.protocol.message.PurgeRequest;
 import dev.gramme.protocol.message.RepairRequest;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.message.RingSnapshot;
 import dev.gramme.protocol.message.ShardMessage;
-import dev.gramme.protocol.message.TransactionMessage;
 import dev.gramme.protocol.message.TreeReply;
 import dev.gramme.protocol.message.Vote;
 import dev.gramme.protocol.message.VoteRequest;
-import dev.gramme.protocol.message.WitnessRequest;
 import java.util.List;
 
 /**
- * Determines the format (the numbered revision of the wire protocol) in which a message is sent: the oldest one that
- * can express its contents, so that members with an older version understand as many messages as possible. For example,
- * a {@link Message.ReplicaPut} needs format 2 only if a value in it expires. {@link Formats} has a constant for each
- * feature, and each {@code of} method here returns the highest one that a part of the message uses.
+ * Finds the oldest format that can express the contents of a message, for the types that have gained fields or enum
+ * constants since their {@linkplain MessageType#firstFormat first format}. For example, a {@link Message.ReplicaPut}
+ * needs format 2 only if a value in it expires. Each method returns the highest of the {@link Formats} that its
+ * argument uses.
  */
 final class MessageFormats {
-    private static final int FIRST = 1;
-
     private MessageFormats() {}
 
-    /**
-     * Returns the oldest format that can express {@code message}. Each type, field and enum constant that came with a
-     * later format is checked here. The most frequent messages, those of gets and puts, come first.
-     */
-    static int of(Message message) {
-        return switch (message) {
-            case Message.ReplicaPut m -> max(ofKey(m.key()), ofState(m.state()), ofRing(m.ring()), ofFences(m.fence()));
-            case Message.ReplicaPutReply m -> ofStatus(m.status());
-            case Message.ReplicaGet m -> max(ofKey(m.key()), ofRing(m.ring()));
-            case Message.ReplicaGetReply m ->
-                max(ofState(m.state()), ofStatus(m.status()), ofFences(m.fence() | m.purgedFence()));
-            case Message.CoordinatePut m ->
-                max(ofPut(m.command()), when(m.runId() != 0, Formats.RUN_IDS), ofFences(m.fence()));
-            case Message.CoordinatePutReply m -> ofOutcome(m.outcome());
-            case VoteRequest.Accept m -> max(Formats.STRONG_BUCKETS, ofLists(m.state()), ofRegister(m.state()));
-            case VoteRequest.AcceptDelta m -> Formats.DELTAS;
-            case VoteRequest m -> Formats.STRONG_BUCKETS;
-            case Vote m -> max(Formats.STRONG_BUCKETS, ofLists(m.state()), ofRegister(m.state()));
-            case Message.Requests m -> ofBundle(m.all());
-            case Message.Replies m -> ofBundle(m.all());
-            case IndexRequest m -> Formats.INDEXES;
-            case IndexReply m -> Formats.INDEXES;
-            case ShardMessage.Pace m -> Formats.PACED_HISTORIES;
-            case ShardMessage.Flush m -> Formats.FLUSHES;
-            case ShardMessage.Flushed m -> Formats.FLUSHES;
-            case ShardMessage m -> Formats.CHANGES;
-            case TransactionMessage m -> Formats.HEARTBEATS;
-            case Message.Exchange m -> ofExchange(m);
-            case Message.BucketTable m -> ofBuckets(m);
-            case Message.Clock m -> Formats.CLOCKS;
-            case Message.PodPoll m -> Formats.FOLLOWING;
-            case Message.DiskMarks m -> Formats.DISK_MARKS;
-            case Message.Control m -> FIRST;
-            case Message.Fragment m -> Formats.FRAGMENTS;
-            case Message.Progress m -> Formats.FRAGMENTS;
-            case Message.ReportRequest m -> Formats.REPORTS;
-            case Message.Report m -> Formats.REPORTS;
-            case Message.Load m -> Formats.LOADS;
-            case Message.PullPartition m -> m.knownLeaves().isEmpty() ? ofFences(m.purgedFence()) : Formats.BULK_COPIES;
-            case WitnessRequest m -> Formats.WITNESSES;
-            case BulkRequest m -> Formats.BULK_COPIES;
-            case BulkPiece m -> Formats.BULK_COPIES;
-            case Message.PullKeys m -> FIRST;
-            case IntactRequest m -> Formats.LOST_PARTITIONS;
-            case IntactReply m -> Formats.LOST_PARTITIONS;
-            case Message.StatesPage m ->
-                max(ofStates(m.entries()), ofStatus(m.status()), ofFences(m.fence() | m.purgedFence()));
-            case RepairRequest.TreeNodes m -> max(Formats.EXCHANGES, ofFences(m.purgedFence()));
-            case TreeReply.TreeHashes m -> max(Formats.EXCHANGES, ofStatus(m.status()), ofFences(m.purgedFence()));
-            case TreeReply.LeafDigests m -> max(Formats.EXCHANGES, ofStatus(m.status()));
-            case RepairRequest.LeafStates m -> Formats.LEAF_STATES;
-            case RepairRequest m -> Formats.EXCHANGES;
-            case Message.Outdated m -> Formats.FENCES;
-            case PurgeRequest.Raise m -> m.isInternal() ? Formats.INTERNAL_PURGES : Formats.FENCES;
-            case PurgeRequest.Inquiry m -> Formats.PURGE_WITNESSES;
-            case PurgeReply.Testimony m -> Formats.PURGE_WITNESSES;
-            case PurgeRequest m -> Formats.FENCES;
-            case PurgeReply m -> Formats.FENCES;
-            case ListRequest.Keys m -> m.range().hasRecords() ? Formats.RECORDS : Formats.LISTINGS;
-            case ListReply.Keys m ->
-                max(ofStatus(m.status()), m.fence() != 0 || m.page().hasRecords() ? Formats.RECORDS : Formats.LISTINGS);
-            case ListRequest.Buckets m -> Formats.LISTINGS;
-            case ListReply.Buckets m -> Formats.LISTINGS;
-            case ListRequest.Dots m -> Formats.LAST_DOTS;
-            case ListReply.Dots m -> Formats.LAST_DOTS;
+    static int of(Message.ReplicaPut m) {
+        return max(ofKey(m.key()), ofState(m.state()), ofRing(m.ring()), ofFences(m.fence()));
+    }
+
+    static int of(Message.ReplicaGet m) {
+        return max(ofKey(m.key()), ofRing(m.ring()));
+    }
+
+    static int of(Message.ReplicaGetReply m) {
+        return max(ofState(m.state()), ofStatus(m.status()), ofFences(m.fence() | m.purgedFence()));
+    }
+
+    static int of(Message.CoordinatePut m) {
+        return max(ofPut(m.command()), when(m.runId() != 0, Formats.RUN_IDS), ofFences(m.fence()));
+    }
+
+    static int of(VoteRequest m) {
+        return switch (m) {
+            case VoteRequest.Look look -> FIRST;
+            case VoteRequest.Prepare prepare -> FIRST;
+            case VoteRequest.Accept accept -> max(ofLists(accept.state()), ofRegister(accept.state()));
+            case VoteRequest.AcceptDelta accept -> Formats.DELTAS;
         };
+    }
+
+    static int of(Vote m) {
+        return max(ofLists(m.state()), ofRegister(m.state()));
+    }
+
+    static int of(ShardMessage m) {
+        return switch (m) {
+            case ShardMessage.Changed changed -> FIRST;
+            case ShardMessage.Watch watch -> FIRST;
+            case ShardMessage.Published published -> FIRST;
+            case ShardMessage.Pace pace -> Formats.PACED_HISTORIES;
+            case ShardMessage.Flush flush -> Formats.FLUSHES;
+            case ShardMessage.Flushed flushed -> Formats.FLUSHES;
+        };
+    }
+
+    static int of(Message.PullPartition m) {
+        return m.knownLeaves().isEmpty() ? ofFences(m.purgedFence()) : Formats.BULK_COPIES;
+    }
+
+    static int of(Message.StatesPage m) {
+        return max(ofStates(m.entries()), ofStatus(m.status()), ofFences(m.fence() | m.purgedFence()));
+    }
+
+    static int of(RepairRequest.TreeNodes m) {
+        return ofFences(m.purgedFence());
+    }
+
+    static int of(TreeReply.TreeHashes m) {
+        return max(ofStatus(m.status()), ofFences(m.purgedFence()));
+    }
+
+    static int of(PurgeRequest.Raise m) {
+        return when(m.isInternal(), Formats.INTERNAL_PURGES);
+    }
+
+    static int of(ListRequest.Keys m) {
+        return when(m.range().hasRecords(), Formats.RECORDS);
+    }
+
+    static int of(ListReply.Keys m) {
+        return max(ofStatus(m.status()), when(m.fence() != 0 || m.page().hasRecords(), Formats.RECORDS));
     }
 
     private static int when(boolean isNeeded, int format) {
@@ -134,10 +125,10 @@ final class MessageFormats {
         return max(max(a, b), c, d);
     }
 
-    private static int ofBundle(List<? extends Message> messages) {
-        int format = Formats.RECORDS;
+    static int ofBundle(List<? extends Message> messages) {
+        int format = FIRST;
         for (Message message : messages) {
-            format = max(format, of(message));
+            format = max(format, MessageCodec.formatOf(message));
         }
         return format;
     }
@@ -169,7 +160,7 @@ final class MessageFormats {
         return when(fences != 0, Formats.FENCES);
     }
 
-    private static int ofStatus(ReplicaStatus status) {
+    static int ofStatus(ReplicaStatus status) {
         return max(
                 when(status == ReplicaStatus.DAMAGED, Formats.LOST_PARTITIONS),
                 when(status == ReplicaStatus.OUTDATED, Formats.FENCES),
@@ -233,7 +224,7 @@ final class MessageFormats {
                 put.requestTime() != 0 ? Formats.DOTS : when(expires, Formats.EXPIRY));
     }
 
-    private static int ofOutcome(PutOutcome outcome) {
+    static int ofOutcome(PutOutcome outcome) {
         return switch (outcome) {
             case PutOutcome.Written written ->
                 max(
@@ -257,7 +248,7 @@ final class MessageFormats {
         };
     }
 
-    private static int ofExchange(Message.Exchange exchange) {
+    static int ofExchange(Message.Exchange exchange) {
         AccessKeyTable accessKeys = exchange.accessKeys();
         Message.BucketTable buckets = exchange.buckets();
         RingSnapshot ring = exchange.ring();
@@ -268,7 +259,7 @@ final class MessageFormats {
                 exchange.provenance() != null ? Formats.CLUSTER_IDS : when(exchange.lineage() != 0, Formats.LINEAGES));
     }
 
-    private static int ofBuckets(Message.BucketTable table) {
+    static int ofBuckets(Message.BucketTable table) {
         int format = when(!table.segments().isEmpty(), Formats.CATALOGUES);
         for (BucketProperties bucket : table.buckets()) {
             format = max(

@@ -14,7 +14,7 @@ import java.util.List;
  * ({@code Raise}), and has the owners drop the keys ({@code Commit}); {@code Done} answers the last two. A <i>fence</i>
  * is a number that grows with each purge, and {@code Outdated} refuses a write whose fence is too low.
  *
- * <p>The caller handles their type and id. Each {@code read} method must mirror its {@code write} method.
+ * <p>Each {@code read} method must mirror its {@code write} method.
  */
 final class PurgeCodec {
     /** An empty bucket and name, a digest. */
@@ -33,30 +33,35 @@ final class PurgeCodec {
     }
 
     static void writeOutdated(ByteWriter out, Message.Outdated m) {
-        out.count(m.partition()).varint(m.fence()).varint(m.purgedFence());
+        out.varint(m.id()).count(m.partition()).varint(m.fence()).varint(m.purgedFence());
     }
 
-    static Message.Outdated readOutdated(long id, ByteReader in) {
+    static Message.Outdated readOutdated(ByteReader in) {
         return new Message.Outdated(
-                id, FieldCodec.readPartition(in), in.varint("a fence"), in.varint("a purged fence"));
+                FieldCodec.readId(in), FieldCodec.readPartition(in), in.varint("a fence"), in.varint("a purged fence"));
     }
 
     static void writeAsk(ByteWriter out, PurgeRequest.Ask m) {
-        FieldCodec.writeDigests(out.count(m.partition()).int64(m.ring()), m.keys());
+        FieldCodec.writeDigests(out.varint(m.id()).count(m.partition()).int64(m.ring()), m.keys());
     }
 
-    static PurgeRequest.Ask readAsk(long id, ByteReader in) {
-        return new PurgeRequest.Ask(id, FieldCodec.readPartition(in), in.int64("hash of the ring"), readKeys(in));
+    static PurgeRequest.Ask readAsk(ByteReader in) {
+        return new PurgeRequest.Ask(
+                FieldCodec.readId(in), FieldCodec.readPartition(in), in.int64("hash of the ring"), readDigests(in));
     }
 
     static void writeKeys(ByteWriter out, PurgeReply.Keys m) {
-        out.u8(m.status().ordinal()).varint(m.fence()).varint(m.purgedFence()).int64(m.runId());
+        out.varint(m.id())
+                .u8(m.status().ordinal())
+                .varint(m.fence())
+                .varint(m.purgedFence())
+                .int64(m.runId());
         out.list(m.keys(), out::count);
     }
 
-    static PurgeReply.Keys readKeys(long id, ByteReader in) {
+    static PurgeReply.Keys readKeys(ByteReader in) {
         return new PurgeReply.Keys(
-                id,
+                FieldCodec.readId(in),
                 FieldCodec.readStatus(in),
                 in.varint("a fence"),
                 in.varint("a purged fence"),
@@ -65,7 +70,8 @@ final class PurgeCodec {
     }
 
     static void writeRaise(ByteWriter out, int format, PurgeRequest.Raise m) {
-        out.count(m.partition())
+        out.varint(m.id())
+                .count(m.partition())
                 .int64(m.ring())
                 .varint(m.fence())
                 .varint(m.purgedFence())
@@ -75,9 +81,9 @@ final class PurgeCodec {
         }
     }
 
-    static PurgeRequest.Raise readRaise(long id, ByteReader in, int format) {
+    static PurgeRequest.Raise readRaise(ByteReader in, int format) {
         return new PurgeRequest.Raise(
-                id,
+                FieldCodec.readId(in),
                 FieldCodec.readPartition(in),
                 in.int64("hash of the ring"),
                 in.varint("a fence"),
@@ -87,39 +93,46 @@ final class PurgeCodec {
     }
 
     static void writeCommit(ByteWriter out, PurgeRequest.Commit m) {
-        FieldCodec.writeDigests(out.count(m.partition()).int64(m.ring()).varint(m.fence()), m.keys());
+        FieldCodec.writeDigests(
+                out.varint(m.id()).count(m.partition()).int64(m.ring()).varint(m.fence()), m.keys());
     }
 
-    static PurgeRequest.Commit readCommit(long id, ByteReader in) {
+    static PurgeRequest.Commit readCommit(ByteReader in) {
         return new PurgeRequest.Commit(
-                id, FieldCodec.readPartition(in), in.int64("hash of the ring"), in.varint("a fence"), readKeys(in));
+                FieldCodec.readId(in),
+                FieldCodec.readPartition(in),
+                in.int64("hash of the ring"),
+                in.varint("a fence"),
+                readDigests(in));
     }
 
     static void writeDone(ByteWriter out, PurgeReply.Done m) {
-        out.u8(m.status().ordinal()).varint(m.fence()).flag(m.committed());
+        out.varint(m.id()).u8(m.status().ordinal()).varint(m.fence()).flag(m.committed());
     }
 
-    static PurgeReply.Done readDone(long id, ByteReader in) {
-        return new PurgeReply.Done(id, FieldCodec.readStatus(in), in.varint("a fence"), in.flag("committed"));
+    static PurgeReply.Done readDone(ByteReader in) {
+        return new PurgeReply.Done(
+                FieldCodec.readId(in), FieldCodec.readStatus(in), in.varint("a fence"), in.flag("committed"));
     }
 
     static void writeInquiry(ByteWriter out, PurgeRequest.Inquiry m) {
-        out.count(m.partition()).varint(m.fence());
+        out.varint(m.id()).count(m.partition()).varint(m.fence());
     }
 
-    static PurgeRequest.Inquiry readInquiry(long id, ByteReader in) {
-        return new PurgeRequest.Inquiry(id, FieldCodec.readPartition(in), in.varint("a fence"));
+    static PurgeRequest.Inquiry readInquiry(ByteReader in) {
+        return new PurgeRequest.Inquiry(FieldCodec.readId(in), FieldCodec.readPartition(in), in.varint("a fence"));
     }
 
     static void writeTestimony(ByteWriter out, PurgeReply.Testimony m) {
-        out.u8(m.knowledge().ordinal());
+        out.varint(m.id()).u8(m.knowledge().ordinal());
     }
 
-    static PurgeReply.Testimony readTestimony(long id, ByteReader in) {
-        return new PurgeReply.Testimony(id, FieldCodec.readConstant(in, "knowledge", PurgeReply.Knowledge.values()));
+    static PurgeReply.Testimony readTestimony(ByteReader in) {
+        return new PurgeReply.Testimony(
+                FieldCodec.readId(in), FieldCodec.readConstant(in, "knowledge", PurgeReply.Knowledge.values()));
     }
 
-    private static List<KeyDigest> readKeys(ByteReader in) {
+    private static List<KeyDigest> readDigests(ByteReader in) {
         return in.list("keys", MIN_ENTRY_BYTES, () -> new KeyDigest(FieldCodec.readKey(in), in.int64("digest")));
     }
 }

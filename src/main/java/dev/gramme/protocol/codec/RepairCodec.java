@@ -3,11 +3,14 @@ package dev.gramme.protocol.codec;
 import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.ring.Key;
+import dev.gramme.protocol.message.IntactReply;
+import dev.gramme.protocol.message.IntactRequest;
 import dev.gramme.protocol.message.KeyDigest;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.RepairRequest;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.message.TreeReply;
+import dev.gramme.protocol.message.WitnessRequest;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -16,10 +19,6 @@ import java.util.List;
  * tree ({@code TreeNodes}, answered by {@code TreeHashes}), lists the keys in the leaves that differ ({@code LeafKeys},
  * answered by {@code LeafDigests}), and fetches their versions ({@code RepairStates}, or {@code LeafStates} for whole
  * leaves). A <i>node</i> here is a node of the tree, identified by its number.
- *
- * <p>{@code MessageEncoder} writes the type and id of each message. For {@code TreeNodes} and {@code TreeHashes} it
- * also appends a <i>fence</i>, the number of the sender's last purge of tombstones, which is why only their
- * {@code read} methods have that field.
  */
 final class RepairCodec {
     /** Deeper than any tree. */
@@ -53,12 +52,14 @@ final class RepairCodec {
         return SMALL_BYTES + m.hashes().size() * HASH_BYTES;
     }
 
-    static void writeTreeNodes(ByteWriter out, RepairRequest.TreeNodes m) {
-        out.count(m.partition()).int64(m.ring()).count(m.level());
+    static void writeTreeNodes(ByteWriter out, int format, RepairRequest.TreeNodes m) {
+        out.varint(m.id()).count(m.partition()).int64(m.ring()).count(m.level());
         out.list(m.nodes(), out::count).int64(m.knownRoot());
+        FieldCodec.writeFence(out, format, m.purgedFence());
     }
 
-    static RepairRequest.TreeNodes readTreeNodes(long id, ByteReader in, int format) {
+    static RepairRequest.TreeNodes readTreeNodes(ByteReader in, int format) {
+        long id = FieldCodec.readId(in);
         int partition = FieldCodec.readPartition(in);
         long ring = in.int64("hash of the ring");
         int level = in.count("level", MAX_LEVEL);
@@ -66,11 +67,13 @@ final class RepairCodec {
                 id, partition, ring, level, readNumbers(in), in.int64("known hash"), FieldCodec.readFence(in, format));
     }
 
-    static void writeTreeHashes(ByteWriter out, TreeReply.TreeHashes m) {
-        out.u8(m.status().ordinal()).flag(m.unchanged()).list(m.hashes(), out::int64);
+    static void writeTreeHashes(ByteWriter out, int format, TreeReply.TreeHashes m) {
+        out.varint(m.id()).u8(m.status().ordinal()).flag(m.unchanged()).list(m.hashes(), out::int64);
+        FieldCodec.writeFence(out, format, m.purgedFence());
     }
 
-    static TreeReply.TreeHashes readTreeHashes(long id, ByteReader in, int format) {
+    static TreeReply.TreeHashes readTreeHashes(ByteReader in, int format) {
+        long id = FieldCodec.readId(in);
         ReplicaStatus status = FieldCodec.readStatus(in);
         boolean same = in.flag("same");
         List<Long> hashes = in.list("hashes", HASH_BYTES, () -> in.int64("hash"));
@@ -78,11 +81,12 @@ final class RepairCodec {
     }
 
     static void writeLeafKeys(ByteWriter out, RepairRequest.LeafKeys m) {
-        out.count(m.partition()).int64(m.ring()).list(m.leaves(), out::count);
+        out.varint(m.id()).count(m.partition()).int64(m.ring()).list(m.leaves(), out::count);
         FieldCodec.writeKeyOrNone(out, m.after()).count(m.maxKeys());
     }
 
-    static RepairRequest.LeafKeys readLeafKeys(long id, ByteReader in) {
+    static RepairRequest.LeafKeys readLeafKeys(ByteReader in) {
+        long id = FieldCodec.readId(in);
         int partition = FieldCodec.readPartition(in);
         long ring = in.int64("hash of the ring");
         List<Integer> leaves = readNumbers(in);
@@ -91,13 +95,14 @@ final class RepairCodec {
     }
 
     static void writeLeafDigests(ByteWriter out, TreeReply.LeafDigests m) {
-        out.u8(m.status().ordinal()).count(m.leaves().size());
+        out.varint(m.id()).u8(m.status().ordinal()).count(m.leaves().size());
         for (Message.Leaf leaf : m.leaves()) {
             FieldCodec.writeDigests(out, leaf.entries()).flag(leaf.complete());
         }
     }
 
-    static TreeReply.LeafDigests readLeafDigests(long id, ByteReader in) {
+    static TreeReply.LeafDigests readLeafDigests(ByteReader in) {
+        long id = FieldCodec.readId(in);
         ReplicaStatus status = FieldCodec.readStatus(in);
         return new TreeReply.LeafDigests(id, status, in.list("leaves", MIN_LEAF_BYTES, () -> readLeaf(in)));
     }
@@ -112,17 +117,18 @@ final class RepairCodec {
     }
 
     static void writeRepairStates(ByteWriter out, RepairRequest.RepairStates m) {
-        FieldCodec.writeKeys(out.count(m.partition()).int64(m.ring()), m.keys());
+        FieldCodec.writeKeys(out.varint(m.id()).count(m.partition()).int64(m.ring()), m.keys());
     }
 
-    static RepairRequest.RepairStates readRepairStates(long id, ByteReader in) {
+    static RepairRequest.RepairStates readRepairStates(ByteReader in) {
+        long id = FieldCodec.readId(in);
         int partition = FieldCodec.readPartition(in);
         long ring = in.int64("hash of the ring");
         return new RepairRequest.RepairStates(id, partition, ring, FieldCodec.readKeys(in));
     }
 
     static void writeLeafStates(ByteWriter out, RepairRequest.LeafStates m) {
-        out.count(m.partition()).int64(m.ring()).count(m.leaves().size());
+        out.varint(m.id()).count(m.partition()).int64(m.ring()).count(m.leaves().size());
         // Each range is written as its gap from the previous one, and the distance from its first leaf to its last.
         int next = 0;
         for (Message.LeafRange range : m.leaves()) {
@@ -132,7 +138,8 @@ final class RepairCodec {
         FieldCodec.writeKeyOrNone(out, m.after());
     }
 
-    static RepairRequest.LeafStates readLeafStates(long id, ByteReader in) {
+    static RepairRequest.LeafStates readLeafStates(ByteReader in) {
+        long id = FieldCodec.readId(in);
         int partition = FieldCodec.readPartition(in);
         long ring = in.int64("hash of the ring");
         int size = in.items("ranges of leaves", MIN_RANGE_BYTES);
@@ -145,6 +152,30 @@ final class RepairCodec {
             next = last + 1;
         }
         return new RepairRequest.LeafStates(id, partition, ring, leaves, FieldCodec.readKeyOrNone(in));
+    }
+
+    static void writeIntactRequest(ByteWriter out, IntactRequest m) {
+        out.varint(m.id()).count(m.partition());
+    }
+
+    static IntactRequest readIntactRequest(ByteReader in) {
+        return new IntactRequest(FieldCodec.readId(in), FieldCodec.readPartition(in));
+    }
+
+    static void writeIntactReply(ByteWriter out, IntactReply m) {
+        out.varint(m.id()).u8(m.status().ordinal());
+    }
+
+    static IntactReply readIntactReply(ByteReader in) {
+        return new IntactReply(FieldCodec.readId(in), FieldCodec.readStatus(in));
+    }
+
+    static void writeWitnessRequest(ByteWriter out, WitnessRequest m) {
+        out.varint(m.id()).count(m.partition()).int64(m.ring());
+    }
+
+    static WitnessRequest readWitnessRequest(ByteReader in) {
+        return new WitnessRequest(FieldCodec.readId(in), FieldCodec.readPartition(in), in.int64("a ring"));
     }
 
     static List<Integer> readNumbers(ByteReader in) {

@@ -31,7 +31,7 @@ final class StrongCodec {
     private StrongCodec() {}
 
     static void writeRequest(ByteWriter out, VoteRequest request) {
-        FieldCodec.writeKey(out, request.key()).varint(request.ring());
+        FieldCodec.writeKey(out.varint(request.id()), request.key()).varint(request.ring());
         switch (request) {
             case VoteRequest.Look look -> out.u8(LOOK).int64(look.knownDigest());
             case VoteRequest.Prepare prepare ->
@@ -41,7 +41,8 @@ final class StrongCodec {
         }
     }
 
-    static VoteRequest readRequest(long id, ByteReader in) {
+    static VoteRequest readRequest(ByteReader in) {
+        long id = FieldCodec.readId(in);
         Key key = FieldCodec.readKey(in);
         long ring = in.varint("a ring's version");
         int step = in.u8("the step of a vote");
@@ -54,14 +55,23 @@ final class StrongCodec {
         };
     }
 
+    static int payloadBytes(VoteRequest request) {
+        return switch (request) {
+            case VoteRequest.Look look -> 0;
+            case VoteRequest.Prepare prepare -> 0;
+            case VoteRequest.Accept accept -> StateCodec.sizeHint(accept.state());
+            case VoteRequest.AcceptDelta accept -> StateDeltas.sizeHint(accept.delta());
+        };
+    }
+
     static void writeVote(ByteWriter out, Vote vote) {
-        writeBallot(out.u8(vote.status().ordinal()).flag(vote.isGranted()), vote.ballot());
+        writeBallot(out.varint(vote.id()).u8(vote.status().ordinal()).flag(vote.isGranted()), vote.ballot());
         StateCodec.write(out.flag(vote.unchanged()), vote.state());
     }
 
-    static Vote readVote(long id, ByteReader in) {
+    static Vote readVote(ByteReader in) {
         return new Vote(
-                id,
+                FieldCodec.readId(in),
                 FieldCodec.readStatus(in),
                 in.flag("granted"),
                 readBallot(in),

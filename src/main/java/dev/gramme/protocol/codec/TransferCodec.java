@@ -16,10 +16,6 @@ import java.util.List;
  * Encodes the messages by which a node fetches a partition from an owner. {@code PullPartition} and {@code PullKeys}
  * ask for keys, which arrive in a {@code StatesPage}. A {@link BulkRequest} asks for a {@link BulkPiece} of a large
  * partition in the store's own encoding. A <i>proposal</i> is the ring change for which the partition moves.
- *
- * <p>Each {@code read} method reads its fields in the order of the constructor's arguments. {@code MessageEncoder}
- * writes the type and id before them. It also appends the last fields of {@code PullPartition} and {@code StatesPage},
- * which later wire formats have added, so the {@code write} methods here lack them.
  */
 final class TransferCodec {
     /** An empty bucket and name, a digest, an empty state. */
@@ -44,14 +40,18 @@ final class TransferCodec {
                 + piece.next().size();
     }
 
-    static void writePullPartition(ByteWriter out, Message.PullPartition m) {
-        writeProposal(out.count(m.partition()), m.proposal());
+    static void writePullPartition(ByteWriter out, int format, Message.PullPartition m) {
+        writeProposal(out.varint(m.id()).count(m.partition()), m.proposal());
         FieldCodec.writeKeyOrNone(out, m.after()).flag(m.digestsOnly()).count(m.maxBytes());
+        FieldCodec.writeFence(out, format, m.purgedFence());
+        if (format >= Formats.BULK_COPIES) {
+            out.list(m.knownLeaves(), out::int64);
+        }
     }
 
-    static Message.PullPartition readPullPartition(long id, ByteReader in, int format) {
+    static Message.PullPartition readPullPartition(ByteReader in, int format) {
         return new Message.PullPartition(
-                id,
+                FieldCodec.readId(in),
                 FieldCodec.readPartition(in),
                 readProposal(in),
                 FieldCodec.readKeyOrNone(in),
@@ -62,13 +62,13 @@ final class TransferCodec {
     }
 
     static void writeBulkRequest(ByteWriter out, BulkRequest m) {
-        out.count(m.partition()).int64(m.ring()).int64(m.copy());
+        out.varint(m.id()).count(m.partition()).int64(m.ring()).int64(m.copy());
         out.bytes(m.position()).count(m.maxBytes()).varint(m.heldBytes());
     }
 
-    static BulkRequest readBulkRequest(long id, ByteReader in) {
+    static BulkRequest readBulkRequest(ByteReader in) {
         return new BulkRequest(
-                id,
+                FieldCodec.readId(in),
                 FieldCodec.readPartition(in),
                 in.int64("a ring"),
                 in.int64("a copy"),
@@ -78,13 +78,13 @@ final class TransferCodec {
     }
 
     static void writeBulkPiece(ByteWriter out, BulkPiece m) {
-        out.u8(m.status().ordinal()).int64(m.copy()).list(m.parts(), out::bytes);
+        out.varint(m.id()).u8(m.status().ordinal()).int64(m.copy()).list(m.parts(), out::bytes);
         out.bytes(m.next()).varint(m.fence()).varint(m.purgedFence());
     }
 
-    static BulkPiece readBulkPiece(long id, ByteReader in) {
+    static BulkPiece readBulkPiece(ByteReader in) {
         return new BulkPiece(
-                id,
+                FieldCodec.readId(in),
                 FieldCodec.readStatus(in),
                 in.int64("a copy"),
                 in.list("parts", 1, () -> in.bytes("a part")),
@@ -94,22 +94,26 @@ final class TransferCodec {
     }
 
     static void writePullKeys(ByteWriter out, Message.PullKeys m) {
-        FieldCodec.writeKeys(writeProposal(out.count(m.partition()), m.proposal()), m.keys());
+        FieldCodec.writeKeys(writeProposal(out.varint(m.id()).count(m.partition()), m.proposal()), m.keys());
     }
 
-    static Message.PullKeys readPullKeys(long id, ByteReader in) {
-        return new Message.PullKeys(id, FieldCodec.readPartition(in), readProposal(in), FieldCodec.readKeys(in));
+    static Message.PullKeys readPullKeys(ByteReader in) {
+        return new Message.PullKeys(
+                FieldCodec.readId(in), FieldCodec.readPartition(in), readProposal(in), FieldCodec.readKeys(in));
     }
 
-    static void writePage(ByteWriter out, Message.StatesPage m) {
-        out.u8(m.status().ordinal()).count(m.entries().size());
+    static void writePage(ByteWriter out, int format, Message.StatesPage m) {
+        out.varint(m.id()).u8(m.status().ordinal()).count(m.entries().size());
         for (Message.KeyState entry : m.entries()) {
             StateCodec.write(FieldCodec.writeKey(out, entry.key()).int64(entry.digest()), entry.state());
         }
         out.flag(m.complete());
+        FieldCodec.writeFence(out, format, m.fence());
+        FieldCodec.writeFence(out, format, m.purgedFence());
     }
 
-    static Message.StatesPage readPage(long id, ByteReader in, int format) {
+    static Message.StatesPage readPage(ByteReader in, int format) {
+        long id = FieldCodec.readId(in);
         ReplicaStatus status = FieldCodec.readStatus(in);
         int size = in.items("entries", MIN_ENTRY_BYTES);
         List<Message.KeyState> entries = new ArrayList<>(size);

@@ -1,6 +1,7 @@
 package dev.gramme.protocol.link;
 
 import dev.gramme.model.version.Bytes;
+import dev.gramme.protocol.codec.Lane;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.message.IndexRequest;
 import dev.gramme.protocol.message.Message;

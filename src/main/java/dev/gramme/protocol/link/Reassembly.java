@@ -5,6 +5,7 @@ import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.encoding.MalformedException;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.protocol.codec.Lane;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.message.Message;
 import java.util.ArrayList;

@@ -3,6 +3,7 @@ package dev.gramme.protocol.link;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.codec.Formats;
+import dev.gramme.protocol.codec.Lane;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.EventContext;
@@ -109,8 +110,11 @@ public final class SendQueue {
 
     /** A write follows an earlier write of its key into that one's bulk lane, so that it can't overtake it. */
     private Lane laneOf(Message message, int sizeBytes) {
+        if (message instanceof Message.Fragment) {
+            throw new IllegalArgumentException("only the queue makes fragments");
+        }
         QueuedMessage earlier = bulkByKey.isEmpty() ? null : bulkByKey.get(writtenKey(message));
-        return earlier == null ? Lane.of(message, sizeBytes) : earlier.lane;
+        return earlier == null ? MessageCodec.laneOf(message, sizeBytes) : earlier.lane;
     }
 
     /**

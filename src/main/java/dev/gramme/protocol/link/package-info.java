@@ -3,7 +3,7 @@
  * rules hold for every feature that sends messages:
  *
  * <ul>
- *   <li><b>Small messages do not wait behind large ones.</b> A {@link SendQueue} has a {@link Lane} for each urgency
+ *   <li><b>Small messages do not wait behind large ones.</b> A {@link SendQueue} has a {@code Lane} for each urgency
  *       and size. Large messages travel in fragments, which {@link Reassembly} joins. The {@link SendWindow} keeps the
  *       buffers of the operating systems short, where no message can overtake another.
  *   <li><b>A retry does not overlap its predecessor.</b> A large message is dropped if an equal one is still queued.

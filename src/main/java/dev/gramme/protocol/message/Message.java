@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
  *       fence its data was read or written, and a node refuses data from before its last purge, which could bring a
  *       deleted value back.
  *   <li>A <i>run</i> is one lifetime of a node's process, identified by a random number.
- *   <li>A <i>format</i> is a numbered revision of the wire protocol. A new message or field needs a new one, and code
- *       in {@code MessageEncoder}, {@code MessageDecoder} and {@code MessageFormats}.
+ *   <li>A <i>format</i> is a numbered revision of the wire protocol. A new message or field needs a new one. Each
+ *       message has a row in {@code MessageTypes}.
  * </ul>
  */
 public sealed interface Message

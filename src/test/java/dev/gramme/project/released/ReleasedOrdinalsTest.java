@@ -24,8 +24,8 @@ class ReleasedOrdinalsTest {
         "model.table.Value$Type, S N B BOOL NULL L M SS NS BS",
         "model.version.ConflictPolicy, SIBLINGS LAST_WRITE_WINS MERGE STRONG",
         "model.version.Visibility, VISIBLE HIDDEN UNCERTAIN",
+        "protocol.codec.Lane, MEMBERS SMALL MEDIUM LARGE TRANSFERS",
         "protocol.deletion.BackgroundDelete$State, RUNNING DONE CANCELLED",
-        "protocol.link.Lane, MEMBERS SMALL MEDIUM LARGE TRANSFERS",
         "protocol.message.MemberRecord$Standing, SERVING IDLE LEAVING_FOR_RESTART",
         "protocol.message.PodStatus$Stage, RUNNING LEAVING WAITING STOPPING",
         "protocol.message.ReplicaStatus, OK OVERLOADED STORAGE_FULL STORAGE_BROKEN NOT_OWNER LACKING OUTDATED "

@@ -108,7 +108,7 @@ class MessageCodecTest {
 
     @Test
     void an_unknown_type_is_reported() {
-        assertEquals("a message of unknown type 77 in format 1", unsupported(Bytes.of(new byte[] {1, 77})));
+        assertEquals("a message of unknown type 7 in format 1", unsupported(Bytes.of(new byte[] {1, 7})));
     }
 
     @Test

@@ -1,0 +1,32 @@
+package dev.gramme.protocol.codec;
+
+import dev.gramme.model.encoding.ByteReader;
+import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.protocol.message.Message;
+
+/** Encodes the messages that a send queue adds: fragments and reports of progress. */
+final class LinkCodec {
+    private LinkCodec() {}
+
+    static void writeFragment(ByteWriter out, Message.Fragment m) {
+        out.varint(m.number()).u8(m.lane());
+        out.count(m.totalBytes()).count(m.offset()).bytes(m.part());
+    }
+
+    static Message.Fragment readFragment(ByteReader in) {
+        return new Message.Fragment(
+                in.varint("a message's number"),
+                in.u8("a lane"),
+                in.count("a message's size", Integer.MAX_VALUE),
+                in.count("an offset", Integer.MAX_VALUE),
+                in.bytes("a fragment"));
+    }
+
+    static void writeProgress(ByteWriter out, Message.Progress m) {
+        out.varint(m.id());
+    }
+
+    static Message.Progress readProgress(ByteReader in) {
+        return new Message.Progress(FieldCodec.readId(in));
+    }
+}

@@ -1,0 +1,111 @@
+package dev.gramme.protocol.codec;
+
+import dev.gramme.model.encoding.ByteReader;
+import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.version.Content;
+import dev.gramme.protocol.message.Message;
+
+/** Encodes the messages of gets and puts: those to a coordinator, and those from it to the replicas. */
+final class QuorumCodec {
+    private QuorumCodec() {}
+
+    static void writeForward(ByteWriter out, int format, Message.CoordinatePut m) {
+        CommandCodec.writePut(out.varint(m.id()), format, m.command());
+        FieldCodec.writeFence(out, format, m.fence());
+        if (format >= Formats.RUN_IDS) {
+            out.int64(m.runId());
+        }
+    }
+
+    static Message.CoordinatePut readForward(ByteReader in, int format) {
+        return new Message.CoordinatePut(
+                FieldCodec.readId(in),
+                CommandCodec.readPut(in, format),
+                FieldCodec.readFence(in, format),
+                format >= Formats.RUN_IDS ? in.int64("a run id") : 0);
+    }
+
+    static int payloadBytes(PutCommand command) {
+        return StateCodec.sizeHint(CommandCodec.contentOf(command.action())) + CommandCodec.stateBytes(command);
+    }
+
+    static void writeForwardReply(ByteWriter out, int format, Message.CoordinatePutReply m) {
+        CommandCodec.writeOutcome(out.varint(m.id()), format, m.outcome());
+    }
+
+    static Message.CoordinatePutReply readForwardReply(ByteReader in, int format) {
+        return new Message.CoordinatePutReply(FieldCodec.readId(in), CommandCodec.readOutcome(in, format));
+    }
+
+    static int returnedBytes(PutOutcome outcome) {
+        return outcome instanceof PutOutcome.Written written && written.shown() instanceof Content value
+                ? StateCodec.sizeHint(value)
+                : 0;
+    }
+
+    static void writePut(ByteWriter out, int format, Message.ReplicaPut m) {
+        FieldCodec.writeKey(out.varint(m.id()), m.key());
+        StateCodec.write(out, m.state());
+        FieldCodec.writeNodeOrNone(out, m.hintFor());
+        FieldCodec.writeFence(out, format, m.fence());
+        writeStrictRing(out, format, m.ring());
+    }
+
+    static Message.ReplicaPut readPut(ByteReader in, int format) {
+        return new Message.ReplicaPut(
+                FieldCodec.readId(in),
+                FieldCodec.readKey(in),
+                StateCodec.read(in),
+                FieldCodec.readNodeOrNone(in),
+                FieldCodec.readFence(in, format),
+                readStrictRing(in, format));
+    }
+
+    static void writePutReply(ByteWriter out, Message.ReplicaPutReply m) {
+        out.varint(m.id()).u8(m.status().ordinal());
+    }
+
+    static Message.ReplicaPutReply readPutReply(ByteReader in) {
+        return new Message.ReplicaPutReply(FieldCodec.readId(in), FieldCodec.readStatus(in));
+    }
+
+    static void writeGet(ByteWriter out, int format, Message.ReplicaGet m) {
+        FieldCodec.writeKey(out.varint(m.id()), m.key()).int64(m.knownDigest());
+        writeStrictRing(out, format, m.ring());
+    }
+
+    static Message.ReplicaGet readGet(ByteReader in, int format) {
+        return new Message.ReplicaGet(
+                FieldCodec.readId(in), FieldCodec.readKey(in), in.int64("known digest"), readStrictRing(in, format));
+    }
+
+    static void writeGetReply(ByteWriter out, int format, Message.ReplicaGetReply m) {
+        out.varint(m.id()).u8(m.status().ordinal());
+        StateCodec.write(out.flag(m.unchanged()).flag(m.hinted()), m.state());
+        FieldCodec.writeFence(out, format, m.fence());
+        FieldCodec.writeFence(out, format, m.purgedFence());
+    }
+
+    static Message.ReplicaGetReply readGetReply(ByteReader in, int format) {
+        return new Message.ReplicaGetReply(
+                FieldCodec.readId(in),
+                FieldCodec.readStatus(in),
+                in.flag("same"),
+                in.flag("hinted"),
+                StateCodec.read(in),
+                FieldCodec.readFence(in, format),
+                FieldCodec.readFence(in, format));
+    }
+
+    private static void writeStrictRing(ByteWriter out, int format, long ring) {
+        if (format >= Formats.STRICT_RINGS) {
+            out.varint(ring);
+        }
+    }
+
+    private static long readStrictRing(ByteReader in, int format) {
+        return format >= Formats.STRICT_RINGS ? in.varint("a ring's version") : 0;
+    }
+}

@@ -1,0 +1,43 @@
+package dev.gramme.protocol.codec;
+
+import dev.gramme.model.encoding.ByteReader;
+import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.NodeLoad;
+
+/** Encodes the messages by which nodes ask each other for their load and for reports. */
+final class ReportCodec {
+    private ReportCodec() {}
+
+    static void writeLoadRequest(ByteWriter out, Message.LoadRequest m) {
+        out.varint(m.id());
+    }
+
+    static Message.LoadRequest readLoadRequest(ByteReader in) {
+        return new Message.LoadRequest(FieldCodec.readId(in));
+    }
+
+    static void writeLoadReport(ByteWriter out, Message.LoadReport m) {
+        NodeLoad.write(out.varint(m.id()), m.load());
+    }
+
+    static Message.LoadReport readLoadReport(ByteReader in) {
+        return new Message.LoadReport(FieldCodec.readId(in), NodeLoad.read(in));
+    }
+
+    static void writeRequest(ByteWriter out, Message.ReportRequest m) {
+        out.varint(m.id()).text(m.topic());
+    }
+
+    static Message.ReportRequest readRequest(ByteReader in) {
+        return new Message.ReportRequest(FieldCodec.readId(in), in.text("a topic"));
+    }
+
+    static void writeReport(ByteWriter out, Message.Report m) {
+        out.varint(m.id()).bytes(m.json());
+    }
+
+    static Message.Report readReport(ByteReader in) {
+        return new Message.Report(FieldCodec.readId(in), in.bytes("a report"));
+    }
+}
