@@ -17,7 +17,10 @@ import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Topologies;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.protocol.message.Vote;
+import dev.gramme.protocol.node.MiniCluster;
 import dev.gramme.protocol.node.TransitionCluster;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -214,12 +217,14 @@ class PutsAtTransitionEdgesTest {
         four.propose(four.nodes.ids.subList(0, 3));
         Key key = ownedBy(four, four.id(1), four.id(2), four.id(3));
         List<NodeId> owners = four.nodes.owners(key);
-        owners.subList(1, 3).forEach(four.nodes::silentlyDown);
+        List<MiniCluster.Flight> promises = new ArrayList<>();
+        four.nodes.lost = flight -> flight.message() instanceof Vote && promises.add(flight);
         PutCommand command = four.nodes.command(key, CausalContext.EMPTY, "v").withMode(Terms.NONE);
         long request = four.nodes.send(owners.getFirst(), with(command, options(2, 2, true, 1_000)));
 
         four.setPhase(owners.getFirst(), null, false, new BitSet());
         four.nodes.heal();
+        promises.forEach(promise -> four.nodes.deliver(promise.from(), promise.to(), promise.message()));
         four.nodes.pass(300);
 
         assertInstanceOf(PutOutcome.Written.class, four.nodes.puts.get(request));
