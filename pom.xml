@@ -24,6 +24,7 @@
     <simulator.skip>${skipTests}</simulator.skip>
     <skipTests>false</skipTests>
     <it.jvm></it.jvm>
+    <it.forks>1</it.forks>
     <quarkus.platform.group-id>io.quarkus.platform</quarkus.platform.group-id>
     <quarkus.platform.artifact-id>quarkus-bom</quarkus.platform.artifact-id>
     <quarkus.platform.version>3.33.2</quarkus.platform.version>
@@ -228,8 +229,8 @@
         <version>${surefire-plugin.version}</version>
         <executions><execution><goals><goal>integration-test</goal><goal>verify</goal></goals></execution></executions>
         <configuration>
-          <!-- One class at a time: on two cores, the nodes of two clusters take each other for dead. -->
-          <forkCount>1</forkCount>
+          <!-- By default one class at a time: on two cores, the nodes of two busy clusters take each other for dead. -->
+          <forkCount>${it.forks}</forkCount>
           <runOrder>alphabetical</runOrder>
           <!-- Tests read damaged files as a node does, which runs without H2's own assertions. -->
           <argLine>@{argLine} -da:org.h2... ${it.jvm}</argLine>
@@ -391,6 +392,16 @@
       <id>process-tests</id>
       <activation><property><name>!it.test</name></property></activation>
       <properties><it.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</it.jvm></properties>
+    </profile>
+
+    <!-- Runs the tests that -Dtest names as the short suite does, but with only four simulations. -->
+    <profile>
+      <id>core</id>
+      <properties>
+        <argLine>${short.jvm} ${test.seeds} -Dsimulation.seeds=4</argLine>
+        <excludedGroups>slow</excludedGroups>
+        <forkCount>2</forkCount>
+      </properties>
     </profile>
 
     <!-- Every test with all its seeds, instead of the short suite. -->

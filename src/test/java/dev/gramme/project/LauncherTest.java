@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the launcher in a temporary checkout. The JDK and Maven there only record how they are called. */
 @DisabledOnOs(OS.WINDOWS)
+@Tag("slow")
 class LauncherTest {
 
     private static final String JAR = "target/quarkus-app/quarkus-run.jar";
@@ -383,6 +385,7 @@ class LauncherTest {
     @Test
     void test_runs_the_short_suite_unless_all_tests_are_asked_for() throws Exception {
         assertEquals(0, gramme("test", "-Dtest=One").status);
+        assertEquals(0, gramme("test", "--core").status);
         assertEquals(0, gramme("test", "--all").status);
         assertEquals(0, gramme("test", "--simulator").status);
 
@@ -390,6 +393,7 @@ class LauncherTest {
                 .containsExactlyInAnyOrder(
                         "-q spotless:check -Dtest=One",
                         "verify -P!start-cache -Dspotless.check.skip -Dtest=One",
+                        "test -Pcore -Dquick -Dtest=dev/gramme/model/**/*Test,dev/gramme/protocol/**/*Test,SimulationTest",
                         "verify -Pall,lint-tests",
                         "test-compile surefire:test@simulator-test -Pall -Dquick");
     }
@@ -416,8 +420,8 @@ class LauncherTest {
     void test_ends_with_a_summary_and_with_the_status_of_maven() throws Exception {
         script(checkout.resolve("mvnw"), """
             mkdir -p target/surefire-reports && cd target/surefire-reports
-            echo '<testsuite name="a.Good" tests="3" errors="0" skipped="1" failures="0">' > TEST-a.Good.xml
-            echo '<testsuite name="a.Bad" tests="4" errors="1" skipped="0" failures="1">' > TEST-a.Bad.xml
+            echo '<testsuite name="a.Good" time="12.3" tests="3" errors="0" skipped="1" failures="0">' > TEST-a.Good.xml
+            echo '<testsuite name="a.Bad" time="9.1" tests="4" errors="1" skipped="0" failures="1">' > TEST-a.Bad.xml
             exit 1
             """);
 
@@ -425,7 +429,14 @@ class LauncherTest {
 
         assertEquals(1, run.status);
         assertLinesMatch(
-                List.of("", "Tests in one JVM: 4 passed, 2 failed, 1 skipped", "  failed: a.Bad", "FAILED in 0 min .*"),
+                List.of(
+                        "",
+                        "Slowest classes:",
+                        "   12 s  a.Good",
+                        "    9 s  a.Bad",
+                        "Tests in one JVM: 4 passed, 2 failed, 1 skipped",
+                        "  failed: a.Bad",
+                        "FAILED in 0 min .*"),
                 run.lines());
     }
 

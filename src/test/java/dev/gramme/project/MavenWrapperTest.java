@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks from where the wrapper would download Maven. Its tools only print their arguments, and fail. */
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "the wrapper is a shell script, like the launcher")
+@Tag("slow")
 class MavenWrapperTest {
     @TempDir
     private Path home;
