@@ -17,9 +17,9 @@ import dev.gramme.http.rest.kv.KvReads;
 import dev.gramme.http.rest.kv.KvResource;
 import dev.gramme.http.rest.kv.KvWrites;
 import dev.gramme.http.rest.kv.TransactionResource;
-import dev.gramme.it.harness.TestCluster;
 import dev.gramme.runtime.InProcessNode;
 import dev.gramme.runtime.settings.NodeConfig;
+import dev.gramme.testing.FreePorts;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quarkus.vertx.http.runtime.filters.Filters;
@@ -72,7 +72,7 @@ public final class RestServer implements AutoCloseable {
                 "data",
                 directory.toString(),
                 "bridge",
-                "127.0.0.1:" + TestCluster.freePorts(1).getFirst());
+                "127.0.0.1:" + FreePorts.next());
         NodeConfig config = new NodeConfig(setting ->
                 NodeConfig.Given.of(flags.getOrDefault(setting.name(), settings.get(setting.name())), "test"));
         node = new InProcessNode(config, address, vertx, meters);

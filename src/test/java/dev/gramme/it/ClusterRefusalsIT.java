@@ -9,6 +9,7 @@ import dev.gramme.it.harness.Place;
 import dev.gramme.it.harness.TestCluster;
 import dev.gramme.it.harness.TestNode;
 import dev.gramme.it.harness.Values;
+import dev.gramme.testing.FreePorts;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -139,7 +140,7 @@ class ClusterRefusalsIT {
 
     @Test
     void unreachable_seeds_are_reported_and_retried() {
-        String unusedAddress = "127.0.0.1:" + TestCluster.freePorts(1).get(0);
+        String unusedAddress = "127.0.0.1:" + FreePorts.next();
         try (TestNode node = node("e", "--seeds", unusedAddress).start()) {
             node.awaitAnswer("/q/health/live", 200);
             Awaitility.await("the node names the unreachable seed")
@@ -159,8 +160,8 @@ class ClusterRefusalsIT {
 
     @Test
     void seeds_with_only_the_node_itself_are_refused_at_the_start() throws Exception {
-        String bridge = "127.0.0.1:" + TestCluster.freePorts(1).get(0);
-        Place place = Place.onLoopback(TestCluster.freePorts(1).get(0), bridge);
+        String bridge = "127.0.0.1:" + FreePorts.next();
+        Place place = Place.onLoopback(FreePorts.next(), bridge);
         try (TestNode node = node("f", place, "--seeds", bridge).start()) {
             assertThat(node.awaitEnd()).isEqualTo(REFUSED);
             assertThat(node.log()).contains("names only this node itself");

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.gramme.it.harness.TestCluster;
 import dev.gramme.it.harness.TestNode;
 import dev.gramme.testing.JavaScript;
+import dev.gramme.testing.Prerequisites;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -126,7 +127,7 @@ class ConcurrentWritersIT {
      */
     @Test
     void the_example_programs_work() throws Exception {
-        JavaScript.requirePrograms("node");
+        Prerequisites.requirePrograms("node");
         List<String> command = new ArrayList<>(List.of("node", "examples/examples.test.js"));
         cluster.nodes().forEach(node -> command.add(node.url()));
         JavaScript.ProgramResult examples = JavaScript.run(Path.of("."), command);

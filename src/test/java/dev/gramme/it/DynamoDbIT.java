@@ -4,7 +4,6 @@ import static dev.gramme.it.harness.DynamoDb.assertRefused;
 import static dev.gramme.it.harness.DynamoDb.n;
 import static dev.gramme.it.harness.DynamoDb.s;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.gramme.http.dynamodb.RawClient;
 import dev.gramme.it.harness.DynamoDb;
@@ -14,6 +13,7 @@ import dev.gramme.it.harness.Shell;
 import dev.gramme.it.harness.TestCluster;
 import dev.gramme.it.harness.TestNode;
 import dev.gramme.testing.JavaScript;
+import dev.gramme.testing.Prerequisites;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.http.HttpClient;
@@ -56,7 +56,6 @@ import software.amazon.awssdk.services.dynamodb.model.WriteRequest;
  * DynamoDB's API with AWS's own SDKs, at three nodes that ask for access keys: each family of operations once, and
  * everything that takes several nodes. The tests in {@code dev.gramme.http.dynamodb} cover the details in-process.
  */
-@org.junit.jupiter.api.Tag("native-in-ci")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @org.junit.jupiter.api.Tag("native-in-ci")
 class DynamoDbIT {
@@ -302,10 +301,10 @@ class DynamoDbIT {
         for (String name : List.of("package.json", "package-lock.json", "client.js")) {
             Files.copy(Path.of("src/test/dynamodb", name), built.resolve(name), StandardCopyOption.REPLACE_EXISTING);
         }
-        JavaScript.requirePrograms("node", "npm");
+        Prerequisites.requirePrograms("node", "npm");
         JavaScript.ProgramResult npm = JavaScript.run(
                 built, List.of("npm", "ci", "--prefer-offline", "--ignore-scripts", "--no-audit", "--no-fund"));
-        JavaScript.requireInCi(npm.status() == 0, "npm can't install what the test needs:\n" + npm.printed());
+        Prerequisites.require(npm.status() == 0, "npm can't install what the test needs:\n" + npm.printed());
 
         assertThat(JavaScript.run(
                                 built,
@@ -337,7 +336,7 @@ class DynamoDbIT {
     @Test
     void opentofu_creates_a_production_table_and_then_plans_no_change() throws Exception {
         String home = System.getenv("OPENTOFU_HOME");
-        assumeTrue(home != null, "needs OPENTOFU_HOME");
+        Prerequisites.require(home != null, "needs OPENTOFU_HOME");
         Path project = Files.createDirectory(directory.resolve("tofu"));
         Files.copy(Path.of("src/test/dynamodb/table.tf"), project.resolve("table.tf"));
         for (String step :

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.it.harness.Place;
 import dev.gramme.it.harness.Program;
-import dev.gramme.it.harness.TestCluster;
 import dev.gramme.it.harness.TestNode;
+import dev.gramme.testing.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,7 +24,7 @@ class RefusalsIT {
 
     @Test
     void a_data_directory_of_another_cluster_q_n_or_node_is_refused_and_stays_usable() throws Exception {
-        List<Integer> ports = TestCluster.freePorts(2);
+        List<Integer> ports = FreePorts.next(2);
         List<String> flags = singleNode("127.0.0.1:" + ports.get(0), "d");
         try (TestNode node = new TestNode("n1", ports.get(1), directory, flags)) {
             node.start().awaitReady();
@@ -55,7 +55,7 @@ class RefusalsIT {
                 directory.resolve("d").toString(),
                 "--partitions=8",
                 "--drain-timeout=0");
-        try (TestNode node = new TestNode("n1", TestCluster.freePorts(1).getFirst(), directory, flags)) {
+        try (TestNode node = new TestNode("n1", FreePorts.next(), directory, flags)) {
             node.start().awaitReady();
             assertThat(node.put("/v1/kv/b/k", "v").statusCode()).isEqualTo(503);
             node.stop();
@@ -65,7 +65,7 @@ class RefusalsIT {
 
     @Test
     void a_second_process_on_one_data_directory_is_refused() throws Exception {
-        List<Integer> ports = TestCluster.freePorts(3);
+        List<Integer> ports = FreePorts.next(3);
         String data = directory.resolve("d").toString();
         try (TestNode first =
                 new TestNode("n1", ports.get(0), directory, singleNode("127.0.0.1:" + ports.get(1), "d"))) {
@@ -78,7 +78,7 @@ class RefusalsIT {
 
     @Test
     void a_port_in_use_is_reported() throws Exception {
-        List<Integer> ports = TestCluster.freePorts(2);
+        List<Integer> ports = FreePorts.next(2);
         String bridge = "127.0.0.1:" + ports.get(1);
         try (TestNode first = new TestNode("n1", ports.get(0), directory, singleNode(bridge, "a"))) {
             first.start().awaitReady();
@@ -122,7 +122,7 @@ class RefusalsIT {
         List<String> all = new ArrayList<>(flags);
         all.addAll(List.of(more));
         Path logs = Files.createTempDirectory(directory, "refusal");
-        try (TestNode node = new TestNode(id, TestCluster.freePorts(1).get(0), logs, all)) {
+        try (TestNode node = new TestNode(id, FreePorts.next(), logs, all)) {
             node.start();
             assertThat(node.awaitEnd()).as(node.log()).isEqualTo(REFUSED);
             return node.log();

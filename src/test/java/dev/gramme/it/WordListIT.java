@@ -6,6 +6,7 @@ import dev.gramme.it.harness.Members;
 import dev.gramme.it.harness.Program;
 import dev.gramme.it.harness.TestCluster;
 import dev.gramme.it.harness.TestNode;
+import dev.gramme.testing.Prerequisites;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.net.http.HttpResponse;
@@ -25,7 +26,6 @@ import java.util.concurrent.Semaphore;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,7 +47,7 @@ class WordListIT {
 
     @Test
     void every_word_is_read_back_after_an_import_through_a_killed_and_a_paused_node() throws Exception {
-        Assumptions.assumeTrue(Files.exists(WORDS), "needs " + WORDS + " (apt-get install wamerican)");
+        Prerequisites.require(Files.exists(WORDS), "needs " + WORDS + " (apt-get install wamerican)");
         Path words = Files.write(directory.resolve("words"), sample(Files.readAllLines(WORDS)));
         try (TestCluster cluster = TestCluster.start(directory, 5);
                 ExecutorService background = Executors.newVirtualThreadPerTaskExecutor()) {

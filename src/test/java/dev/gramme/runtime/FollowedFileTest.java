@@ -3,10 +3,10 @@ package dev.gramme.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.gramme.it.harness.TestCluster;
 import dev.gramme.runtime.beans.FollowedChange;
 import dev.gramme.runtime.settings.NodeConfig;
 import dev.gramme.runtime.settings.NodeConfig.Given;
+import dev.gramme.testing.FreePorts;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.vertx.core.Vertx;
 import java.io.IOException;
@@ -30,7 +30,7 @@ class FollowedFileTest {
 
     private final List<Vertx> vertxOfNodes = List.of(Vertx.vertx(), Vertx.vertx());
     private final List<String> bridges =
-            TestCluster.freePorts(2).stream().map(port -> "127.0.0.1:" + port).toList();
+            FreePorts.next(2).stream().map(port -> "127.0.0.1:" + port).toList();
     private final List<FollowedChange> audited = new CopyOnWriteArrayList<>();
 
     @AfterEach

@@ -7,7 +7,6 @@ import dev.gramme.client.Bucket;
 import dev.gramme.client.Feed;
 import dev.gramme.client.Gramme;
 import dev.gramme.http.RestServer;
-import dev.gramme.it.harness.TestCluster;
 import dev.gramme.model.access.AccessKey;
 import dev.gramme.model.access.AccessKeyChange;
 import dev.gramme.model.access.Grant;
@@ -24,6 +23,7 @@ import dev.gramme.model.version.Content;
 import dev.gramme.runtime.InProcessNode;
 import dev.gramme.runtime.loops.ChangesLoop;
 import dev.gramme.runtime.settings.NodeConfig;
+import dev.gramme.testing.FreePorts;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -110,7 +110,7 @@ class ChangesInTroubleTest {
     @Test
     void without_a_majority_writes_go_on_and_the_lag_grows() {
         MeterRegistry meters = new SimpleMeterRegistry();
-        List<Integer> ports = TestCluster.freePorts(4);
+        List<Integer> ports = FreePorts.next(4);
         try (InProcessNode first = member(1, ports, meters)) {
             try (InProcessNode second = member(2, ports, new SimpleMeterRegistry())) {
                 second.awaitReady();

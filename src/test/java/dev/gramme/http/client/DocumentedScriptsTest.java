@@ -6,6 +6,7 @@ import dev.gramme.cli.FakeNode;
 import dev.gramme.cli.FakeNode.Reply;
 import dev.gramme.http.RestServer;
 import dev.gramme.testing.JavaScript;
+import dev.gramme.testing.Prerequisites;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -24,7 +25,7 @@ class DocumentedScriptsTest {
     @ParameterizedTest
     @CsvSource({"js,node", "python,python3"})
     void the_example_prints_what_it_says(String language, String program, @TempDir Path directory) throws Exception {
-        JavaScript.requirePrograms(program);
+        Prerequisites.requirePrograms(program);
         String code = matches("(?s)```" + language + "\n(.*?)```", Files.readString(Path.of("docs/other-languages.md")))
                 .getFirst();
         for (String file : List.of("gramme.js", "package.json")) {

@@ -3,6 +3,7 @@ package dev.gramme.http.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.testing.JavaScript;
+import dev.gramme.testing.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +28,7 @@ class ConsoleScriptsTest {
     private Path directory;
 
     private void assertPasses(String script) throws IOException, InterruptedException {
-        JavaScript.requirePrograms("node");
+        Prerequisites.requirePrograms("node");
         for (String file : List.of("diff.js", "json.js", "merge.js", "tables/attributes.js")) {
             Files.copy(CONSOLE.resolve(file), directory.resolve(Path.of(file).getFileName()));
         }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.gramme.http.Growth;
 import dev.gramme.http.MemoryNode;
 import dev.gramme.testing.JavaScript;
+import dev.gramme.testing.Prerequisites;
 import io.quarkus.test.common.http.TestHTTPResource;
 import io.quarkus.test.junit.QuarkusTest;
 import io.vertx.core.json.JsonObject;
@@ -39,7 +40,7 @@ class GeneratedClientTest {
 
     @Test
     void a_program_that_uses_every_operation_compiles_and_runs() throws Exception {
-        JavaScript.requirePrograms("node", "npm");
+        Prerequisites.requirePrograms("node", "npm");
         node.reset();
         node.ring().plan(Growth.plan(node.ring()));
         Files.createDirectories(BUILT);
@@ -81,7 +82,7 @@ class GeneratedClientTest {
         }
         var npm = JavaScript.run(
                 BUILT, List.of("npm", "ci", "--prefer-offline", "--ignore-scripts", "--no-audit", "--no-fund"));
-        JavaScript.requireInCi(npm.status() == 0, "npm can't install what the test needs:\n" + npm.printed());
+        Prerequisites.require(npm.status() == 0, "npm can't install what the test needs:\n" + npm.printed());
         Files.copy(lock, installed, StandardCopyOption.REPLACE_EXISTING);
     }
 

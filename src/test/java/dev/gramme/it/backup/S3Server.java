@@ -2,14 +2,14 @@ package dev.gramme.it.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.github.davidmoten.aws.lw.client.Client;
 import com.github.davidmoten.aws.lw.client.HttpMethod;
 import dev.gramme.cli.location.Address;
 import dev.gramme.cli.location.Location;
 import dev.gramme.cli.location.S3Prefix;
-import dev.gramme.it.harness.TestCluster;
+import dev.gramme.testing.FreePorts;
+import dev.gramme.testing.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +17,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /** SeaweedFS on loopback, with dummy credentials and the bucket {@code backups}. It verifies signatures. */
 final class S3Server {
@@ -32,14 +31,11 @@ final class S3Server {
             "filer.port.grpc");
 
     private final Path directory;
-    private final List<Integer> ports = TestCluster.freePorts(PORTS.size());
+    private final List<Integer> ports = FreePorts.next(PORTS.size());
     private Process process;
 
     S3Server(Path directory) throws IOException {
-        assumeTrue(
-                Stream.of(System.getenv("PATH").split(":"))
-                        .anyMatch(folder -> Files.isExecutable(Path.of(folder, "weed"))),
-                "needs SeaweedFS");
+        Prerequisites.requirePrograms("weed");
         this.directory = Files.createDirectories(directory);
         Files.writeString(directory.resolve("s3.json"), """
                 {"identities":[{"name":"test","credentials":[{"accessKey":"dummy","secretKey":"dummy-secret"}],

@@ -6,6 +6,7 @@ import dev.gramme.it.harness.SmallDisk;
 import dev.gramme.it.harness.TestCluster;
 import dev.gramme.it.harness.TestNode;
 import dev.gramme.storage.Fixture;
+import dev.gramme.testing.FreePorts;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -55,7 +56,7 @@ class FullDiskIT {
     void a_node_with_a_full_disk_serves_reads_and_accepts_writes_again_when_there_is_space() throws Exception {
         SmallDisk small = SmallDisk.mount(directory.resolve("disk"), SMALL_MEBIBYTES);
         disk = small;
-        List<Integer> ports = TestCluster.freePorts(2);
+        List<Integer> ports = FreePorts.next(2);
         List<String> flags = List.of(
                 "--bridge",
                 "127.0.0.1:" + ports.get(0),

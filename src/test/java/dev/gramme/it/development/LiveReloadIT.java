@@ -2,7 +2,7 @@ package dev.gramme.it.development;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gramme.it.harness.TestCluster;
+import dev.gramme.testing.FreePorts;
 import io.restassured.RestAssured;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +24,7 @@ class LiveReloadIT {
         for (String part : List.of("pom.xml", "src/main", "clients/java", "target/classes")) {
             workspace.copy(part);
         }
-        int port = TestCluster.freePorts(1).getFirst();
+        int port = FreePorts.next();
         String key = "http://127.0.0.1:" + port + "/v1/kv/b/k";
         Path log = directory.resolve("maven.log");
         Process maven = workspace

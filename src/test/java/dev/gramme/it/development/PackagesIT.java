@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.gramme.it.harness.Program;
 import dev.gramme.it.harness.Shell;
-import dev.gramme.testing.JavaScript;
+import dev.gramme.testing.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +31,7 @@ class PackagesIT {
 
     @BeforeAll
     static void packageAndUnpack() throws Exception {
-        JavaScript.requireInCi(
+        Prerequisites.require(
                 Stream.of("dpkg-deb", "readelf").allMatch(tool -> Files.exists(Path.of("/usr/bin", tool))),
                 "needs dpkg and binutils");
         String kind = Program.isNative() ? "native" : "jvm";

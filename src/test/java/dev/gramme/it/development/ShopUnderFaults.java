@@ -7,6 +7,7 @@ import dev.gramme.it.harness.Place;
 import dev.gramme.it.harness.Program;
 import dev.gramme.it.harness.TestCluster;
 import dev.gramme.it.harness.TestNode;
+import dev.gramme.testing.FreePorts;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -34,7 +35,7 @@ final class ShopUnderFaults implements AutoCloseable {
     private static final Duration SOON = Duration.ofMinutes(2);
 
     private final Path directory;
-    private final int port = TestCluster.freePorts(1).getFirst();
+    private final int port = FreePorts.next();
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();

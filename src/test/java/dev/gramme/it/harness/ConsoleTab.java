@@ -1,7 +1,7 @@
 package dev.gramme.it.harness;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.gramme.testing.JavaScript;
+import dev.gramme.testing.Prerequisites;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -39,7 +39,7 @@ public final class ConsoleTab implements AutoCloseable {
 
     /** Skips a test if there is no Chromium. In CI the test fails instead. */
     public static void requireChromium() {
-        JavaScript.requireInCi(
+        Prerequisites.require(
                 Files.isExecutable(CHROMIUM) && Files.isExecutable(DRIVER),
                 "needs " + CHROMIUM + " and " + DRIVER + " (apt-get install chromium chromium-driver)");
     }

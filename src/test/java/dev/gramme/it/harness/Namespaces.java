@@ -1,5 +1,7 @@
 package dev.gramme.it.harness;
 
+import dev.gramme.testing.FreePorts;
+import dev.gramme.testing.Prerequisites;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -13,7 +15,6 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Assumptions;
 
 /**
  * A network of hosts on this machine, each in its own network namespace. Two switches (bridges), left and right, are
@@ -40,14 +41,14 @@ public final class Namespaces implements AutoCloseable, Place.Chooser {
     private record Loss(int from, int to) {}
 
     /**
-     * Creates the network. Skips the test if the machine or the user does not allow it.
+     * Creates the network. The permission to do so is one of the test's {@link Prerequisites}.
      *
      * @param directory the directory for sockets; its path must be short
      * @param onTheLeft the number of hosts on the left; they come first
      */
     public static Namespaces make(Path directory, int onTheLeft) throws IOException, InterruptedException {
         Namespaces made = new Namespaces(directory, onTheLeft);
-        Assumptions.assumeTrue(
+        Prerequisites.require(
                 made.permitted(),
                 "needs permission to create network namespaces: Linux, root, and iproute2 (apt-get install iproute2)");
         try {
@@ -147,7 +148,7 @@ public final class Namespaces implements AutoCloseable, Place.Chooser {
         if (inside.getInputStream().read() < 0) {
             throw new IOException("the relay did not start in " + enter);
         }
-        Relay outside = Relay.outside(TestCluster.freePorts(1).getFirst(), socket);
+        Relay outside = Relay.outside(FreePorts.next(), socket);
         relays.add(outside);
         return outside.port();
     }

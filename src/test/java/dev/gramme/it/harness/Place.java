@@ -1,5 +1,6 @@
 package dev.gramme.it.harness;
 
+import dev.gramme.testing.FreePorts;
 import java.util.List;
 
 /**
@@ -23,7 +24,7 @@ public record Place(List<String> prefix, String http, String bridge, String url,
     /** Returns this place for a node with TLS: HTTPS gets a new port, and the test keeps using the plain one. */
     public Place withTls() {
         List<String> plain = List.of("--plain-http-port", http.substring(http.lastIndexOf(':') + 1));
-        return new Place(prefix, "127.0.0.1:" + TestCluster.freePorts(1).getFirst(), bridge, url, plain);
+        return new Place(prefix, "127.0.0.1:" + FreePorts.next(), bridge, url, plain);
     }
 
     /** Returns this place for a node in one of several sites, without a delay between them. */
@@ -38,7 +39,7 @@ public record Place(List<String> prefix, String http, String bridge, String url,
 
     /** Returns a place on free ports of this machine. */
     public static Place onLoopback() {
-        List<Integer> ports = TestCluster.freePorts(2);
+        List<Integer> ports = FreePorts.next(2);
         return onLoopback(ports.get(0), "127.0.0.1:" + ports.get(1));
     }
 

@@ -1,5 +1,6 @@
 package dev.gramme.it.harness;
 
+import dev.gramme.testing.FreePorts;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -39,8 +40,7 @@ public final class SiteLink implements AutoCloseable {
 
     /** Returns the port at which others reach a node whose bridge listens on {@code port}. */
     int expose(int port, String otherSite) throws IOException {
-        ServerSocket listening =
-                new ServerSocket(TestCluster.freePorts(1).getFirst(), 50, InetAddress.getLoopbackAddress());
+        ServerSocket listening = new ServerSocket(FreePorts.next(), 50, InetAddress.getLoopbackAddress());
         open.add(listening);
         threads.execute(() -> {
             while (!listening.isClosed()) {

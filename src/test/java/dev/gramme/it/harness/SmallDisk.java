@@ -1,12 +1,12 @@
 package dev.gramme.it.harness;
 
+import dev.gramme.testing.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Assumptions;
 
 /** A file system in memory with a chosen size, to test a full disk with a real process. Needs Linux and root. */
 public final class SmallDisk {
@@ -16,12 +16,12 @@ public final class SmallDisk {
         this.directory = directory;
     }
 
-    /** Mounts the file system. Skips the test if the machine or the user does not allow it. */
+    /** Mounts the file system. The permission to do so is one of the test's {@link Prerequisites}. */
     public static SmallDisk mount(Path directory, int mebibytes) throws IOException, InterruptedException {
-        Assumptions.assumeTrue(Files.exists(Path.of("/proc/mounts")), "needs Linux, for tmpfs");
+        Prerequisites.require(Files.exists(Path.of("/proc/mounts")), "needs Linux, for tmpfs");
         Files.createDirectories(directory);
         int status = run("mount", "-t", "tmpfs", "-o", "size=" + mebibytes + "m", "tmpfs", directory.toString());
-        Assumptions.assumeTrue(status == 0, "needs root, to mount a file system");
+        Prerequisites.require(status == 0, "needs root, to mount a file system");
         return new SmallDisk(directory);
     }
 

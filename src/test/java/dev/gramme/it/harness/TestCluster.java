@@ -1,22 +1,14 @@
 package dev.gramme.it.harness;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 
 /** A cluster of processes, to which nodes can be added. */
 public final class TestCluster implements AutoCloseable {
-    private static final Set<Integer> RETURNED_PORTS = ConcurrentHashMap.newKeySet();
-
     /** The nodes that clients know, in the order in which they were added. */
     private final List<TestNode> nodes = new CopyOnWriteArrayList<>();
 
@@ -116,34 +108,6 @@ public final class TestCluster implements AutoCloseable {
     /** Returns the bridge addresses of the running nodes, as a value for {@code --seeds}. */
     public String seeds() {
         return nodes.stream().filter(TestNode::runs).map(TestNode::bridge).collect(Collectors.joining(","));
-    }
-
-    /** Returns ports that are free and were not returned before. An earlier caller may not have begun to listen yet. */
-    public static List<Integer> freePorts(int count) {
-        List<ServerSocket> sockets = new ArrayList<>();
-        List<Integer> ports = new ArrayList<>();
-        try {
-            while (ports.size() < count) {
-                ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                sockets.add(socket);
-                if (RETURNED_PORTS.add(socket.getLocalPort())) {
-                    ports.add(socket.getLocalPort());
-                }
-            }
-            return ports;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        } finally {
-            sockets.forEach(TestCluster::close);
-        }
-    }
-
-    private static void close(ServerSocket socket) {
-        try {
-            socket.close();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     public void awaitReady() {

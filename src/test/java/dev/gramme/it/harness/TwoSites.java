@@ -1,5 +1,6 @@
 package dev.gramme.it.harness;
 
+import dev.gramme.testing.FreePorts;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -28,7 +29,7 @@ public final class TwoSites implements AutoCloseable {
         SortedMap<String, Place> places = new TreeMap<>();
         List<String> members = new ArrayList<>();
         for (String id : List.of("rome1", "rome2", "rome3", "oslo1", "oslo2", "oslo3")) {
-            List<Integer> ports = TestCluster.freePorts(2);
+            List<Integer> ports = FreePorts.next(2);
             places.put(id, Place.onLoopback(ports.get(0), "127.0.0.1:" + ports.get(1)));
             int exposed = link.expose(ports.get(1), id.startsWith("rome") ? "oslo" : "rome");
             members.add(id + "=127.0.0.1:" + exposed + "/" + id.substring(0, 4));

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.gramme.it.harness.TestCluster;
 import dev.gramme.it.harness.Values;
+import dev.gramme.testing.FreePorts;
 import dev.gramme.testing.KubernetesTools;
 import dev.gramme.tls.ClientTls;
 import java.io.IOException;
@@ -37,7 +37,7 @@ final class ApiServer implements AutoCloseable {
 
     private final Path directory;
     private final KubernetesTools tools;
-    private final List<Integer> ports = TestCluster.freePorts(3);
+    private final List<Integer> ports = FreePorts.next(3);
     private final String token = UUID.randomUUID().toString();
     private final List<Process> processes = new ArrayList<>();
     private @Nullable HttpClient client;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.gramme.it.harness.TestCluster;
 import dev.gramme.it.harness.Values;
-import dev.gramme.testing.JavaScript;
+import dev.gramme.testing.FreePorts;
 import dev.gramme.testing.KubernetesTools;
+import dev.gramme.testing.Prerequisites;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -47,7 +47,7 @@ class HelmChartIT {
     @BeforeEach
     void start_the_control_plane() throws Exception {
         tools = new KubernetesTools(directory, "helm", "kubectl", "etcd", "kube-apiserver", "kube-controller-manager");
-        JavaScript.requireInCi(PodLauncher.isPermitted(), "needs Linux and root, to create mount namespaces");
+        Prerequisites.require(PodLauncher.isPermitted(), "needs Linux and root, to create mount namespaces");
         api = closedLater(new ApiServer(directory, tools));
         api.start();
     }
@@ -96,7 +96,7 @@ class HelmChartIT {
     }
 
     private void install() throws Exception {
-        List<Integer> ports = TestCluster.freePorts(2);
+        List<Integer> ports = FreePorts.next(2);
         String notes = tools.run("helm install gramme " + KubernetesTools.CHART
                 // The API server validates the CronJob. No job is run.
                 + " --set backup.to=s3://backups/shop,backup.encryptionKeySecret=key,backup.schedule=@yearly"

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.http.dynamodb.ServedOperations;
 import dev.gramme.it.harness.Program;
-import dev.gramme.it.harness.TestCluster;
 import dev.gramme.it.harness.TestNode;
+import dev.gramme.testing.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -42,7 +42,7 @@ class RequestsAtLimitsIT {
 
     @BeforeAll
     static void create(@TempDir Path directory) {
-        List<Integer> ports = TestCluster.freePorts(2);
+        List<Integer> ports = FreePorts.next(2);
         port = ports.get(0);
         data = new Fixture(port);
         node = new TestNode(

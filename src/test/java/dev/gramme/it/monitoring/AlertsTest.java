@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.it.harness.Shell;
 import dev.gramme.runtime.doctor.Rule;
-import dev.gramme.testing.JavaScript;
+import dev.gramme.testing.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +30,7 @@ class AlertsTest {
     @Test
     @Tag("slow")
     void each_alert_fires_for_its_problem_and_not_for_a_healthy_cluster() throws Exception {
-        JavaScript.requirePrograms("promtool");
+        Prerequisites.requirePrograms("promtool");
         assertThat(find("- alertname: (\\w+)", TESTS)).hasSameElementsAs(find("- alert: (\\w+)", Prometheus.ALERTS));
         assertThat(Shell.run("promtool", "test", "rules", TESTS.toString())).contains("SUCCESS");
     }

@@ -10,7 +10,7 @@ import dev.gramme.storage.CheckpointMark;
 import dev.gramme.storage.Fixture;
 import dev.gramme.storage.record.MetadataBytes;
 import dev.gramme.storage.record.RecordFile;
-import dev.gramme.testing.JavaScript;
+import dev.gramme.testing.Prerequisites;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -37,7 +37,7 @@ class DiskErrorsIT {
 
     @BeforeEach
     void compileLibrary() throws Exception {
-        JavaScript.requirePrograms("gcc");
+        Prerequisites.requirePrograms("gcc");
         Shell.run(
                 "gcc",
                 "-shared",

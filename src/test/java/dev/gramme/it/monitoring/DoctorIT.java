@@ -15,7 +15,7 @@ import dev.gramme.it.harness.TestCluster;
 import dev.gramme.it.harness.TestNode;
 import dev.gramme.it.harness.Values;
 import dev.gramme.runtime.metrics.DiskSpace;
-import dev.gramme.testing.JavaScript;
+import dev.gramme.testing.Prerequisites;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -63,7 +63,7 @@ class DoctorIT {
 
     @BeforeAll
     static void start() throws Exception {
-        JavaScript.requirePrograms("gcc", "faketime", "prometheus");
+        Prerequisites.requirePrograms("gcc", "faketime", "prometheus");
         for (String node : List.of("n1", "n2", "n3")) {
             DISKS.add(SmallDisk.mount(directory.resolve(node), 1_024));
         }

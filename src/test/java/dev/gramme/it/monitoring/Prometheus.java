@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.it.harness.TestCluster;
 import dev.gramme.it.harness.Values;
+import dev.gramme.testing.FreePorts;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -21,7 +22,7 @@ final class Prometheus implements AutoCloseable {
     static final Path ALERTS = Path.of("deploy/helm/gramme/files/alerts.yaml");
     static final Path DASHBOARD = Path.of("deploy/helm/gramme/files/dashboard.json");
 
-    private final String address = "127.0.0.1:" + TestCluster.freePorts(1).getFirst();
+    private final String address = "127.0.0.1:" + FreePorts.next();
     private final HttpClient client = HttpClient.newHttpClient();
     private final Process process;
 

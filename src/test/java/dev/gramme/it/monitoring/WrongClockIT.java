@@ -2,13 +2,13 @@ package dev.gramme.it.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.gramme.it.harness.Program;
 import dev.gramme.it.harness.TestCluster;
 import dev.gramme.it.harness.TestNode;
 import dev.gramme.it.harness.Values;
 import dev.gramme.it.torture.WrongClock;
+import dev.gramme.testing.Prerequisites;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -36,7 +36,7 @@ class WrongClockIT {
 
     @Test
     void a_wrong_clock_destroys_nothing_and_is_reported_until_it_is_corrected() throws Exception {
-        assumeTrue(WrongClock.isPossible(), "needs faketime");
+        Prerequisites.require(WrongClock.isPossible(), "needs faketime");
         try (TestCluster cluster = TestCluster.start(directory, 3, "--partitions=8")) {
             TestNode healthy = cluster.node(1);
             TestNode wrong = cluster.node(3);

@@ -1,0 +1,28 @@
+package dev.gramme.testing;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Assumptions;
+
+/** Skips a test that this machine can't run. In CI the test fails instead, because {@code .ci/run} provides for all. */
+public final class Prerequisites {
+    private Prerequisites() {}
+
+    public static void require(boolean isMet, String need) {
+        if (System.getenv("CI") == null) {
+            Assumptions.assumeTrue(isMet, need);
+        }
+        assertTrue(isMet, need);
+    }
+
+    public static void requirePrograms(String... programs) {
+        for (String program : programs) {
+            boolean isInstalled = Stream.of(System.getenv("PATH").split(":"))
+                    .anyMatch(folder -> Files.isExecutable(Path.of(folder, program)));
+            require(isInstalled, "needs " + program + " (see docs/testing.md)");
+        }
+    }
+}
