@@ -110,6 +110,17 @@ public record Bucket(
         droppedIndexes = droppedIndexes == null ? List.of() : droppedIndexes;
     }
 
+    /** Returns the fields of this bucket's JSON, without an R or W that only shows the cluster's default. */
+    public Map<String, Object> chosenFields() {
+        Map<String, Object> fields = Json.fields(this);
+        for (String quorum : List.of("r", "w")) {
+            if (!chosenNumbers().containsKey(quorum)) {
+                fields.remove(quorum);
+            }
+        }
+        return fields;
+    }
+
     /** Returns R and W by their names, as far as somebody chose them. In older versions, only the number tells. */
     public SortedMap<String, Integer> chosenNumbers() {
         SortedMap<String, Integer> chosen = new TreeMap<>();

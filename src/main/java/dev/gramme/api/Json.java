@@ -77,6 +77,25 @@ public final class Json {
         return MAPPER.valueToTree(answer);
     }
 
+    /** Returns the fields of a record's JSON, as a new map of plain Java values. */
+    public static Map<String, Object> fields(Record record) {
+        return MAPPER.convertValue(
+                record, MAPPER.getTypeFactory().constructMapType(Map.class, String.class, Object.class));
+    }
+
+    /**
+     * Builds a record from the fields of its JSON.
+     *
+     * @throws IllegalArgumentException if the record lacks one of them, or has another type for it
+     */
+    public static <T extends Record> T fromFields(Map<String, ?> fields, Class<T> type) {
+        try {
+            return readStrictly(tree(fields), type);
+        } catch (JsonProcessingException e) {
+            throw new IllegalArgumentException("can't read " + fields + " as a " + type.getSimpleName(), e);
+        }
+    }
+
     /** @throws IOException if this is not JSON */
     public static JsonNode tree(byte[] json) throws IOException {
         return MAPPER.readTree(json);

@@ -1,6 +1,7 @@
 package dev.gramme.runtime;
 
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.BucketProperty;
 import dev.gramme.model.bucket.Index;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.version.Now;
@@ -68,7 +69,7 @@ final class LocalBuckets implements Buckets {
     }
 
     @Override
-    public Uni<BucketProperties> set(BucketProperties properties, Set<BucketProperties.Property> named) {
+    public Uni<BucketProperties> set(BucketProperties properties, Set<BucketProperty<?>> named) {
         if (control.view().topology().settled().version() == 0) {
             throw new NotReadyException("the node has no ring yet");
         }

@@ -6,6 +6,7 @@ import dev.gramme.model.access.AccessKey;
 import dev.gramme.model.access.AccessKeyChange;
 import dev.gramme.model.access.AccessKeyTable;
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.BucketProperty;
 import dev.gramme.model.bucket.Index;
 import dev.gramme.model.document.DocumentState;
 import dev.gramme.model.document.RefusedChangeException;
@@ -677,7 +678,7 @@ public class MemoryNode
     }
 
     @Override
-    public Uni<BucketProperties> set(BucketProperties properties, Set<BucketProperties.Property> named) {
+    public Uni<BucketProperties> set(BucketProperties properties, Set<BucketProperty<?>> named) {
         BucketProperties present = properties(properties.bucket());
         return set(present.merge(properties.at(present.time() + 1).only(named, REPLICAS)));
     }

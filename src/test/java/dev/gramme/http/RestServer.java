@@ -5,6 +5,10 @@ import dev.gramme.http.access.IdentityProvider;
 import dev.gramme.http.listing.IndexBuilds;
 import dev.gramme.http.rest.bucket.BucketResource;
 import dev.gramme.http.rest.bucket.StrongBuckets;
+import dev.gramme.http.rest.cluster.BackupControlResource;
+import dev.gramme.http.rest.cluster.BackupResource;
+import dev.gramme.http.rest.cluster.ClusterResource;
+import dev.gramme.http.rest.cluster.RestoreResource;
 import dev.gramme.http.rest.cluster.TopResource;
 import dev.gramme.http.rest.kv.BatchResource;
 import dev.gramme.http.rest.kv.BulkDeleteRequests;
@@ -35,7 +39,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Serves values, batches, listings and bucket properties from a real node in this JVM, without Quarkus. */
+/** Serves values, batches, listings, backups and bucket properties from a real node in this JVM, without Quarkus. */
 public final class RestServer implements AutoCloseable {
     private final Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(2));
     private final MeterRegistry meters = new SimpleMeterRegistry();
@@ -125,6 +129,21 @@ public final class RestServer implements AutoCloseable {
         router.delete("/v1/kv/:bucket").handler(answer(kv::deleteMany));
         router.patch("/v1/kv/*").handler(answer(kv::patch));
         router.delete("/v1/kv/*").handler(answer(kv::delete));
+        addBackupRoutes(router, runner, limits);
+    }
+
+    private void addBackupRoutes(Router router, RequestRunner runner, RestLimits limits) {
+        var cluster = new ClusterResource(node, node.ring(), node.antiEntropy(), null, runner);
+        var backup = new BackupResource(node, node.ring(), node.buckets(), node.backups(), runner);
+        var control = new BackupControlResource(node.backups(), runner);
+        var restore = new RestoreResource(node.backups(), node.buckets(), runner, limits);
+        router.get("/v1/cluster/members").handler(answer(cluster::members));
+        router.get("/v1/backup").handler(answer(backup::overview));
+        router.get("/v1/backup/pages").handler(answer(backup::pages));
+        router.get("/v1/backup/:partition").handler(answer(http -> backup.page(http.pathParam("partition"), http)));
+        router.post("/v1/backups/snapshots/:id").handler(answer(http -> control.snapshot(http.pathParam("id"), http)));
+        router.post("/v1/backups/reports").handler(answer(control::report));
+        router.post("/v1/restore").handler(answer(restore::restore));
     }
 
     private static Handler<RoutingContext> answer(Function<RoutingContext, Uni<Reply>> work) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.runtime.beans.AccessKeys;
+import dev.gramme.runtime.beans.AntiEntropy;
 import dev.gramme.runtime.beans.Backups;
 import dev.gramme.runtime.beans.Buckets;
 import dev.gramme.runtime.beans.BulkDeletes;
@@ -86,6 +87,10 @@ public final class InProcessNode implements LocalNode, AutoCloseable {
 
     public RingAdmin ring() {
         return node.parts.control;
+    }
+
+    public AntiEntropy antiEntropy() {
+        return node.parts.antiEntropy;
     }
 
     public Buckets buckets() {

@@ -550,7 +550,8 @@ public final class NodeProcess {
     }
 
     public void note(Object what) {
-        String text = node.id() + " " + what;
+        // Buckets without tagged properties keep the trace hashes that they have in earlier versions.
+        String text = (node.id() + " " + what).replace(", tagged=[]", "");
         cluster.trace().note(cluster.timeline().nowNanos(), text);
     }
 }

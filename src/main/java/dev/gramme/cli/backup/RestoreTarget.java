@@ -13,13 +13,11 @@ import dev.gramme.cli.ProblemText;
 import dev.gramme.cli.ProgressLine;
 import dev.gramme.cli.RestClient;
 import dev.gramme.model.bucket.BucketProperties;
-import dev.gramme.model.bucket.ChangeStream;
-import dev.gramme.model.bucket.Index;
-import dev.gramme.model.bucket.Indexes;
+import dev.gramme.model.bucket.BucketPropertiesBuilder;
+import dev.gramme.model.bucket.BucketProperty;
 import dev.gramme.model.bucket.TableDefinition;
 import dev.gramme.model.text.Units;
 import dev.gramme.model.version.Bytes;
-import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.protocol.core.PurgeFences;
 import dev.gramme.protocol.node.admin.RestoreOptions;
 import dev.gramme.protocol.restore.RestorePlan;
@@ -186,25 +184,16 @@ final class RestoreTarget implements RestorePlan.Target {
     static SortedMap<String, BucketProperties> properties(List<Bucket> all) {
         SortedMap<String, BucketProperties> byName = new TreeMap<>();
         for (Bucket each : all) {
-            BucketProperties bucket = BucketProperties.builder(each.bucket())
-                    .policy(ConflictPolicy.named(each.conflictPolicy()).orElseThrow())
-                    .quorums(
-                            each.chosenNumbers().getOrDefault("r", BucketProperties.DEFAULT_QUORUM),
-                            each.chosenNumbers().getOrDefault("w", BucketProperties.DEFAULT_QUORUM))
-                    .ttlSeconds(each.ttlSeconds())
-                    .resolvesToLatest(each.resolve().equals("latest"))
-                    .isLocal("local".equals(each.quorum()))
-                    .indexes(Indexes.of(each.indexes().entrySet().stream()
-                            .map(index -> Index.of(index.getKey(), index.getValue()))
-                            .toList()))
-                    .hasRecords(each.records())
-                    .build();
-            if (each.changes() != null && !each.changes().equals("none")) {
-                bucket = bucket.withStream(new ChangeStream(
-                        each.changes().equals("history"), Objects.requireNonNullElse(each.shards(), 1), /* id= */ 0));
+            Map<String, Object> fields = each.chosenFields();
+            BucketPropertiesBuilder bucket = BucketProperties.builder(each.bucket());
+            for (BucketProperty<?> property : BucketProperty.ALL) {
+                if (fields.containsKey(property.name())) {
+                    property.copyFromJson(fields, bucket);
+                }
             }
             String table = each.table();
-            byName.put(each.bucket(), table == null ? bucket : bucket.with(new TableDefinition(table, false)));
+            bucket.table(table == null ? null : new TableDefinition(table, false));
+            byName.put(each.bucket(), bucket.build());
         }
         return byName;
     }
@@ -232,43 +221,31 @@ final class RestoreTarget implements RestorePlan.Target {
         }
     }
 
-    /**
-     * Builds the request for {@link #set}, in which a null field leaves a property as it is. The conflict policy and
-     * the time to live are sent if they differ, and quorums only for a bucket without properties of its own. Resolving
-     * to the latest value, sort keys and indexes are only ever added. Newer fields stay null where they have their
-     * default values, because older nodes do not know them.
-     */
+    /** Builds the request for {@link #set}. It omits the defaults of newer properties, which older nodes refuse. */
     private BucketChange changeTo(BucketProperties bucket, boolean isDeclared) {
-        BucketProperties before =
-                buckets.getOrDefault(bucket.bucket(), BucketProperties.defaults(bucket.bucket(), replicas()));
+        BucketProperties before = buckets.getOrDefault(
+                bucket.bucket(), BucketProperties.builder(bucket.bucket()).build());
         boolean isWhole = isDeclared && !buckets.containsKey(bucket.bucket());
-        Map<String, List<String>> indexes = new TreeMap<>();
-        bucket.indexes().all().forEach(index -> indexes.put(index.name(), index.fields()));
-        TableDefinition table = bucket.table();
-        String conflictPolicy =
-                isWhole || bucket.policy() != before.policy() ? bucket.policy().text() : null;
-        String resolve = bucket.resolvesToLatest() && !before.resolvesToLatest() ? "latest" : null;
-        Integer r = isWhole && bucket.r() != BucketProperties.DEFAULT_QUORUM ? bucket.r() : null;
-        Integer w = isWhole && bucket.w() != BucketProperties.DEFAULT_QUORUM ? bucket.w() : null;
-        String quorum = isWhole && bucket.isLocal() ? "local" : null;
-        Integer ttlSeconds = isWhole || bucket.ttlSeconds() != before.ttlSeconds() ? bucket.ttlSeconds() : null;
-        Boolean records = bucket.hasRecords() && !before.hasRecords() ? true : null;
-        boolean addsIndexes = indexes.size() > before.indexes().all().size();
-        return new BucketChange(
-                /* bucket= */ null,
-                conflictPolicy,
-                resolve,
-                /* n= */ null,
-                r,
-                w,
-                quorum,
-                ttlSeconds,
-                /* consistency= */ null,
-                records,
-                addsIndexes ? indexes : null,
-                table == null ? null : table.text(),
-                /* changes= */ null,
-                /* shards= */ null);
+        Map<String, Object> fields = new TreeMap<>();
+        for (BucketProperty<?> property : BucketProperty.ALL) {
+            boolean isRestored = switch (property.restore()) {
+                case REPLACE_DEFAULT, ADD -> true;
+                case IF_UNCONFIGURED -> isWhole;
+                case NEVER -> false;
+            };
+            if (isRestored && property.differs(bucket, before)) {
+                fields.putAll(property.toJson(bucket));
+            }
+        }
+        if (isWhole) {
+            // Every release knows these two, so they are sent even if they have their defaults.
+            fields.putAll(BucketProperty.POLICY.toJson(bucket));
+            fields.putAll(BucketProperty.TTL.toJson(bucket));
+        }
+        if (bucket.table() instanceof TableDefinition table) {
+            fields.put("table", table.text());
+        }
+        return Json.fromFields(fields, BucketChange.class);
     }
 
     /**

@@ -6,6 +6,7 @@ import dev.gramme.api.Json;
 import dev.gramme.cli.ClientCommand;
 import dev.gramme.cli.ExitStatus;
 import dev.gramme.cli.KeyArguments;
+import dev.gramme.model.bucket.BucketProperty;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -110,21 +111,19 @@ public final class SetBucketCommand extends ClientCommand {
 
     @Override
     public Integer call() {
-        BucketChange change = new BucketChange(
-                /* bucket= */ null,
-                conflictPolicy,
-                resolve,
-                /* n= */ null,
-                read,
-                write,
-                quorum,
-                ttl,
-                consistency,
-                records ? true : null,
-                indexes(),
-                /* table= */ null,
-                changes,
-                shards);
+        Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+        fields.put(BucketProperty.POLICY.name(), conflictPolicy);
+        fields.put(BucketProperty.RESOLVE.name(), resolve);
+        fields.put(BucketProperty.R.name(), read);
+        fields.put(BucketProperty.W.name(), write);
+        fields.put(BucketProperty.QUORUM.name(), quorum);
+        fields.put(BucketProperty.TTL.name(), ttl);
+        fields.put(BucketProperty.RECORDS.name(), records ? true : null);
+        fields.put(BucketProperty.INDEXES.name(), indexes());
+        fields.put(BucketProperty.CHANGES.name(), changes);
+        fields.put("shards", shards);
+        fields.put("consistency", consistency);
+        BucketChange change = Json.fromFields(fields, BucketChange.class);
         require(!Json.tree(change).isEmpty(), "Nothing to change. Name at least one property.");
         Bucket properties = restClient.put(KeyArguments.bucketPath(bucket), change, Bucket.class);
         output.print(properties, BucketGroup.text(properties));

@@ -13,10 +13,12 @@ import dev.gramme.cli.BucketProbe;
 import dev.gramme.cli.KeyArguments;
 import dev.gramme.cli.RestClient;
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.BucketProperty;
 import dev.gramme.model.text.Printable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The non-default properties of a bucket, such as its conflict policy, on their way from an export to an import.
@@ -29,8 +31,10 @@ record ExportedProperties(ObjectNode json) {
     static final String FIELD = "bucketProperties";
 
     /** The conflict policy also says whether the bucket is strong. */
-    private static final List<String> NAMES =
-            List.of("conflictPolicy", "resolve", "r", "w", "quorum", "ttlSeconds", "records", "indexes");
+    private static final List<String> NAMES = BucketProperty.ALL.stream()
+            .filter(property -> property.restore() != BucketProperty.Restore.NEVER)
+            .map(BucketProperty::name)
+            .toList();
 
     private static final List<String> QUORUMS = List.of("r", "w");
 
@@ -39,18 +43,10 @@ record ExportedProperties(ObjectNode json) {
     }
 
     static ExportedProperties of(Bucket bucket) {
-        JsonNode defaults = JsonNodeFactory.instance
-                .objectNode()
-                .put("conflictPolicy", "siblings")
-                .put("resolve", "siblings")
-                .put("ttlSeconds", 0)
-                .put("records", false);
-        ObjectNode own = ((ObjectNode) Json.tree(bucket)).retain(NAMES);
-        own.properties().removeIf(each -> each.getValue().equals(defaults.get(each.getKey())));
-        QUORUMS.stream()
-                .filter(name -> !bucket.chosenNumbers().containsKey(name))
-                .forEach(own::remove);
-        return new ExportedProperties(own);
+        BucketProperties defaults = BucketProperties.builder(bucket.bucket()).build();
+        Map<String, Object> fields = bucket.chosenFields();
+        BucketProperty.ALL.forEach(property -> property.toJson(defaults).forEach(fields::remove));
+        return new ExportedProperties(((ObjectNode) Json.tree(fields)).retain(NAMES));
     }
 
     /** Returns the properties in the first line of an input; none if it is not an export. */

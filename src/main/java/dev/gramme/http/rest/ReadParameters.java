@@ -34,10 +34,6 @@ public record ReadParameters(
             this.text = text;
         }
 
-        public static Resolve of(boolean latest) {
-            return latest ? LATEST : SIBLINGS;
-        }
-
         public static @Nullable Resolve named(@Nullable Object text) {
             return SIBLINGS.text.equals(text) ? SIBLINGS : LATEST.text.equals(text) ? LATEST : null;
         }

@@ -3,25 +3,25 @@ package dev.gramme.model.bucket;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.version.ConflictPolicy;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The settings of a bucket: its conflict policy, R and W, time to live, indexes and change stream. Every node has those
  * of all buckets in its {@link Catalogue}. Immutable.
  *
- * <p>Different nodes may change them concurrently, so they are a CRDT. Each {@link Property} has the time at which it
+ * <p>Different nodes may change them concurrently, so they are a CRDT. Each {@link BucketProperty} has the time at which it
  * was set, and {@link #merge} keeps the later value of each, with the exceptions that it names.
  *
  * @param r as stored: a number, or {@link #DEFAULT_QUORUM}. Requests use {@link #readQuorum}, because the number counts
  *     only if it {@linkplain #isChosen was chosen}. Otherwise it is only there for nodes of an older version (before
  *     message format 15), which use it as it is
  * @param w likewise; requests use {@link #writeQuorum}
- * @param ttlSeconds the time to live of values whose put does not set one, 1 to {@code TimeToLive.MAX_SECONDS}; 0 if
+ * @param ttlSeconds the time to live of values whose put does not set one, 1 to {@link #MAX_TTL_SECONDS}; 0 if
  *     they never expire
  * @param resolvesToLatest whether reads return the latest of several siblings by default, and not all of them
  * @param hasRecords whether its keys may have <em>records</em>: many values beneath one key, ordered by a sort key.
@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  * @param stream null unless the bucket has a stream of changes
  * @param endedStreams its earlier streams that can still be read, the oldest first
  * @param time the hybrid logical time of the last change; 0 for the defaults
- * @param times when each {@link Property} was set, in their order; empty if all were set at {@code time}
+ * @param times when each of {@link BucketProperty#FIXED} was set; empty if all were set at {@code time}
+ * @param tagged the other properties that have been set, in the order of their tags
  */
 public record BucketProperties(
         String bucket,
@@ -48,24 +49,13 @@ public record BucketProperties(
         @Nullable ChangeStream stream,
         List<EndedStream> endedStreams,
         long time,
-        List<Long> times) {
+        List<Long> times,
+        List<TaggedValue> tagged) {
     /** Stands for an R or W that follows the cluster's default. */
     public static final int DEFAULT_QUORUM = 0;
 
-    /** The parts that can be set on their own. Of two values, the one that was set later holds. */
-    public enum Property {
-        POLICY,
-        R,
-        W,
-        TTL,
-        RESOLVE,
-        /** All indexes, and the definition of the table from which they follow. */
-        INDEXES,
-        /** Whether quorums are local: {@code isLocal}. */
-        QUORUM,
-        /** The change stream. */
-        CHANGES
-    }
+    /** Ten years. */
+    public static final int MAX_TTL_SECONDS = 315_360_000;
 
     public BucketProperties {
         times = times.stream().allMatch(each -> each == time) ? List.of() : List.copyOf(times);
@@ -90,7 +80,19 @@ public record BucketProperties(
                 .stream(stream)
                 .endedStreams(endedStreams)
                 .time(time)
-                .times(times);
+                .times(times)
+                .tagged(tagged);
+    }
+
+    /** Begins a bucket with those of these properties that a restore carries over, without their times. */
+    public BucketPropertiesBuilder restoredAs(String name) {
+        BucketPropertiesBuilder copy = builder(name);
+        for (BucketProperty<?> property : BucketProperty.ALL) {
+            if (property.restore() != BucketProperty.Restore.NEVER && !property.isDefaultIn(this)) {
+                property.copy(this, copy);
+            }
+        }
+        return copy;
     }
 
     /** Returns the defaults: R = W = 2, or 1 if N is 1, and siblings are kept. */
@@ -115,19 +117,19 @@ public record BucketProperties(
         return chosen > replicas && replicas == 1 ? DEFAULT_QUORUM : Math.min(chosen, replicas);
     }
 
-    /** Whether a client has set {@link Property#R} or {@link Property#W} to a number that counts. */
-    public boolean isChosen(Property quorum) {
-        return !usesMajorities() && timeOf(quorum) > 0 && (quorum == Property.R ? r : w) != DEFAULT_QUORUM;
+    /** Whether a client has set {@link BucketProperty#R} or {@link BucketProperty#W} to a number that counts. */
+    public boolean isChosen(BucketProperty<?> quorum) {
+        return !usesMajorities() && timeOf(quorum) > 0 && (quorum.equals(BucketProperty.R) ? r : w) != DEFAULT_QUORUM;
     }
 
     /** Returns the R of sloppy requests that set none. It may have been chosen just as another node lowered N. */
     public int readQuorum(Ring ring) {
-        return isChosen(Property.R) ? Math.min(r, ring.replicas()) : quorumUnlessChosen(ring);
+        return isChosen(BucketProperty.R) ? Math.min(r, ring.replicas()) : quorumUnlessChosen(ring);
     }
 
     /** Returns the W of sloppy requests that set none. */
     public int writeQuorum(Ring ring) {
-        return isChosen(Property.W) ? Math.min(w, ring.replicas()) : quorumUnlessChosen(ring);
+        return isChosen(BucketProperty.W) ? Math.min(w, ring.replicas()) : quorumUnlessChosen(ring);
     }
 
     private int quorumUnlessChosen(Ring ring) {
@@ -138,8 +140,8 @@ public record BucketProperties(
     public boolean hasQuorumsOfOtherReplicas(int replicas) {
         int least = usesMajorities() ? Ring.majorityOf(replicas) : defaultQuorum(replicas);
         return Math.max(r, w) > replicas
-                || (!isChosen(Property.R) && r < least)
-                || (!isChosen(Property.W) && w < least);
+                || (!isChosen(BucketProperty.R) && r < least)
+                || (!isChosen(BucketProperty.W) && w < least);
     }
 
     /** Whether R and W are majorities, whatever is stored. */
@@ -172,7 +174,7 @@ public record BucketProperties(
      * before the stream can be told apart, and return false.
      */
     public boolean hasEnded(long streamId) {
-        return (stream == null || stream.id() != streamId) && timeOf(Property.CHANGES) > streamId;
+        return (stream == null || stream.id() != streamId) && timeOf(BucketProperty.CHANGES) > streamId;
     }
 
     /** Returns the present stream, or else the one that has ended last. No other has changes to publish. */
@@ -193,12 +195,13 @@ public record BucketProperties(
     }
 
     public BucketProperties with(EndedStream ended) {
-        return combined(property -> this, hasRecords, List.of(ended), time);
+        return combined(property -> this, List.of(ended), time).build();
     }
 
     /** Returns the bucket without an ended stream that has expired. No property is set, so no change is overridden. */
     public BucketProperties without(EndedStream expired) {
-        return combined(property -> this, hasRecords, List.of(), Math.max(time, expired.expiryTime()));
+        return combined(property -> this, List.of(), Math.max(time, expired.expiryTime()))
+                .build();
     }
 
     /** Whether this was the bucket of a table, which nobody uses any more. */
@@ -215,7 +218,11 @@ public record BucketProperties(
 
     /** Returns these properties as if all of them were set at this time. */
     public BucketProperties at(long changed) {
-        return toBuilder().time(changed).times(List.of()).build();
+        return toBuilder()
+                .time(changed)
+                .times(List.of())
+                .tagged(tagged.stream().map(value -> value.at(changed)).toList())
+                .build();
     }
 
     /**
@@ -238,8 +245,21 @@ public record BucketProperties(
         return r == DEFAULT_QUORUM || w == DEFAULT_QUORUM;
     }
 
-    public long timeOf(Property property) {
-        return property.ordinal() < times.size() ? times.get(property.ordinal()) : time;
+    public long timeOf(BucketProperty<?> property) {
+        return property.slot().time(this);
+    }
+
+    /** Of the declared properties in {@link #tagged}, returns the one that needs the newest message format. */
+    public PropertySlot.@Nullable Tagged<?> newestTagged() {
+        PropertySlot.Tagged<?> newest = null;
+        for (BucketProperty<?> property : BucketProperty.ALL) {
+            if (property.slot() instanceof PropertySlot.Tagged<?> slot
+                    && slot.find(this) != null
+                    && (newest == null || slot.format() > newest.format())) {
+                newest = slot;
+            }
+        }
+        return newest;
     }
 
     /** Estimates how many bytes these properties take in a message. */
@@ -253,13 +273,24 @@ public record BucketProperties(
         for (EndedStream ended : endedStreams) {
             bytes += 20 + ended.table().length();
         }
+        for (TaggedValue value : tagged) {
+            bytes += 10 + value.text().length();
+        }
         return table == null ? bytes : bytes + table.text().length();
     }
 
     /** Returns a change that sets only the named properties: all others are defaults that were never set. */
-    public BucketProperties only(Set<Property> named, int replicas) {
+    public BucketProperties only(Set<BucketProperty<?>> named, int replicas) {
         BucketProperties unset = defaults(bucket, replicas);
-        return combined(property -> named.contains(property) ? this : unset, hasRecords, List.of(), time);
+        BucketPropertiesBuilder change = combined(property -> named.contains(property) ? this : unset, List.of(), time)
+                .tagged(List.of());
+        for (BucketProperty<?> property : named) {
+            if (property.slot() instanceof PropertySlot.Tagged<?> slot
+                    && slot.find(this) instanceof TaggedValue value) {
+                change.put(value);
+            }
+        }
+        return change.build();
     }
 
     /**
@@ -268,8 +299,8 @@ public record BucketProperties(
      * conflict policy, under which readers see other values in the same states.
      */
     public BucketProperties merge(BucketProperties other) {
-        BucketProperties ofPolicy = later(other, Property.POLICY);
-        int order = compare(other, Property.INDEXES);
+        BucketProperties ofPolicy = later(other, BucketProperty.POLICY);
+        int order = compare(other, BucketProperty.INDEXES);
         // The indexes come from the side that set them later, or on a tie from the side whose policy holds.
         boolean hasIndexes = order > 0 || (order == 0 && policy == ofPolicy.policy);
         BucketProperties winner = hasIndexes ? this : other;
@@ -280,11 +311,13 @@ public record BucketProperties(
                 index -> winner.policy != ofPolicy.policy || loser.hasDropped(index.name(), index.createdTime()),
                 latest + 1);
         return combined(
-                        property -> property == Property.INDEXES ? winner : later(other, property),
-                        hasRecords || other.hasRecords,
+                        property -> property.equals(BucketProperty.INDEXES) ? winner : later(other, property),
                         other.endedStreams,
                         merged.equals(kept) ? latest : latest + 1)
-                .with(merged);
+                .indexes(merged)
+                .hasRecords(hasRecords || other.hasRecords)
+                .tagged(TaggedValue.merge(tagged, other.tagged))
+                .build();
     }
 
     /** Whether this index is known to be dropped. It is not if these properties are from before the index. */
@@ -292,10 +325,10 @@ public record BucketProperties(
         Index index = indexes.named(name);
         return (index != null && index.createdTime() >= createdTime)
                 ? index.createdTime() > createdTime
-                : timeOf(Property.INDEXES) >= createdTime;
+                : timeOf(BucketProperty.INDEXES) >= createdTime;
     }
 
-    private BucketProperties later(BucketProperties other, Property property) {
+    private BucketProperties later(BucketProperties other, BucketProperty<?> property) {
         return compare(other, property) >= 0 ? this : other;
     }
 
@@ -303,51 +336,29 @@ public record BucketProperties(
      * A strong bucket keeps its policy and its quorums; otherwise by time. The values only break ties, and in the same
      * way as in older versions, which compare whole buckets.
      */
-    private int compare(BucketProperties other, Property property) {
-        boolean strongWins = property == Property.POLICY || property == Property.R || property == Property.W;
-        Comparator<BucketProperties> byTime = Comparator.comparing(
-                        (BucketProperties each) -> strongWins && each.policy == ConflictPolicy.STRONG)
-                .thenComparingLong(each -> each.timeOf(property));
-        Comparator<BucketProperties> order = switch (property) {
-            case POLICY -> byTime.thenComparing(BucketProperties::policy);
-            case R -> byTime.thenComparingInt(BucketProperties::r);
-            case W -> byTime.thenComparingInt(BucketProperties::w);
-            case TTL -> byTime.thenComparingInt(BucketProperties::ttlSeconds);
-            case RESOLVE -> byTime.thenComparing(BucketProperties::resolvesToLatest);
-            case QUORUM -> byTime.thenComparing(BucketProperties::isLocal);
-            case CHANGES -> byTime.thenComparing(each -> String.valueOf(each.stream));
-            case INDEXES ->
-                byTime.thenComparing(each -> each.indexes.all().stream()
-                                .map(index -> index.name() + index.fields() + index.createdTime())
-                                .toList()
-                                .toString())
-                        .thenComparing(each -> String.valueOf(each.table));
-        };
-        return order.compare(this, other);
+    private int compare(BucketProperties other, BucketProperty<?> property) {
+        boolean strongWins =
+                property.slot() instanceof PropertySlot.Fixed<?> slot && slot.merge() == PropertySlot.Merge.STRONG_WINS;
+        return Comparator.comparing((BucketProperties each) -> strongWins && each.policy == ConflictPolicy.STRONG)
+                .thenComparingLong(each -> each.timeOf(property))
+                .thenComparing(property::compareValues)
+                .thenComparing(each -> property.equals(BucketProperty.INDEXES) ? String.valueOf(each.table) : "")
+                .compare(this, other);
     }
 
-    /** Takes each property with its time from the version that {@code source} names. */
-    private BucketProperties combined(
-            Function<Property, BucketProperties> source,
-            boolean withRecords,
-            List<EndedStream> alsoEnded,
-            long changed) {
-        BucketProperties ofIndexes = source.apply(Property.INDEXES);
-        return builder(bucket)
-                .policy(source.apply(Property.POLICY).policy)
-                .quorums(source.apply(Property.R).r, source.apply(Property.W).w)
-                .ttlSeconds(source.apply(Property.TTL).ttlSeconds)
-                .resolvesToLatest(source.apply(Property.RESOLVE).resolvesToLatest)
-                .hasRecords(withRecords)
-                .indexes(ofIndexes.indexes)
-                .table(ofIndexes.table)
-                .isLocal(source.apply(Property.QUORUM).isLocal)
-                .stream(source.apply(Property.CHANGES).stream)
+    /** Takes each of {@link BucketProperty#FIXED} with its time from the version that {@code source} names. */
+    private BucketPropertiesBuilder combined(
+            Function<BucketProperty<?>, BucketProperties> source, List<EndedStream> alsoEnded, long changed) {
+        BucketPropertiesBuilder combined = toBuilder();
+        List<Long> combinedTimes = new ArrayList<>();
+        for (BucketProperty<?> property : BucketProperty.FIXED) {
+            BucketProperties version = source.apply(property);
+            property.copy(version, combined);
+            combinedTimes.add(version.timeOf(property));
+        }
+        return combined.table(source.apply(BucketProperty.INDEXES).table)
                 .endedStreams(EndedStream.merge(endedStreams, alsoEnded, changed))
                 .time(changed)
-                .times(Stream.of(Property.values())
-                        .map(property -> source.apply(property).timeOf(property))
-                        .toList())
-                .build();
+                .times(combinedTimes);
     }
 }

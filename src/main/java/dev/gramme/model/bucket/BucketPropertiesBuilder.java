@@ -20,6 +20,7 @@ public final class BucketPropertiesBuilder {
     private List<EndedStream> endedStreams = List.of();
     private long time;
     private List<Long> times = List.of();
+    private List<TaggedValue> tagged = List.of();
 
     BucketPropertiesBuilder(String bucket) {
         this.bucket = bucket;
@@ -31,7 +32,15 @@ public final class BucketPropertiesBuilder {
     }
 
     public BucketPropertiesBuilder quorums(int r, int w) {
+        return r(r).w(w);
+    }
+
+    BucketPropertiesBuilder r(int r) {
         this.r = r;
+        return this;
+    }
+
+    BucketPropertiesBuilder w(int w) {
         this.w = w;
         return this;
     }
@@ -86,6 +95,18 @@ public final class BucketPropertiesBuilder {
         return this;
     }
 
+    public BucketPropertiesBuilder tagged(List<TaggedValue> tagged) {
+        this.tagged = tagged;
+        return this;
+    }
+
+    /** Replaces any value with the same tag. */
+    void put(TaggedValue value) {
+        List<TaggedValue> others =
+                tagged.stream().filter(each -> each.tag() != value.tag()).toList();
+        tagged = TaggedValue.merge(others, List.of(value));
+    }
+
     public BucketProperties build() {
         return new BucketProperties(
                 bucket,
@@ -101,6 +122,7 @@ public final class BucketPropertiesBuilder {
                 stream,
                 endedStreams,
                 time,
-                times);
+                times,
+                tagged);
     }
 }

@@ -17,7 +17,7 @@ public final class TimeToLive {
     /** The value never expires, whatever the bucket's time to live is. */
     public static final int UNLIMITED = Integer.MAX_VALUE;
     /** Ten years of 365 days. */
-    public static final int MAX_SECONDS = 315_360_000;
+    public static final int MAX_SECONDS = BucketProperties.MAX_TTL_SECONDS;
 
     private static final long MILLIS = 1_000;
 

@@ -1,11 +1,10 @@
 package dev.gramme.protocol.catalogue;
 
 import dev.gramme.model.bucket.BucketProperties;
-import dev.gramme.model.bucket.BucketProperties.Property;
+import dev.gramme.model.bucket.BucketProperty;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.bucket.Indexes;
-import dev.gramme.model.request.TimeToLive;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.protocol.codec.MessageCodec;
@@ -119,7 +118,8 @@ public final class BucketTable {
     private static boolean hasValidTimes(BucketProperties bucket) {
         return bucket.time() > 0
                 && bucket.time() < Long.MAX_VALUE
-                && bucket.times().stream().allMatch(time -> time >= 0 && time <= bucket.time());
+                && bucket.times().stream().allMatch(time -> time >= 0 && time <= bucket.time())
+                && bucket.tagged().stream().allMatch(value -> value.time() >= 0 && value.time() <= bucket.time());
     }
 
     /**
@@ -239,30 +239,28 @@ public final class BucketTable {
      * @param named the properties that are being set. Only these are checked against N, because an R or W that was set
      *     earlier may exceed an N that has been lowered since
      */
-    public static String objection(BucketProperties properties, Set<Property> named, int replicas) {
+    public static String objection(BucketProperties properties, Set<BucketProperty<?>> named, int replicas) {
         if (!NAME.matcher(properties.bucket()).matches()) {
             return "a bucket's name has 1 to 64 letters, digits, dots, dashes or underscores, not '"
                     + properties.bucket() + "'";
         }
-        ToIntFunction<Property> most =
+        ToIntFunction<BucketProperty<?>> most =
                 quorum -> named.contains(quorum) && !properties.usesMajorities() ? replicas : Ring.MAX_REPLICAS;
-        if (properties.r() < 0 || properties.r() > most.applyAsInt(Property.R)) {
+        if (properties.r() < 0 || properties.r() > most.applyAsInt(BucketProperty.R)) {
             return "r must be 1 to N = " + replicas + ", not " + properties.r();
         }
-        if (properties.w() < 0 || properties.w() > most.applyAsInt(Property.W)) {
+        if (properties.w() < 0 || properties.w() > most.applyAsInt(BucketProperty.W)) {
             return "w must be 1 to N = " + replicas + ", not " + properties.w();
         }
-        if (!TimeToLive.isValidForBucket(properties.ttlSeconds())) {
-            return "ttlSeconds must be 0 (values never expire) or 1 to " + TimeToLive.MAX_SECONDS + ", not "
-                    + properties.ttlSeconds();
+        try {
+            BucketProperty.ALL.forEach(property -> property.validate(properties));
+        } catch (IllegalArgumentException invalid) {
+            return String.valueOf(invalid.getMessage());
         }
-        if (properties.stream() instanceof ChangeStream stream) {
-            if (stream.shards() < 1 || stream.shards() > ChangeStream.MAX_SHARDS) {
-                return "shards must be 1 to " + ChangeStream.MAX_SHARDS + ", not " + stream.shards();
-            }
-            if (stream.isHistory() && properties.policy() != ConflictPolicy.STRONG) {
-                return "only a strong bucket can have a history, because the writes of others have no order: use keys";
-            }
+        if (properties.stream() instanceof ChangeStream stream
+                && stream.isHistory()
+                && properties.policy() != ConflictPolicy.STRONG) {
+            return "only a strong bucket can have a history, because the writes of others have no order: use keys";
         }
         return properties.indexes().objection(properties.table() != null);
     }

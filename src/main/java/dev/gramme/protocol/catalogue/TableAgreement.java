@@ -1,6 +1,7 @@
 package dev.gramme.protocol.catalogue;
 
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.BucketProperty;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.bucket.TableDefinition;
 import dev.gramme.model.encoding.MalformedException;
@@ -240,7 +241,7 @@ public final class TableAgreement {
      * and the table's definition uses that of the property {@code INDEXES}.
      */
     private static boolean isBefore(BucketProperties table, long time) {
-        return table.timeOf(BucketProperties.Property.INDEXES) < time;
+        return table.timeOf(BucketProperty.INDEXES) < time;
     }
 
     private void fail(Failure failure, String detail, boolean mayHaveActed) {

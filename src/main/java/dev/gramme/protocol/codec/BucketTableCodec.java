@@ -4,9 +4,12 @@ import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.bucket.EndedStream;
 import dev.gramme.model.bucket.Indexes;
+import dev.gramme.model.bucket.PropertySlot;
 import dev.gramme.model.bucket.TableDefinition;
+import dev.gramme.model.bucket.TaggedValue;
 import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.protocol.message.Message;
 import java.util.ArrayList;
@@ -41,11 +44,11 @@ final class BucketTableCodec {
     private static final int STREAM = 64;
     private static final int ENDED_STREAMS = 128;
 
-    /**
-     * How many times follow the flag {@link #TIMES}. Stored catalogues do not record this number, so it is frozen.
-     * The time of a further property needs a flag of its own, in a new format.
-     */
-    static final int PROPERTY_TIMES = 8;
+    /** The bucket ends with a list of {@link TaggedValue}s, each as its tag, the value's length, its time and the value. */
+    private static final int TAGGED = 256;
+
+    /** A tag, a length and a time. */
+    private static final int MIN_TAGGED_BYTES = 10;
 
     private static final ConflictPolicy[] POLICIES = ConflictPolicy.values();
 
@@ -87,7 +90,10 @@ final class BucketTableCodec {
                             writeStream(out, ended.stream()).int64(ended.time()).text(ended.table()));
         }
         out.int64(bucket.time());
-        bucket.times().stream().limit(PROPERTY_TIMES).forEach(out::int64);
+        bucket.times().stream().limit(PropertySlot.FIXED_COUNT).forEach(out::int64);
+        if (!bucket.tagged().isEmpty()) {
+            out.list(bucket.tagged(), value -> writeTagged(out, value));
+        }
     }
 
     private static int flagsOf(BucketProperties bucket) {
@@ -98,7 +104,8 @@ final class BucketTableCodec {
                 | (bucket.isLocal() ? LOCAL : 0)
                 | (bucket.stream() == null ? 0 : STREAM)
                 | (bucket.endedStreams().isEmpty() ? 0 : ENDED_STREAMS)
-                | (bucket.times().isEmpty() ? 0 : TIMES);
+                | (bucket.times().isEmpty() ? 0 : TIMES)
+                | (bucket.tagged().isEmpty() ? 0 : TAGGED);
     }
 
     static Message.BucketTable readBuckets(ByteReader in, int format) {
@@ -117,16 +124,23 @@ final class BucketTableCodec {
         int r = in.count("r", Integer.MAX_VALUE);
         int w = in.count("w", Integer.MAX_VALUE);
         int ttlSeconds = format >= Formats.EXPIRY ? in.count("seconds to live", Integer.MAX_VALUE) : 0;
-        int flags = format >= Formats.RESOLVING
-                ? in.count("flags", RESOLVES | RECORDS | INDEXES | TABLE | TIMES | LOCAL | STREAM | ENDED_STREAMS)
-                : 0;
+        int knownFlags = RESOLVES
+                | RECORDS
+                | INDEXES
+                | TABLE
+                | TIMES
+                | LOCAL
+                | STREAM
+                | ENDED_STREAMS
+                | (format >= Formats.TAGGED_PROPERTIES ? TAGGED : 0);
+        int flags = format >= Formats.RESOLVING ? in.count("flags", knownFlags) : 0;
         Indexes indexes = (flags & INDEXES) == 0 ? Indexes.NONE : IndexCodec.readIndexes(in);
         TableDefinition table =
                 (flags & TABLE) == 0 ? null : new TableDefinition(in.text("a table"), in.flag("deleted"));
         ChangeStream stream = (flags & STREAM) == 0 ? null : readStream(in);
         List<EndedStream> ended = (flags & ENDED_STREAMS) == 0 ? List.of() : readEndedStreams(in);
         long time = in.int64("time");
-        List<Long> times = readNumbers(in, (flags & TIMES) == 0 ? 0 : PROPERTY_TIMES);
+        List<Long> times = readNumbers(in, (flags & TIMES) == 0 ? 0 : PropertySlot.FIXED_COUNT);
         if (!times.isEmpty() && times.stream().allMatch(each -> each == time)) {
             throw in.malformed("the times of a bucket's properties only repeat the bucket's time");
         }
@@ -143,7 +157,43 @@ final class BucketTableCodec {
                 .endedStreams(ended)
                 .time(time)
                 .times(times)
+                .tagged((flags & TAGGED) == 0 ? List.of() : readTaggedValues(in))
                 .build();
+    }
+
+    private static void writeTagged(ByteWriter out, TaggedValue value) {
+        byte[] text = Bytes.utf8(value.text()).array();
+        out.count(value.tag()).count(text.length).int64(value.time()).raw(text, 0, text.length);
+    }
+
+    /** Accepts only the one encoding that each list has, because catalogues are compared by hashes of their bytes. */
+    private static List<TaggedValue> readTaggedValues(ByteReader in) {
+        List<TaggedValue> values = in.list("tagged properties", MIN_TAGGED_BYTES, () -> readTagged(in));
+        if (values.isEmpty()) {
+            throw in.malformed("a bucket's list of tagged properties is empty");
+        }
+        int previous = PropertySlot.FIXED_COUNT - 1;
+        for (TaggedValue value : values) {
+            if (value.tag() <= previous) {
+                throw in.malformed("the tag " + value.tag() + " of a bucket property is out of order");
+            }
+            previous = value.tag();
+        }
+        return values;
+    }
+
+    private static TaggedValue readTagged(ByteReader in) {
+        int tag = in.count("a property's tag", Integer.MAX_VALUE);
+        byte[] value = new byte[in.items("bytes of a property", 1)];
+        long time = in.int64("a property's time");
+        for (int i = 0; i < value.length; i++) {
+            value[i] = (byte) in.u8("a property's value");
+        }
+        String text = Bytes.of(value).text();
+        if (!Bytes.utf8(text).equals(Bytes.of(value))) {
+            throw in.malformed("the value of a bucket property is not UTF-8");
+        }
+        return new TaggedValue(tag, time, text);
     }
 
     private static ByteWriter writeStream(ByteWriter out, ChangeStream stream) {

@@ -157,5 +157,8 @@ public final class Formats {
     /** Asking the owners of a partition whether they know of a purge. */
     public static final int PURGE_WITNESSES = 16;
 
+    /** Bucket properties that are stored under a tag. */
+    public static final int TAGGED_PROPERTIES = 16;
+
     private Formats() {}
 }

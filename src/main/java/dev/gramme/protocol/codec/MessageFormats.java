@@ -4,6 +4,7 @@ import static dev.gramme.protocol.codec.Formats.FIRST;
 
 import dev.gramme.model.access.AccessKeyTable;
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.PropertySlot;
 import dev.gramme.model.document.Change;
 import dev.gramme.model.document.DocumentState;
 import dev.gramme.model.request.Action;
@@ -273,6 +274,10 @@ final class MessageFormats {
 
     /** Returns the format that every member must understand while a bucket has these properties; 0 for any. */
     static int requiredBy(BucketProperties bucket) {
+        if (!bucket.tagged().isEmpty()) {
+            PropertySlot.Tagged<?> newest = bucket.newestTagged();
+            return newest == null ? Formats.TAGGED_PROPERTIES : newest.format();
+        }
         if (bucket.indexes().isAnyComposite()) {
             return Formats.COMPOSITE_INDEXES;
         }

@@ -78,7 +78,7 @@
  *       and so are bulk copies, the Merkle leaves in transfers, and the polls of nodes that follow a size.
  *   <li><b>Format 16</b> adds the questions by which a node gets a second witness: about provenance, disk marks,
  *       clocks, missed purges, and other owners' copies. Older members are not asked. To them, an owner that has lost
- *       data is only incomplete.
+ *       data is only incomplete. A bucket may end with tagged properties.
  * </ul>
  */
 @NullMarked

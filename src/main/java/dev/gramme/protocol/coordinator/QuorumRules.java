@@ -1,7 +1,7 @@
 package dev.gramme.protocol.coordinator;
 
 import dev.gramme.model.bucket.BucketProperties;
-import dev.gramme.model.bucket.BucketProperties.Property;
+import dev.gramme.model.bucket.BucketProperty;
 import dev.gramme.model.request.Quorum;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.ClusterView;
@@ -25,7 +25,7 @@ public final class QuorumRules {
             return view.sites().majorityOf(ring.owners(partition));
         }
         int r = switch (options.r()) {
-            case 0 -> Math.max(bucket.readQuorum(ring), leastByDefault(options, bucket, Property.R, ring));
+            case 0 -> Math.max(bucket.readQuorum(ring), leastByDefault(options, bucket, BucketProperty.R, ring));
             case RequestOptions.MAJORITY -> ring.majority();
             case RequestOptions.ALL_OWNERS -> ring.replicas();
             default -> options.r();
@@ -47,7 +47,7 @@ public final class QuorumRules {
      */
     public static int ofPut(RequestOptions options, BucketProperties bucket, Ring ring) {
         return options.w() == 0
-                ? Math.max(bucket.writeQuorum(ring), leastByDefault(options, bucket, Property.W, ring))
+                ? Math.max(bucket.writeQuorum(ring), leastByDefault(options, bucket, BucketProperty.W, ring))
                 : Math.min(options.w(), ring.replicas());
     }
 
@@ -55,7 +55,8 @@ public final class QuorumRules {
      * Returns a lower bound for the bucket's R or W. Unless an operator has chosen that number, a strict request needs
      * a majority, so that reads and writes overlap at any N.
      */
-    private static int leastByDefault(RequestOptions options, BucketProperties bucket, Property quorum, Ring ring) {
+    private static int leastByDefault(
+            RequestOptions options, BucketProperties bucket, BucketProperty<?> quorum, Ring ring) {
         return options.strict() && !bucket.isChosen(quorum) ? ring.majority() : 1;
     }
 

@@ -1,11 +1,12 @@
 package dev.gramme.protocol.node;
 
 import dev.gramme.model.bucket.BucketProperties;
-import dev.gramme.model.bucket.BucketProperties.Property;
+import dev.gramme.model.bucket.BucketProperty;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.bucket.EndedStream;
 import dev.gramme.model.bucket.Indexes;
+import dev.gramme.model.bucket.PropertySlot;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.table.Table;
 import dev.gramme.model.version.ConflictPolicy;
@@ -19,7 +20,6 @@ import dev.gramme.protocol.message.MemberRecord;
 import dev.gramme.protocol.message.Message;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
@@ -166,7 +166,7 @@ final class BucketRegistry {
         // The later time wins a merge, so the change must be later than the present properties, even if their time came
         // from a clock that is far ahead. Adding 2 leaves one time in between, which TableAgreement.emptied uses.
         long time = Math.max(clock.tick(now.wallMillis()), Math.max(after, present.time()) + 2);
-        boolean changesPolicy = set.named().contains(Property.POLICY) && asked.policy() != present.policy();
+        boolean changesPolicy = set.named().contains(BucketProperty.POLICY) && asked.policy() != present.policy();
         // Under another conflict policy, readers see other values in the same states.
         Indexes indexes = asked.indexes().after(changesPolicy ? Indexes.NONE : present.indexes(), time);
         BucketProperties next = merged(present, asked.with(indexes).at(time), set.named());
@@ -225,12 +225,12 @@ final class BucketRegistry {
      * Applies the properties that the request names, and keeps the others. An unchanged change stream is not set again:
      * that could override its concurrent end at another node, and leave a gap in it.
      */
-    private BucketProperties merged(BucketProperties present, BucketProperties asked, Set<Property> named) {
+    private BucketProperties merged(BucketProperties present, BucketProperties asked, Set<BucketProperty<?>> named) {
         ChangeStream stream = asked.stream();
-        Set<Property> changed = EnumSet.allOf(Property.class);
+        Set<BucketProperty<?>> changed = BucketProperty.timed();
         changed.retainAll(named);
         if (stream != null && stream.isLike(present.stream())) {
-            changed.remove(Property.CHANGES);
+            changed.remove(BucketProperty.CHANGES);
         }
         return present.merge(asked.withStream(stream == null ? null : stream.begunAt(asked.time()))
                 .only(changed, replicas.getAsInt()));
@@ -250,6 +250,9 @@ final class BucketRegistry {
 
     /** Names the feature of the bucket that needs the newest version, for error messages. */
     private static String newestProperty(BucketProperties asked) {
+        if (asked.newestTagged() instanceof PropertySlot.Tagged<?> newest) {
+            return newest.name();
+        }
         if (asked.indexes().isAnyComposite()) {
             return "index keys of several attributes";
         }

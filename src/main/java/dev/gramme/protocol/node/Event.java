@@ -3,6 +3,7 @@ package dev.gramme.protocol.node;
 import dev.gramme.model.access.AccessKeyChange;
 import dev.gramme.model.access.AccessKeyTable;
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.BucketProperty;
 import dev.gramme.model.bucket.Index;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.ListCommand;
@@ -22,7 +23,6 @@ import dev.gramme.protocol.node.admin.RestoreOptions;
 import dev.gramme.protocol.node.follow.PodObservation;
 import dev.gramme.protocol.node.reads.DiskRead;
 import dev.gramme.protocol.snapshot.SnapshotStep;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
@@ -133,11 +133,10 @@ public sealed interface Event {
      * Set the named properties of a bucket, and allow records if {@code properties} does. The time in them is ignored.
      * {@link Effect.BucketSet} answers.
      */
-    record SetBucket(long request, BucketProperties properties, Set<BucketProperties.Property> named)
-            implements ForControl {
+    record SetBucket(long request, BucketProperties properties, Set<BucketProperty<?>> named) implements ForControl {
         /** Sets all properties. */
         public SetBucket(long request, BucketProperties properties) {
-            this(request, properties, EnumSet.allOf(BucketProperties.Property.class));
+            this(request, properties, BucketProperty.timed());
         }
     }
 

@@ -86,15 +86,11 @@ public final class BackupContents {
     BucketProperties needs(String name, int replicas) {
         BucketProperties bucket = declared.getOrDefault(name, BucketProperties.defaults(name, replicas));
         boolean isStrong = withStrongValues.contains(name) && !withPlainValues.contains(name);
-        return BucketProperties.builder(name)
+        return bucket.restoredAs(name)
                 .policy(isStrong ? ConflictPolicy.STRONG : bucket.policy())
                 .quorums(
                         BucketProperties.fitQuorum(bucket.r(), replicas),
                         BucketProperties.fitQuorum(bucket.w(), replicas))
-                .ttlSeconds(bucket.ttlSeconds())
-                .resolvesToLatest(bucket.resolvesToLatest())
-                .isLocal(bucket.isLocal())
-                .indexes(bucket.indexes())
                 .hasRecords(bucket.hasRecords() || withRecords.contains(name))
                 .build();
     }

@@ -1,12 +1,15 @@
 package dev.gramme.protocol.restore;
 
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.BucketPropertiesBuilder;
+import dev.gramme.model.bucket.BucketProperty;
 import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.bucket.Index;
 import dev.gramme.model.bucket.Indexes;
 import dev.gramme.model.version.ConflictPolicy;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /**
  * Plans the restore of a bucket that is not a DynamoDB table, by comparing its properties in the backup with those in
@@ -18,6 +21,11 @@ import java.util.List;
  * differ after that, the bucket can't be restored.
  */
 final class BucketComparison {
+    /** The properties that decide which values readers see. */
+    private static final List<BucketProperty<?>> RULES = BucketProperty.ALL.stream()
+            .filter(property -> property.restore() == BucketProperty.Restore.REPLACE_DEFAULT)
+            .toList();
+
     private final BackupContents backup;
     private final RestorePlan.Target target;
     private final Findings findings;
@@ -44,7 +52,9 @@ final class BucketComparison {
         // Keep the cluster's rules if the bucket has values, which another conflict policy or time to live may delete.
         // If that can't be found out, assume so, unless it is to become strong: the nodes themselves refuse that for a
         // bucket with values.
-        if ((isSet || becomesStrong) && !rules(next).equals(rules(present)) && target.hasValues(name, !becomesStrong)) {
+        if ((isSet || becomesStrong)
+                && !differingRules(next, present).isEmpty()
+                && target.hasValues(name, !becomesStrong)) {
             next = present;
         }
         if (next.policy() != wanted.policy()) {
@@ -54,14 +64,16 @@ final class BucketComparison {
         if (wanted.policy() == ConflictPolicy.STRONG) {
             findings.strong.add(name);
         }
-        if (!rules(next).equals(rules(wanted)) && backup.declares(name)) {
-            findings.notes.add("bucket " + name + " keeps " + rules(next) + "; in the backup it has " + rules(wanted));
+        List<BucketProperty<?>> kept = differingRules(next, wanted);
+        if (!kept.isEmpty() && backup.declares(name)) {
+            findings.notes.add("bucket " + name + " keeps " + describe(kept, next) + "; in the backup it has "
+                    + describe(kept, wanted));
         }
         Indexes indexes = indexesOfBoth(wanted, present);
         boolean hasRecords = wanted.hasRecords() || present.hasRecords();
         // Set the properties only if the backup adds something: the bucket itself, rules, sort keys or indexes.
         if ((!isSet && backup.declares(name))
-                || !rules(next).equals(rules(present))
+                || !differingRules(next, present).isEmpty()
                 || hasRecords != present.hasRecords()
                 || indexes.all().size() > present.indexes().all().size()) {
             findings.changes.add((hasRecords ? next.withRecords() : next).with(indexes));
@@ -70,18 +82,23 @@ final class BucketComparison {
 
     /** Returns the cluster's properties, with those of the backup in place of the defaults. */
     private static BucketProperties filled(BucketProperties present, BucketProperties wanted) {
-        return BucketProperties.builder(present.bucket())
-                .policy(present.policy() == ConflictPolicy.SIBLINGS ? wanted.policy() : present.policy())
-                .quorums(present.r(), present.w())
-                .ttlSeconds(present.ttlSeconds() == 0 ? wanted.ttlSeconds() : present.ttlSeconds())
-                .resolvesToLatest(present.resolvesToLatest() || wanted.resolvesToLatest())
-                .build();
+        BucketPropertiesBuilder filled = present.restoredAs(present.bucket());
+        for (BucketProperty<?> rule : differingRules(present, wanted)) {
+            if (rule.isDefaultIn(present)) {
+                rule.copy(wanted, filled);
+            }
+        }
+        return filled.build();
     }
 
-    /** Describes the properties that decide which values readers see. */
-    private static String rules(BucketProperties bucket) {
-        return "conflictPolicy " + bucket.policy().text() + ", ttlSeconds " + bucket.ttlSeconds() + " and resolve "
-                + (bucket.resolvesToLatest() ? "latest" : "siblings");
+    private static List<BucketProperty<?>> differingRules(BucketProperties one, BucketProperties other) {
+        return RULES.stream().filter(rule -> rule.differs(one, other)).toList();
+    }
+
+    private static String describe(List<BucketProperty<?>> rules, BucketProperties bucket) {
+        return rules.stream()
+                .map(rule -> rule.name() + " " + rule.toJson(bucket).get(rule.name()))
+                .collect(Collectors.joining(" and "));
     }
 
     private void refuse(BucketProperties wanted, BucketProperties present) {

@@ -19,15 +19,7 @@ public record Selection(
         String name, boolean isTable, @Nullable String newName, long wallMillis) {
     /** Returns the properties of a bucket's copy. It has no change stream. */
     BucketProperties copyOf(BucketProperties original) {
-        return BucketProperties.builder(Objects.requireNonNull(newName))
-                .policy(original.policy())
-                .quorums(original.r(), original.w())
-                .ttlSeconds(original.ttlSeconds())
-                .resolvesToLatest(original.resolvesToLatest())
-                .isLocal(original.isLocal())
-                .indexes(original.indexes())
-                .hasRecords(original.hasRecords())
-                .build();
+        return original.restoredAs(Objects.requireNonNull(newName)).build();
     }
 
     /**

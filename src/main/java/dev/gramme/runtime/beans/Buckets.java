@@ -1,6 +1,7 @@
 package dev.gramme.runtime.beans;
 
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.BucketProperty;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.bucket.Index;
 import dev.gramme.model.ring.ClusterView;
@@ -45,7 +46,7 @@ public interface Buckets extends NodeClock {
      * Sets the named properties of a bucket that holds no table; the other nodes learn of them soon after. Fails with
      * {@link IllegalArgumentException} if the properties are not valid.
      */
-    Uni<BucketProperties> set(BucketProperties properties, Set<BucketProperties.Property> named);
+    Uni<BucketProperties> set(BucketProperties properties, Set<BucketProperty<?>> named);
 
     /**
      * Creates, updates or deletes a DynamoDB table, which is stored in a bucket with a generated name. Fails with the

@@ -6,6 +6,7 @@ import dev.gramme.api.Bucket;
 import dev.gramme.api.Json;
 import dev.gramme.http.rest.bucket.BucketJson;
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.BucketProperty;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.protocol.node.MiniCluster;
 import dev.gramme.protocol.restore.BackupContents;
@@ -36,7 +37,7 @@ class RestoredQuorumsTest {
                 .quorums(1, 1)
                 .time(7)
                 .build()
-                .only(Set.of(BucketProperties.Property.POLICY), 1);
+                .only(Set.of(BucketProperty.POLICY), 1);
         Bucket bucket = Json.read(Json.write(BucketJson.forBackup(alone, new MiniCluster(1, 1).ring)), Bucket.class);
 
         assertThat(plan(bucket).changes())

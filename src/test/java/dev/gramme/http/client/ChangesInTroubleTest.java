@@ -12,6 +12,7 @@ import dev.gramme.model.access.AccessKeyChange;
 import dev.gramme.model.access.Grant;
 import dev.gramme.model.access.SecretText;
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.BucketProperty;
 import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
@@ -45,7 +46,6 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -101,10 +101,7 @@ class ChangesInTroubleTest {
     private static void beginStream(InProcessNode node) {
         BucketProperties bucket = BucketProperties.builder("b").quorums(1, 1).stream(new ChangeStream(false, 1, 0))
                 .build();
-        node.buckets()
-                .set(bucket, Set.of(BucketProperties.Property.values()))
-                .await()
-                .atMost(PATIENCE);
+        node.buckets().set(bucket, BucketProperty.timed()).await().atMost(PATIENCE);
     }
 
     @Test

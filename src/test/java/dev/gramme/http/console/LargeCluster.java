@@ -146,23 +146,21 @@ public final class LargeCluster implements AutoCloseable {
             default -> {
                 String name = path.substring(path.lastIndexOf('/') + 1);
                 yield path.startsWith("/v1/buckets/")
-                        ? new Bucket(
-                                name,
-                                "siblings",
-                                "siblings",
-                                REPLICAS,
-                                2,
-                                2,
-                                null,
-                                null,
-                                0,
-                                Bucket.EVENTUAL,
-                                false,
-                                Map.of("city", List.of("/city")),
-                                null,
-                                null,
-                                null,
-                                List.of())
+                        ? Json.fromFields(
+                                Map.of(
+                                        "bucket",
+                                        name,
+                                        "conflictPolicy",
+                                        "siblings",
+                                        "n",
+                                        REPLICAS,
+                                        "r",
+                                        2,
+                                        "w",
+                                        2,
+                                        "indexes",
+                                        Map.of("city", List.of("/city"))),
+                                Bucket.class)
                         : path.startsWith("/v1/deletes/")
                                 ? new DeleteList(name, List.of())
                                 : path.startsWith("/v1/kv/")

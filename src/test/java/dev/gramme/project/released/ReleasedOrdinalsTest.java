@@ -10,7 +10,6 @@ class ReleasedOrdinalsTest {
     @ParameterizedTest
     @CsvSource({
         "model.access.Right, READ WRITE ADMIN METRICS",
-        "model.bucket.BucketProperties$Property, POLICY R W TTL RESOLVE INDEXES QUORUM CHANGES",
         "model.document.FieldCondition$Test, EQUALS NOT_EQUALS EXISTS LESS_THAN AT_MOST GREATER_THAN AT_LEAST "
                 + "CONTAINS LACKS",
         "model.expression.Condition$Operator, EQUAL NOT_EQUAL LESS AT_MOST GREATER AT_LEAST BETWEEN IN EXISTS "

@@ -3,13 +3,12 @@ package dev.gramme.protocol.catalogue;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.bucket.BucketProperties;
-import dev.gramme.model.bucket.BucketProperties.Property;
+import dev.gramme.model.bucket.BucketProperty;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.request.TimeToLive;
 import dev.gramme.model.version.ConflictPolicy;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -30,7 +29,7 @@ class BucketTableTest {
         for (int i = 0; i < 60; i++) {
             List<BucketProperties> changes = new ArrayList<>();
             for (int left = 20; left > 0; left--) {
-                Set<Property> named = EnumSet.allOf(Property.class);
+                Set<BucketProperty<?>> named = BucketProperty.timed();
                 named.removeIf(property -> random.nextBoolean());
                 changes.add(BucketProperties.builder("b" + random.nextInt(3))
                         .policy(ConflictPolicy.values()[random.nextInt(ConflictPolicy.values().length)])
@@ -107,7 +106,8 @@ class BucketTableTest {
                     .time(2)
                     .build();
             assertThat(BucketTable.objection(wrong, Set.of(), 3))
-                    .isEqualTo("ttlSeconds must be 0 (values never expire) or 1 to 315360000, not " + seconds);
+                    .isEqualTo("ttlSeconds must be a whole number of seconds from 1 to 315360000, or 0 for values that"
+                            + " never expire, not " + seconds);
             assertThat(tableOf(List.of(wrong)).catalogue()).isEmpty();
         }
     }

@@ -3,6 +3,7 @@ package dev.gramme.protocol.codec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.BucketProperty;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.message.Message;
 import java.util.HexFormat;
@@ -38,9 +39,21 @@ class FormatOfPropertyTimesTest {
     }
 
     @Test
-    void the_time_of_every_property_is_encoded() {
-        assertThat(BucketProperties.Property.values())
-                .as("the time of a new property needs a flag of its own in BucketTableCodec")
-                .hasSize(BucketTableCodec.PROPERTY_TIMES);
+    void the_eight_times_keep_their_released_order() {
+        BucketProperties bucket = BucketProperties.builder("b")
+                .times(LongStream.range(0, 8).boxed().toList())
+                .build();
+
+        assertThat(BucketProperty.FIXED)
+                .extracting(property -> property.name() + " " + bucket.timeOf(property))
+                .containsExactly(
+                        "conflictPolicy 0",
+                        "r 1",
+                        "w 2",
+                        "ttlSeconds 3",
+                        "resolve 4",
+                        "indexes 5",
+                        "quorum 6",
+                        "changes 7");
     }
 }

@@ -5,6 +5,7 @@ import dev.gramme.model.access.AccessKeyTable;
 import dev.gramme.model.access.Grant;
 import dev.gramme.model.access.Right;
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.BucketProperty;
 import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.bucket.EndedStream;
 import dev.gramme.model.bucket.Index;
@@ -82,7 +83,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Creates random messages of every type, with small and extreme values, from a seed. */
@@ -576,7 +576,7 @@ final class RandomMessages {
                     .time(number())
                     .times(
                             random.nextInt(8) == 0
-                                    ? Stream.of(BucketProperties.Property.values())
+                                    ? BucketProperty.FIXED.stream()
                                             .map(property -> number())
                                             .toList()
                                     : List.of())

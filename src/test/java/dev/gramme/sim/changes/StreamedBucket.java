@@ -1,6 +1,7 @@
 package dev.gramme.sim.changes;
 
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.BucketProperty;
 import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.document.Change;
 import dev.gramme.model.request.Action;
@@ -125,7 +126,7 @@ public final class StreamedBucket {
                     BucketProperties.defaults(name, cluster.scenario().replicas());
             NodeProcess process = random.pick(cluster.serving());
             if (cluster.node(process.node()).buckets().containsKey(name)) {
-                process.post(new Event.SetBucket(1, off, Set.of(BucketProperties.Property.CHANGES)));
+                process.post(new Event.SetBucket(1, off, Set.of(BucketProperty.CHANGES)));
             }
         }
         cluster.timeline().after(2 * Timeline.SECOND, this::endStream);

@@ -1,7 +1,7 @@
 package dev.gramme.sim.checks;
 
 import dev.gramme.model.bucket.BucketProperties;
-import dev.gramme.model.bucket.BucketProperties.Property;
+import dev.gramme.model.bucket.BucketProperty;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.bucket.Index;
 import dev.gramme.model.table.TableBuckets;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * each other only a small part of the catalogue for each change.
  */
 public final class CatalogueKeepsChanges {
-    private record Setting(BucketProperties asked, Property named, long time) {}
+    private record Setting(BucketProperties asked, BucketProperty<?> named, long time) {}
 
     private final List<Setting> settings = new ArrayList<>();
     private final List<TableAgreement.Agreed> tableChanges = new ArrayList<>();
@@ -44,7 +44,7 @@ public final class CatalogueKeepsChanges {
         sentBuckets += table.buckets().size();
     }
 
-    public void set(BucketProperties asked, Property named, long time) {
+    public void set(BucketProperties asked, BucketProperty<?> named, long time) {
         settings.add(new Setting(asked, named, time));
     }
 
@@ -85,17 +85,10 @@ public final class CatalogueKeepsChanges {
         }
     }
 
-    private static Object valueOf(Property property, BucketProperties bucket) {
-        return switch (property) {
-            case QUORUM -> bucket.isLocal();
-            case POLICY -> bucket.policy();
-            case R -> bucket.r();
-            case W -> bucket.w();
-            case TTL -> bucket.ttlSeconds();
-            case RESOLVE -> bucket.resolvesToLatest();
-            case CHANGES -> String.valueOf(bucket.stream());
-            case INDEXES -> bucket.indexes().all().stream().map(Index::name).toList();
-        };
+    private static Object valueOf(BucketProperty<?> property, BucketProperties bucket) {
+        return property.equals(BucketProperty.INDEXES)
+                ? bucket.indexes().all().stream().map(Index::name).toList()
+                : property.of(bucket);
     }
 
     private void check(TableAgreement.Agreed change, Catalogue all, List<String> findings) {

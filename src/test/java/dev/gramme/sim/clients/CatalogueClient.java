@@ -1,7 +1,7 @@
 package dev.gramme.sim.clients;
 
 import dev.gramme.model.bucket.BucketProperties;
-import dev.gramme.model.bucket.BucketProperties.Property;
+import dev.gramme.model.bucket.BucketProperty;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.bucket.Index;
 import dev.gramme.model.bucket.Indexes;
@@ -87,21 +87,22 @@ public final class CatalogueClient {
     /** As in a REST request, the other properties are those that the node knows. */
     private void setProperty(NodeProcess process, String bucket) {
         BucketProperties known = catalogueOf(process).getOrDefault(bucket, defaults(bucket));
-        Property named = random.pick(List.of(Property.POLICY, Property.R, Property.TTL, Property.INDEXES));
+        BucketProperty<?> named = random.pick(
+                List.of(BucketProperty.POLICY, BucketProperty.R, BucketProperty.TTL, BucketProperty.INDEXES));
         List<Index> indexes = List.of(Index.of("by" + random.below(3), List.of("/city")));
         BucketProperties asked = BucketProperties.builder(bucket)
                 .policy(
-                        named == Property.POLICY
+                        named.equals(BucketProperty.POLICY)
                                 ? random.pick(List.of(ConflictPolicy.SIBLINGS, ConflictPolicy.LAST_WRITE_WINS))
                                 : known.policy())
                 .quorums(
-                        named == Property.R
+                        named.equals(BucketProperty.R)
                                 ? 1 + random.below(cluster.scenario().replicas())
                                 : known.r(),
                         known.w())
-                .ttlSeconds(named == Property.TTL ? ++changes : known.ttlSeconds())
+                .ttlSeconds(named.equals(BucketProperty.TTL) ? ++changes : known.ttlSeconds())
                 .build()
-                .with(named == Property.INDEXES ? Indexes.of(indexes) : known.indexes());
+                .with(named.equals(BucketProperty.INDEXES) ? Indexes.of(indexes) : known.indexes());
         process.changeBuckets(request -> new Event.SetBucket(request, asked, Set.of(named)), answer -> {
             if (answer.error().isEmpty()) {
                 checker.set(asked, named, answer.properties().timeOf(named));

@@ -1,6 +1,7 @@
 package dev.gramme.sim.clients;
 
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.BucketProperty;
 import dev.gramme.model.bucket.Index;
 import dev.gramme.model.request.ClientContext;
 import dev.gramme.model.request.GetCommand;
@@ -168,7 +169,7 @@ final class RestCoordinator implements RequestCoordinator, Buckets, VectorClocks
     }
 
     @Override
-    public Uni<BucketProperties> set(BucketProperties properties, Set<BucketProperties.Property> named) {
+    public Uni<BucketProperties> set(BucketProperties properties, Set<BucketProperty<?>> named) {
         throw new UnsupportedOperationException("writes change no bucket");
     }
 

@@ -6,27 +6,20 @@ import dev.gramme.api.Bucket;
 import dev.gramme.api.Json;
 import dev.gramme.http.ProblemKind;
 import dev.gramme.http.rest.JsonBody;
-import dev.gramme.http.rest.ReadParameters;
 import dev.gramme.model.bucket.BucketProperties;
-import dev.gramme.model.bucket.BucketProperties.Property;
+import dev.gramme.model.bucket.BucketPropertiesBuilder;
+import dev.gramme.model.bucket.BucketProperty;
 import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.bucket.Index;
-import dev.gramme.model.bucket.Indexes;
 import dev.gramme.model.bucket.TableDefinition;
-import dev.gramme.model.request.Quorum;
-import dev.gramme.model.request.TimeToLive;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.deletion.BackgroundDeletes;
 import dev.gramme.runtime.beans.Buckets;
-import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -63,31 +56,23 @@ public final class BucketJson {
 
     /** Returns those of "r" and "w" that were set for the bucket, and so do not follow the defaults. */
     private static List<String> chosenQuorums(BucketProperties properties) {
-        return Stream.of(Property.R, Property.W)
+        return Stream.of(BucketProperty.R, BucketProperty.W)
                 .filter(properties::isChosen)
-                .map(quorum -> quorum.name().toLowerCase(Locale.ROOT))
+                .map(BucketProperty::name)
                 .toList();
     }
 
     /** Returns the properties that the request sets explicitly. */
-    static Set<Property> named(ObjectNode change) {
-        Set<Property> named = EnumSet.allOf(Property.class);
-        named.removeIf(property -> !change.has(
-                switch (property) {
-                    case POLICY -> "conflictPolicy";
-                    case R -> "r";
-                    case W -> "w";
-                    case QUORUM -> "quorum";
-                    case TTL -> "ttlSeconds";
-                    case RESOLVE -> "resolve";
-                    case INDEXES -> "indexes";
-                    case CHANGES -> "changes";
-                }));
+    static Set<BucketProperty<?>> named(ObjectNode change) {
+        Set<BucketProperty<?>> named = BucketProperty.timed();
+        named.removeIf(property -> !change.has(property.name()));
         return named;
     }
 
     /**
      * Returns the current properties with the changes from the body. It removes the ignored fields from {@code change}.
+     *
+     * @throws IllegalArgumentException if the value of a property is invalid
      */
     BucketProperties changed(BucketProperties current, ObjectNode change) {
         ObjectNode all = (ObjectNode) Json.tree(show(current));
@@ -108,52 +93,32 @@ public final class BucketJson {
         // A strong bucket ignores R and W, except that nodes of older versions use them for listings. Both are set to a
         // majority, so that those listings see every write.
         int majority = Ring.majorityOf(buckets.replicas());
-        return current.toBuilder()
-                .policy(policy)
+        Map<String, Object> fields = Json.fields(wanted);
+        BucketPropertiesBuilder next = current.toBuilder();
+        for (BucketProperty<?> property : BucketProperty.ALL) {
+            if (all.has(property.name())) {
+                property.copyFromJson(fields, next);
+            }
+        }
+        BucketProperties changed = next.policy(policy)
                 .quorums(policy == ConflictPolicy.STRONG ? majority : r, policy == ConflictPolicy.STRONG ? majority : w)
-                .ttlSeconds(ttl(wanted.ttlSeconds()))
-                .resolvesToLatest(latest(wanted.resolve()))
-                .hasRecords(wanted.records())
-                .indexes(indexes(wanted.indexes()))
                 .table(wanted.table() == null ? current.table() : new TableDefinition(wanted.table(), false))
-                .isLocal(isLocal(wanted.quorum()))
-                .stream(stream(wanted, change, current.stream()))
                 .build();
+        checkShards(changed.stream(), change, current.stream());
+        return changed;
     }
 
-    private static @Nullable ChangeStream stream(Bucket wanted, ObjectNode change, @Nullable ChangeStream present) {
-        String kind = Objects.requireNonNullElse(wanted.changes(), "none");
-        int shards = Objects.requireNonNullElse(wanted.shards(), 1);
-        if (!List.of("keys", "history", "none").contains(kind)) {
-            throw JsonBody.invalid("changes must be keys, history or none, not " + kind);
-        }
-        if (kind.equals("none") && change.hasNonNull("shards")) {
+    private static void checkShards(@Nullable ChangeStream wanted, ObjectNode change, @Nullable ChangeStream present) {
+        if (wanted == null && change.hasNonNull("shards")) {
             throw JsonBody.invalid("only a stream has shards: set changes too");
         }
-        if (present != null && present.kind().equals(kind) && present.shards() != shards) {
+        if (wanted != null
+                && present != null
+                && present.isHistory() == wanted.isHistory()
+                && present.shards() != wanted.shards()) {
             throw JsonBody.invalid(
                     "the shards of a stream are fixed: set changes to none, and then create a new stream");
         }
-        return kind.equals("none") ? null : new ChangeStream(kind.equals("history"), shards, /* id= */ 0);
-    }
-
-    private static boolean isLocal(@Nullable String quorum) {
-        if (quorum != null && !quorum.equals(Quorum.SLOPPY.text()) && !quorum.equals(Quorum.LOCAL.text())) {
-            throw JsonBody.invalid("quorum must be sloppy or local, not " + quorum);
-        }
-        return Quorum.LOCAL.text().equals(quorum);
-    }
-
-    private static Indexes indexes(Map<String, List<String>> fields) {
-        List<Index> indexes = new ArrayList<>();
-        fields.forEach((name, pointers) -> {
-            if (pointers == null || pointers.stream().anyMatch(Objects::isNull)) {
-                throw JsonBody.invalid("the index " + name
-                        + " must name its fields. To drop it, send indexes with all others, and without this one");
-            }
-            indexes.add(Index.of(name, pointers));
-        });
-        return Indexes.of(indexes);
     }
 
     static List<String> droppedIndexes(BucketProperties before, BucketProperties after) {
@@ -161,22 +126,6 @@ public final class BucketJson {
                 .map(Index::name)
                 .filter(name -> after.indexes().named(name) == null)
                 .toList();
-    }
-
-    private static int ttl(int seconds) {
-        if (seconds == 0 || TimeToLive.isValidForBucket(seconds)) {
-            return seconds;
-        }
-        throw JsonBody.invalid("ttlSeconds must be a whole number of seconds from 1 to " + TimeToLive.MAX_SECONDS
-                + ", or 0 for values that never expire, not " + seconds);
-    }
-
-    private static boolean latest(@Nullable String value) {
-        ReadParameters.Resolve resolve = ReadParameters.Resolve.named(value);
-        if (resolve == null) {
-            throw JsonBody.invalid("resolve must be siblings or latest, not " + value);
-        }
-        return resolve == ReadParameters.Resolve.LATEST;
     }
 
     private int quorum(String name, ObjectNode all) {
@@ -190,7 +139,7 @@ public final class BucketJson {
 
     /** Either of the fields {@code consistency} and {@code conflictPolicy} makes a bucket strong. */
     private static ConflictPolicy policy(Bucket wanted, ObjectNode change, BucketProperties current) {
-        ConflictPolicy policy = policy(wanted.conflictPolicy());
+        ConflictPolicy policy = BucketProperty.POLICY.fromJson(Json.fields(wanted));
         boolean isStrong = wanted.consistency().equals(Bucket.STRONG);
         if (!isStrong && !wanted.consistency().equals(Bucket.EVENTUAL)) {
             throw JsonBody.invalid("consistency must be eventual or strong, not " + wanted.consistency());
@@ -204,12 +153,6 @@ public final class BucketJson {
             throw JsonBody.invalid("a strong bucket has no concurrent writes, so leave conflictPolicy out");
         }
         return isStrong ? ConflictPolicy.STRONG : policy;
-    }
-
-    private static ConflictPolicy policy(@Nullable String value) {
-        return ConflictPolicy.named(String.valueOf(value))
-                .orElseThrow(() -> JsonBody.invalid(
-                        "conflictPolicy must be siblings, last-write-wins, merge or strong, not " + value));
     }
 
     Bucket show(BucketProperties properties) {
@@ -233,26 +176,24 @@ public final class BucketJson {
 
     private static Bucket show(
             BucketProperties properties, Ring ring, @Nullable List<String> chosenQuorums, List<String> droppedIndexes) {
-        TableDefinition table = properties.table();
-        ChangeStream stream = properties.stream();
-        Map<String, List<String>> fields = new TreeMap<>();
-        properties.indexes().all().forEach(index -> fields.put(index.name(), index.fields()));
-        return new Bucket(
-                properties.bucket(),
-                properties.policy().text(),
-                ReadParameters.Resolve.of(properties.resolvesToLatest()).text,
-                ring.replicas(),
-                properties.readQuorum(ring),
-                properties.writeQuorum(ring),
-                chosenQuorums,
-                properties.isLocal() ? Quorum.LOCAL.text() : null,
-                properties.ttlSeconds(),
-                properties.policy() == ConflictPolicy.STRONG ? Bucket.STRONG : Bucket.EVENTUAL,
-                properties.hasRecords(),
-                fields,
-                table == null || table.isDeleted() ? null : table.text(),
-                stream == null ? null : stream.kind(),
-                stream == null ? null : stream.shards(),
-                droppedIndexes);
+        Map<String, @Nullable Object> fields = new TreeMap<>();
+        // Defaults are left out, because a client may send the answer back to a member that lacks the property.
+        for (BucketProperty<?> property : BucketProperty.ALL) {
+            if (!property.isDefaultIn(properties)) {
+                fields.putAll(property.toJson(properties));
+            }
+        }
+        fields.putAll(BucketProperty.POLICY.toJson(properties));
+        fields.put("bucket", properties.bucket());
+        fields.put("n", ring.replicas());
+        fields.put("r", properties.readQuorum(ring));
+        fields.put("w", properties.writeQuorum(ring));
+        fields.put("chosenQuorums", chosenQuorums);
+        fields.put("consistency", properties.policy() == ConflictPolicy.STRONG ? Bucket.STRONG : Bucket.EVENTUAL);
+        fields.put("droppedIndexes", droppedIndexes);
+        if (properties.table() instanceof TableDefinition table && !table.isDeleted()) {
+            fields.put("table", table.text());
+        }
+        return Json.fromFields(fields, Bucket.class);
     }
 }

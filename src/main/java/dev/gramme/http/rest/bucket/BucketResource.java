@@ -12,7 +12,7 @@ import dev.gramme.http.RestLimits;
 import dev.gramme.http.TableChanges;
 import dev.gramme.http.rest.JsonBody;
 import dev.gramme.model.bucket.BucketProperties;
-import dev.gramme.model.bucket.BucketProperties.Property;
+import dev.gramme.model.bucket.BucketProperty;
 import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.table.Table;
 import dev.gramme.model.table.TableBuckets;
@@ -107,7 +107,7 @@ public class BucketResource {
         }
         BucketProperties wanted = bucketJson.changed(current, change);
         // The properties that the request sets explicitly, even if to their present values.
-        Set<Property> named = BucketJson.named(change);
+        Set<BucketProperty<?>> named = BucketJson.named(change);
         if (TableBuckets.isReserved(current.bucket())) {
             return setOfTable(current, wanted, change, named);
         }
@@ -116,7 +116,7 @@ public class BucketResource {
         }
         boolean becomesStrong = wanted.policy() == ConflictPolicy.STRONG && current.policy() != wanted.policy();
         if (becomesStrong) {
-            named.addAll(List.of(Property.POLICY, Property.R, Property.W));
+            named.addAll(List.of(BucketProperty.POLICY, BucketProperty.R, BucketProperty.W));
         }
         boolean beginsStream = wanted.stream() instanceof ChangeStream stream && !stream.isLike(current.stream());
         if (beginsStream
@@ -148,7 +148,7 @@ public class BucketResource {
      * of a deleted table.
      */
     private Uni<BucketProperties> setOfTable(
-            BucketProperties current, BucketProperties wanted, ObjectNode change, Set<Property> named) {
+            BucketProperties current, BucketProperties wanted, ObjectNode change, Set<BucketProperty<?>> named) {
         String bucket = current.bucket();
         if (change.hasNonNull("table") && (current.table() == null || current.isRetired())) {
             return restoreTable(bucket, change.path("table").asText());

@@ -5,6 +5,7 @@ import dev.gramme.http.ProblemKind;
 import dev.gramme.http.listing.KeyListing;
 import dev.gramme.http.listing.ListPosition;
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.BucketProperty;
 import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.request.RequestOptions;
@@ -44,12 +45,12 @@ public final class StrongBuckets {
     }
 
     /** Sets the properties if all members are up and the bucket is empty, and waits until all members have them. */
-    Uni<BucketProperties> makeStrong(BucketProperties strong, Set<BucketProperties.Property> named) {
+    Uni<BucketProperties> makeStrong(BucketProperties strong, Set<BucketProperty<?>> named) {
         return setOnAllMembers(
                 strong, named, "become strong", "is strong", () -> refuseUnlessEmpty(everyKeyOf(strong.bucket())));
     }
 
-    Uni<BucketProperties> beginStream(BucketProperties streamed, Set<BucketProperties.Property> named) {
+    Uni<BucketProperties> beginStream(BucketProperties streamed, Set<BucketProperty<?>> named) {
         return setOnAllMembers(
                 streamed,
                 named,
@@ -68,7 +69,7 @@ public final class StrongBuckets {
      */
     private Uni<BucketProperties> setOnAllMembers(
             BucketProperties wanted,
-            Set<BucketProperties.Property> named,
+            Set<BucketProperty<?>> named,
             String change,
             String result,
             Supplier<Uni<?>> check) {
@@ -100,7 +101,7 @@ public final class StrongBuckets {
     }
 
     /** Lets the bucket's earlier stream publish all its changes, if another one is to begin. */
-    private Uni<?> finishEarlierStream(BucketProperties wanted, Set<BucketProperties.Property> named) {
+    private Uni<?> finishEarlierStream(BucketProperties wanted, Set<BucketProperty<?>> named) {
         BucketProperties present = buckets.properties(wanted.bucket());
         if (!(wanted.stream() instanceof ChangeStream next) || next.isLike(present.stream())) {
             return Uni.createFrom().voidItem();
@@ -112,7 +113,7 @@ public final class StrongBuckets {
         }
         Uni<BucketProperties> ended = present.stream() == null
                 ? Uni.createFrom().item(present)
-                : buckets.set(present.withStream(null), Set.of(BucketProperties.Property.CHANGES));
+                : buckets.set(present.withStream(null), Set.of(BucketProperty.CHANGES));
         return ended.chain(changes::isReadyForNextStream).invoke(isReady -> {
             if (!isReady) {
                 throw ProblemKind.UNAVAILABLE.failed(

@@ -1,7 +1,7 @@
 package dev.gramme.protocol.node.admin;
 
 import dev.gramme.model.bucket.BucketProperties;
-import dev.gramme.model.bucket.BucketProperties.Property;
+import dev.gramme.model.bucket.BucketProperty;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.ring.Ring;
 import java.util.ArrayList;
@@ -40,10 +40,10 @@ final class ChosenQuorums {
         List<String> found = new ArrayList<>();
         for (BucketProperties bucket : buckets.list(Catalogue.Kind.USED)) {
             List<String> quorums = new ArrayList<>();
-            if (bucket.isChosen(Property.R) && bucket.r() > limit) {
+            if (bucket.isChosen(BucketProperty.R) && bucket.r() > limit) {
                 quorums.add("r=" + bucket.r());
             }
-            if (bucket.isChosen(Property.W) && bucket.w() > limit) {
+            if (bucket.isChosen(BucketProperty.W) && bucket.w() > limit) {
                 quorums.add("w=" + bucket.w());
             }
             if (!quorums.isEmpty()) {

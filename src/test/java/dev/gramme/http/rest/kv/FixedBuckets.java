@@ -1,6 +1,7 @@
 package dev.gramme.http.rest.kv;
 
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.BucketProperty;
 import dev.gramme.model.bucket.Index;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.protocol.catalogue.TableAgreement;
@@ -33,7 +34,7 @@ record FixedBuckets(int replicas, int partitions) implements Buckets {
     }
 
     @Override
-    public Uni<BucketProperties> set(BucketProperties properties, Set<BucketProperties.Property> named) {
+    public Uni<BucketProperties> set(BucketProperties properties, Set<BucketProperty<?>> named) {
         return Uni.createFrom().failure(new IllegalArgumentException("these buckets do not change"));
     }
 
