@@ -1,11 +1,11 @@
 package dev.gramme.runtime;
 
 import dev.gramme.api.cluster.Scrub;
+import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.protocol.antientropy.RebuildStatus;
-import dev.gramme.protocol.node.DataPlane;
 import dev.gramme.protocol.node.Event;
 import dev.gramme.runtime.beans.AntiEntropy;
 import dev.gramme.runtime.beans.RingAdmin;
@@ -64,7 +64,7 @@ final class LocalAntiEntropy implements AntiEntropy {
         int[] exchanges = new int[loops.all().size()];
         for (int p = 0; p < settled.partitions(); p++) {
             if (settled.owns(self, p)) {
-                exchanges[DataPlane.loopOf(p, exchanges.length)] +=
+                exchanges[LoopPartitions.loopOf(p, exchanges.length)] +=
                         settled.owners(p).size() - 1;
             }
         }

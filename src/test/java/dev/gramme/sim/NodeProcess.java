@@ -10,6 +10,7 @@ import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.Renewal;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.protocol.antientropy.RebuildStatus;
@@ -296,7 +297,7 @@ public final class NodeProcess {
     }
 
     public void list(ListCommand command, Consumer<ListOutcome> answer) {
-        int loop = DataPlane.loopOf(command.partition(), planes.size());
+        int loop = LoopPartitions.loopOf(command.partition(), planes.size());
         post(
                 loop,
                 new Event.ListPage(
@@ -309,7 +310,7 @@ public final class NodeProcess {
     }
 
     public void backUp(int partition, BackupSection section, @Nullable Key after, Consumer<BackupReply> answer) {
-        int loop = DataPlane.loopOf(partition, planes.size());
+        int loop = LoopPartitions.loopOf(partition, planes.size());
         post(loop, new Event.BackUp(requests.backUp(loop, answer), new BackupRequest(partition, section, after)));
     }
 
@@ -331,7 +332,7 @@ public final class NodeProcess {
     /** @param records all states of the partition */
     public void restore(
             int partition, RestoreOptions options, List<Message.KeyState> records, Consumer<RestoreOutcome> answer) {
-        int loop = DataPlane.loopOf(partition, planes.size());
+        int loop = LoopPartitions.loopOf(partition, planes.size());
         post(loop, new Event.Restore(requests.restore(loop, answer), options, records));
     }
 
@@ -381,7 +382,7 @@ public final class NodeProcess {
         } else if (message instanceof TransactionMessage about) {
             cluster.timeline().after(QUEUEING_NANOS, () -> node.run(this, () -> transactions.received(from, about)));
         } else if (message instanceof IndexRequest request) {
-            request.byLoop(partition -> DataPlane.loopOf(partition, planes.size()))
+            request.byLoop(partition -> LoopPartitions.loopOf(partition, planes.size()))
                     .forEach((loop, part) -> post(loop, new Event.Received(from, part)));
         } else {
             post(loopFor(message), new Event.Received(from, message));
@@ -414,7 +415,7 @@ public final class NodeProcess {
         return switch (message) {
             case Message.KeyRequest request -> loopOf(request.key());
             case Message.KeyReply reply -> RequestIds.loopOf(reply.id(), planes.size());
-            case Message.PartitionRequest request -> DataPlane.loopOf(request.partition(), planes.size());
+            case Message.PartitionRequest request -> LoopPartitions.loopOf(request.partition(), planes.size());
             case IndexRequest request -> RequestIds.loopOf(request.id(), planes.size());
             case Message.Control ignored -> CONTROL;
             case TransactionMessage about ->
@@ -426,7 +427,7 @@ public final class NodeProcess {
     }
 
     private int loopOf(Key key) {
-        return DataPlane.loopOf(cluster.partitionOf(key), planes.size());
+        return LoopPartitions.loopOf(cluster.partitionOf(key), planes.size());
     }
 
     /** Schedules a plane's next tick for the time that the plane asks for, as in production. */

@@ -284,19 +284,20 @@ class NodeStorageTest {
             assertEquals(Map.of(OTHER, 40L, THIRD, 1L), storage.hints().counts());
             assertEquals(VersionSet.EMPTY, storage.hints().read(partition(2), key(2), OTHER));
             assertNull(storage.hints().read(partition(2), key(2), THIRD));
+            assertEquals(List.of(), storage.hints().next(new dev.gramme.model.ring.NodeId("nobody"), 0, 10, 1 << 20));
             assertEquals(
-                    List.of(), storage.hints().next(new dev.gramme.model.ring.NodeId("nobody"), 0, 2, 10, 1 << 20));
-            assertEquals(
-                    1, storage.hints().next(OTHER, 0, 1, 10, 1).size(), "one hint is more than the requested bytes");
+                    1,
+                    storage.hints().next(OTHER, partition(1), 10, 1).size(),
+                    "one hint is more than the requested bytes");
         }
         try (NodeStorage storage = NodeStorage.open(settings(directory))) {
             assertEquals(Map.of(OTHER, 40L, THIRD, 1L), storage.hints().counts());
-            for (int loop = 0; loop < 2; loop++) {
-                for (List<Hint> batch = storage.hints().next(OTHER, loop, 2, 3, 1 << 20);
+            for (int partition = 0; partition < Fixture.PARTITIONS; partition++) {
+                for (List<Hint> batch = storage.hints().next(OTHER, partition, 3, 1 << 20);
                         !batch.isEmpty();
-                        batch = storage.hints().next(OTHER, loop, 2, 3, 1 << 20)) {
+                        batch = storage.hints().next(OTHER, partition, 3, 1 << 20)) {
                     for (Hint hint : batch) {
-                        assertEquals(loop, hint.partition() % 2);
+                        assertEquals(partition, hint.partition());
                         delivered.add(hint);
                         persistNow(storage, new Mutation.DropHint(hint.partition(), hint.key(), OTHER));
                     }

@@ -205,7 +205,8 @@ class UnavailableFileTest {
             assertFalse(storage.checkpoint());
             disk.opening =
                     file -> file.equals("hints.mv") ? new FileSystemException(file, null, "Too many open files") : null;
-            assertEquals(1, storage.hints().next(OTHER, 3, 8, 10, 1 << 20).size(), "that in memory");
+            assertEquals(
+                    1, storage.hints().next(OTHER, partition(3), 10, 1 << 20).size(), "that in memory");
             assertThrows(StoreBrokenException.class, () -> storage.hints().first(OTHER, partition(3), 10));
             disk.writingTakesTooMuchMemory = file -> false;
             disk.opening = file -> null;

@@ -1,6 +1,7 @@
 package dev.gramme.protocol.antientropy;
 
 import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.protocol.bulk.BulkCopies;
@@ -54,8 +55,7 @@ public final class ExchangeInitiator {
 
     public ExchangeInitiator(
             NodeId self,
-            int loop,
-            int loops,
+            LoopPartitions loopPartitions,
             ExchangeLimits limits,
             MerkleTrees merkleTrees,
             OwnedStates ownedStates,
@@ -69,10 +69,11 @@ public final class ExchangeInitiator {
         this.merkleTrees = merkleTrees;
         this.ownedStates = ownedStates;
         this.treeBuildQueue = treeBuildQueue;
-        this.schedule = new ExchangeSchedule(self, loop, loops, limits.intervalMillis());
+        this.schedule = new ExchangeSchedule(self, loopPartitions, limits.intervalMillis());
         this.incompletePartitions = incompletePartitions;
-        this.lossCheck = new LossCheck(self, loop, loops, incompletePartitions, requests);
-        this.partitionRebuild = new PartitionRebuild(self, loop, loops, incompletePartitions, ownedStates, lossCheck);
+        this.lossCheck = new LossCheck(self, loopPartitions, incompletePartitions, requests);
+        this.partitionRebuild =
+                new PartitionRebuild(self, loopPartitions, incompletePartitions, ownedStates, lossCheck);
         this.bulkCopies = bulkCopies;
         this.requests = requests;
         this.backgroundBudget = backgroundBudget;

@@ -1,5 +1,7 @@
 package dev.gramme.protocol.antientropy;
 
+import dev.gramme.model.ring.LoopPartitions;
+
 /**
  * Limits for the anti-entropy exchanges of a node, or of one of the event loops among which it divides its partitions.
  * In an <i>exchange</i>, two owners compare one partition and repair the differences.
@@ -24,8 +26,8 @@ public record ExchangeLimits(int atOnce, long intervalMillis) {
     }
 
     /** Returns the share of one loop in the limits of a node. */
-    public ExchangeLimits ofLoop(int loop, int loops) {
-        int share = atOnce / loops + (loop < atOnce % loops ? 1 : 0);
-        return new ExchangeLimits(Math.max(1, share), intervalMillis);
+    public ExchangeLimits ofLoop(LoopPartitions loopPartitions) {
+
+        return new ExchangeLimits(loopPartitions.shareOf(atOnce), intervalMillis);
     }
 }

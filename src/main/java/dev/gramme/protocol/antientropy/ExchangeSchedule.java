@@ -1,6 +1,7 @@
 package dev.gramme.protocol.antientropy;
 
 import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Sites;
@@ -24,8 +25,7 @@ import org.jspecify.annotations.Nullable;
  * for it.
  *
  * <p>A <em>pair</em> is a partition and one other owner of it. A <em>site</em> is a data centre, and a peer in this
- * node's site is <em>near</em>. Each of the node's event loops has a schedule for the partitions {@code loop}, {@code
- * loop + loops} and so on.
+ * node's site is <em>near</em>.
  */
 final class ExchangeSchedule {
     /**
@@ -63,8 +63,7 @@ final class ExchangeSchedule {
     }
 
     private final NodeId self;
-    private final int loop;
-    private final int loops;
+    private final LoopPartitions loopPartitions;
     private final long intervalNanos;
     private final long maxBackoffMillis;
     /** All pairs whose regular exchanges this node begins. */
@@ -97,10 +96,9 @@ final class ExchangeSchedule {
 
     private Sites sites = Sites.ONE;
 
-    ExchangeSchedule(NodeId self, int loop, int loops, long intervalMillis) {
+    ExchangeSchedule(NodeId self, LoopPartitions loopPartitions, long intervalMillis) {
         this.self = self;
-        this.loop = loop;
-        this.loops = loops;
+        this.loopPartitions = loopPartitions;
         this.intervalNanos = intervalMillis * EventContext.NANOS_PER_MILLI;
         this.maxBackoffMillis = Math.clamp(intervalMillis, FIRST_BACKOFF_MILLIS, MAX_BACKOFF_MILLIS);
     }
@@ -121,7 +119,7 @@ final class ExchangeSchedule {
         Ring settled = topology.settled();
         SortedMap<PartitionPeer, Entry> before = new TreeMap<>(entries);
         entries.clear();
-        for (int p = loop; p < settled.partitions(); p += loops) {
+        for (int p : loopPartitions.among(settled.partitions())) {
             for (NodeId peer : settled.owners(p)) {
                 PartitionPeer partitionPeer = new PartitionPeer(p, peer);
                 if (!peer.equals(self)
@@ -178,7 +176,7 @@ final class ExchangeSchedule {
         requested.clear();
         waitingForTrees.clear();
         List<Request> far = new ArrayList<>();
-        for (int p = loop; p < topology.settled().partitions(); p += loops) {
+        for (int p : loopPartitions.among(topology.settled().partitions())) {
             for (NodeId peer : topology.settled().owners(p)) {
                 if (!peer.equals(self) && topology.settled().owns(self, p)) {
                     (sites.isNear(peer) ? requested : far).add(new Request(new PartitionPeer(p, peer), bucket, 0));

@@ -1,6 +1,7 @@
 package dev.gramme.protocol.antientropy;
 
 import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.protocol.codec.Formats;
@@ -40,17 +41,16 @@ public final class LossCheck {
     private static final long ASK_AGAIN_MILLIS = 100;
 
     private final NodeId self;
-    private final int loop;
-    private final int loops;
+    private final LoopPartitions loopPartitions;
     private final IncompletePartitions partitions;
     private final PendingRequests.Group requests;
     private final SortedMap<Integer, Inquiry> inquiries = new TreeMap<>();
     private final Backoff retries = new Backoff(RETRY_MILLIS, RETRY_MILLIS);
 
-    public LossCheck(NodeId self, int loop, int loops, IncompletePartitions partitions, PendingRequests requests) {
+    public LossCheck(
+            NodeId self, LoopPartitions loopPartitions, IncompletePartitions partitions, PendingRequests requests) {
         this.self = self;
-        this.loop = loop;
-        this.loops = loops;
+        this.loopPartitions = loopPartitions;
         this.partitions = partitions;
         this.requests = requests.newGroup();
     }
@@ -119,7 +119,7 @@ public final class LossCheck {
         retries.pause(RETRY_MILLIS, event.nanos());
         inquiries.values().removeIf(inquiry -> inquiry.isOutdated(event) || inquiry.hasFailed);
         Ring settled = event.cluster().view().topology().settled();
-        for (int partition = loop; partition < settled.partitions(); partition += loops) {
+        for (int partition : loopPartitions.among(settled.partitions())) {
             if (partitions.isLost(partition) && settled.owns(self, partition)) {
                 decide(partition, event);
             }

@@ -1,6 +1,7 @@
 package dev.gramme.protocol.antientropy;
 
 import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.protocol.core.Backoff;
@@ -51,7 +52,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>These exchanges come before all others, even if the peer normally begins them. They continue while the ring
  * changes, because no new owner may rely on an incomplete source alone. Progress is kept in memory only, and a restart
- * begins again. Each event loop has an instance for the partitions {@code loop}, {@code loop + loops} and so on.
+ * begins again.
  */
 final class PartitionRebuild {
     static final long FIRST_BACKOFF_MILLIS = 100;
@@ -92,8 +93,7 @@ final class PartitionRebuild {
     }
 
     private final NodeId self;
-    private final int loop;
-    private final int loops;
+    private final LoopPartitions loopPartitions;
     private final IncompletePartitions incompletePartitions;
     private final OwnedStates ownedStates;
     private final LossCheck lossCheck;
@@ -109,18 +109,16 @@ final class PartitionRebuild {
 
     PartitionRebuild(
             NodeId self,
-            int loop,
-            int loops,
+            LoopPartitions loopPartitions,
             IncompletePartitions incompletePartitions,
             OwnedStates ownedStates,
             LossCheck lossCheck) {
         this.self = self;
-        this.loop = loop;
-        this.loops = loops;
+        this.loopPartitions = loopPartitions;
         this.incompletePartitions = incompletePartitions;
         this.ownedStates = ownedStates;
         this.lossCheck = lossCheck;
-        this.next = loop;
+        this.next = loopPartitions.first();
     }
 
     /** Whether this node may begin an exchange of the pair now because its partition is incomplete. */
@@ -147,8 +145,9 @@ final class PartitionRebuild {
             }
         }
         int partitions = topology.settled().partitions();
-        for (int looked = 0; looked < PARTITIONS_PER_CALL && looked * loops + loop < partitions; looked++) {
-            int partition = next < partitions ? next : loop;
+        int most = Math.min(PARTITIONS_PER_CALL, loopPartitions.countAmong(partitions));
+        for (int looked = 0; looked < most; looked++) {
+            int partition = next < partitions ? next : loopPartitions.first();
             if (needsRebuild(partition, topology)) {
                 PartitionPeer due = check(partition, event);
                 if (due != null && !isBeingCompared.test(partition)) {
@@ -157,7 +156,7 @@ final class PartitionRebuild {
             } else if (!rebuilds.isEmpty()) {
                 rebuilds.remove(partition);
             }
-            next = partition + loops < partitions ? partition + loops : loop;
+            next = loopPartitions.afterWrapping(partition, partitions);
         }
         return null;
     }

@@ -3,6 +3,7 @@ package dev.gramme.protocol.changes;
 import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.protocol.core.EventContext;
@@ -66,21 +67,18 @@ public final class Flushes {
     }
 
     private final NodeId self;
-    private final int loop;
-    private final int loops;
+    private final LoopPartitions loopPartitions;
     private final OutboxStore outbox;
     private final IntPredicate isIncomplete;
     private final Map<Long, Flush> byId = new LinkedHashMap<>();
     private int readsLeft = MAX_READS_PER_TICK;
 
     /**
-     * @param loop the number of this loop, which has every {@code loops}-th partition from that number on
      * @param isIncomplete whether this node may lack data of a partition, as after the loss of a disk
      */
-    public Flushes(NodeId self, int loop, int loops, OutboxStore outbox, IntPredicate isIncomplete) {
+    public Flushes(NodeId self, LoopPartitions loopPartitions, OutboxStore outbox, IntPredicate isIncomplete) {
         this.self = self;
-        this.loop = loop;
-        this.loops = loops;
+        this.loopPartitions = loopPartitions;
         this.outbox = outbox;
         this.isIncomplete = isIncomplete;
     }
@@ -108,7 +106,7 @@ public final class Flushes {
     private Flush begin(NodeId from, ShardMessage.Flush request, ChangeStream stream, ClusterView view) {
         Flush flush = new Flush(from, request);
         flush.isComplete = view.topology().latest().version() <= request.ring();
-        for (int partition = loop; partition < view.ring().partitions(); partition += loops) {
+        for (int partition : loopPartitions.among(view.ring().partitions())) {
             if (partition % stream.shards() == request.shard().number()) {
                 flush.isComplete &= !mayHaveLostNotices(partition, view.topology());
                 if (outbox.hasAny(partition)) {
@@ -173,7 +171,11 @@ public final class Flushes {
                 .send(
                         flush.from,
                         new ShardMessage.Flushed(
-                                flush.request.id(), flush.request.shard(), loop, loops, flush.isComplete));
+                                flush.request.id(),
+                                flush.request.shard(),
+                                loopPartitions.loop(),
+                                loopPartitions.loops(),
+                                flush.isComplete));
         return true;
     }
 

@@ -1,6 +1,7 @@
 package dev.gramme.protocol.damage;
 
 import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.protocol.codec.Formats;
@@ -34,8 +35,7 @@ public final class BadSectorRepair {
     private static final long MAX_BACKOFF_MILLIS = 600_000;
 
     private final NodeId self;
-    private final int loop;
-    private final int loops;
+    private final LoopPartitions loopPartitions;
     private final UnreadableFiles files;
     private final PendingRequests requests;
     private final SortedMap<Integer, Inquiry> inquiries = new TreeMap<>();
@@ -44,10 +44,10 @@ public final class BadSectorRepair {
     /** Files are set aside one at a time, so that no answer grows stale in a queue. */
     private boolean isSettingAside;
 
-    public BadSectorRepair(NodeId self, int loop, int loops, UnreadableFiles files, PendingRequests requests) {
+    public BadSectorRepair(
+            NodeId self, LoopPartitions loopPartitions, UnreadableFiles files, PendingRequests requests) {
         this.self = self;
-        this.loop = loop;
-        this.loops = loops;
+        this.loopPartitions = loopPartitions;
         this.files = files;
         this.requests = requests;
     }
@@ -58,7 +58,7 @@ public final class BadSectorRepair {
         }
         nextPoll.pause(POLL_MILLIS, event.nanos());
         int partitions = event.cluster().view().ring().partitions();
-        for (int partition = loop; partition < partitions; partition += loops) {
+        for (int partition : loopPartitions.among(partitions)) {
             if (files.contains(partition)) {
                 inquiries
                         .computeIfAbsent(partition, first -> new Inquiry(first, event.nanos()))

@@ -1,6 +1,7 @@
 package dev.gramme.protocol.hints;
 
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.model.version.VersionSet;
@@ -33,8 +34,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A hint with an empty state is a <i>pointer</i>: the owner is sent this node's own copy of the key. Not
  * thread-safe: one per loop.
  *
- * <p>A node has {@code loops} event loops, and this one handles the partitions {@code loop}, {@code loop + loops}, and
- * so on. The budget may allow only one batch in a tick, which is called a <i>turn</i>. So turns rotate among the
+ * <p>The budget may allow only one batch in a tick, which is called a <i>turn</i>. So turns rotate among the
  * owners, and alternate between delivery and reassignment.
  */
 public final class HintDelivery {
@@ -202,7 +202,8 @@ public final class HintDelivery {
         for (Hints.Hint hint : selected) {
             if (bytes >= maxBytes || !owner.requests.hasRoom()) {
                 // Begin the next batch behind this one, so that a hint that can't be written does not delay the others.
-                owner.nextPartition = selected.get(taken - 1).partition() + context.loops();
+                owner.nextPartition =
+                        context.loopPartitions().after(selected.get(taken - 1).partition());
                 break;
             }
             taken++;
@@ -269,27 +270,28 @@ public final class HintDelivery {
      */
     private List<Hints.Hint> nextBatch(NodeId id, DeliveryState owner, Topology topology) {
         int partitions = topology.settled().partitions();
-        int loop = context.loop();
-        int loops = context.loops();
+        LoopPartitions loopPartitions = context.loopPartitions();
         List<Hints.Hint> selected = new ArrayList<>(owner.limit);
-        int partition = owner.partition < partitions ? Math.max(loop, owner.partition) : loop;
+        int partition = owner.partition < partitions
+                ? Math.max(loopPartitions.first(), owner.partition)
+                : loopPartitions.first();
         owner.partition = partition;
         owner.nextPartition = partition;
-        int partitionsOfLoop = (partitions - loop + loops - 1) / loops;
+        int partitionsOfLoop = loopPartitions.countAmong(partitions);
         long bytes = 0;
         for (int looked = 0;
                 looked < partitionsOfLoop && selected.size() < owner.limit && bytes < MAX_BATCH_BYTES;
                 looked++) {
             // With as many loops as partitions, the partition's number selects exactly its own hints.
             if (topology.owns(id, partition)) {
-                List<Hints.Hint> some = context.hints()
-                        .next(id, partition, partitions, owner.limit - selected.size(), MAX_BATCH_BYTES - bytes);
+                List<Hints.Hint> some =
+                        context.hints().next(id, partition, owner.limit - selected.size(), MAX_BATCH_BYTES - bytes);
                 for (Hints.Hint hint : some) {
                     bytes += StateCodec.sizeHint(hint.state());
                 }
                 selected.addAll(some);
             }
-            partition = partition + loops < partitions ? partition + loops : loop;
+            partition = loopPartitions.afterWrapping(partition, partitions);
             owner.nextPartition = partition;
         }
         return selected;

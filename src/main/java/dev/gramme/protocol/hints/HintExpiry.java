@@ -1,5 +1,6 @@
 package dev.gramme.protocol.hints;
 
+import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.protocol.codec.StateCodec;
@@ -21,8 +22,7 @@ import java.util.TreeMap;
  * <p>No hint expires while its owner is up or the ring changes. The hint is then about to be delivered, or the node
  * that takes the owner's place needs it.
  *
- * <p>Not thread-safe. A node has {@code loops} event loops, each with its own instance for every {@code loops}-th
- * partition. Background work is throttled, so hints expire in <i>turns</i>, each with a <i>slice</i> of bytes that the
+ * <p>Not thread-safe. Background work is throttled, so hints expire in <i>turns</i>, each with a <i>slice</i> of bytes that the
  * budget sets.
  */
 final class HintExpiry {
@@ -113,13 +113,14 @@ final class HintExpiry {
         int expired = 0;
         long readBytes = 0;
         long sentBytes = 0;
-        for (int p = context.loop();
+        LoopPartitions loopPartitions = context.loopPartitions();
+        for (int p = loopPartitions.first();
                 p < partitions && expired < HINTS_PER_TURN && readBytes < maxBytes;
-                p += context.loops()) {
+                p = loopPartitions.after(p)) {
             List<NodeId> others = others(topology, p, owner);
             if (!others.isEmpty() && others.stream().allMatch(other -> isUp(other, event))) {
                 long room = maxBytes - readBytes;
-                for (Hints.Hint hint : context.hints().next(owner, p, partitions, HINTS_PER_TURN - expired, room)) {
+                for (Hints.Hint hint : context.hints().next(owner, p, HINTS_PER_TURN - expired, room)) {
                     if (!expire(hint, others, event)) {
                         break;
                     }

@@ -1,5 +1,6 @@
 package dev.gramme.protocol.hints;
 
+import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.model.version.VersionSet;
@@ -19,8 +20,7 @@ import org.jspecify.annotations.Nullable;
  * goes to all nodes that do.
  *
  * <p>A hint with an empty state is a <i>pointer</i> to this node's own copy of the key. Background work is throttled,
- * and one <i>turn</i> may handle only a <i>slice</i>, a number of bytes that its budget sets. A node has {@code loops}
- * event loops, and this one handles the partitions {@code loop}, {@code loop + loops}, and so on.
+ * and one <i>turn</i> may handle only a <i>slice</i>, a number of bytes that its budget sets.
  */
 final class HintReassignment {
     private final HintContext context;
@@ -94,21 +94,22 @@ final class HintReassignment {
         Topology topology = event.cluster().view().topology();
         int partitions = topology.settled().partitions();
         int maxBytes = context.budget().sliceBytes(HintDelivery.MAX_BATCH_BYTES);
-        int loop = context.loop();
+        LoopPartitions loopPartitions = context.loopPartitions();
         boolean isAdmitted = false;
         tookTurn = false;
         int reassigned = 0;
         long bytes = 0;
-        for (int looked = loop;
+        for (int looked = loopPartitions.first();
                 looked < partitions && reassigned < limit && bytes < maxBytes;
-                looked += context.loops()) {
-            int p = state.reassignPartition < partitions ? Math.max(loop, state.reassignPartition) : loop;
-            state.reassignPartition = p + context.loops();
+                looked = loopPartitions.after(looked)) {
+            int p = state.reassignPartition < partitions
+                    ? Math.max(loopPartitions.first(), state.reassignPartition)
+                    : loopPartitions.first();
+            state.reassignPartition = loopPartitions.after(p);
             List<NodeId> recipients = topology.owns(owner, p) ? null : recipients(topology, p, owner);
             // With as many loops as partitions, next() selects exactly the hints of partition p. This only peeks at
             // one.
-            if (recipients != null
-                    && !context.hints().next(owner, p, partitions, 1, 1).isEmpty()) {
+            if (recipients != null && !context.hints().next(owner, p, 1, 1).isEmpty()) {
                 // Asks only when there is a hint. Otherwise each look for one would use up a turn.
                 if (!isAdmitted && !context.budget().isOpen(event.nanos())) {
                     state.reassignPartition = p;
@@ -117,8 +118,7 @@ final class HintReassignment {
                 isAdmitted = true;
                 long costOfKey = (long) BackgroundBudget.KEY_COST_BYTES * recipients.size();
                 int most = Math.clamp((maxBytes - bytes) / costOfKey, 1, limit - reassigned);
-                List<Hints.Hint> next =
-                        context.hints().next(owner, p, partitions, most, (maxBytes - bytes) / recipients.size());
+                List<Hints.Hint> next = context.hints().next(owner, p, most, (maxBytes - bytes) / recipients.size());
                 // Count what was read even if it could not be written. Otherwise a full disk would make this loop read
                 // all hints over and over.
                 for (Hints.Hint hint : next) {

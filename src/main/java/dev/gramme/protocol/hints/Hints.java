@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.SortedMap;
 
 /**
- * The store of the hints that this node keeps for other nodes (DeCandia et al. 2007, 4.6), apart from its own data. A
- * node divides its partitions among {@code loops} event loops. Only the loop of a hint's partition calls this
+ * The store of the hints that this node keeps for other nodes (DeCandia et al. 2007, 4.6), apart from its own data.
+ * Only the data loop of a hint's partition calls this
  * interface, except for {@link #counts} and {@link #bytes}, which are safe from any thread.
  *
  * <p>The interface only reads. Hints are stored and dropped through the commit log, and each such change is visible
@@ -23,14 +23,13 @@ public interface Hints extends HintedStates {
     record Hint(int partition, Key key, NodeId owner, VersionSet state) {}
 
     /**
-     * Returns up to {@code limit} hints for {@code owner}, in a stable order.
+     * Returns up to {@code limit} hints for {@code owner} in the partition, in a stable order.
      *
-     * @param loop selects the hints with {@code partition % loops == loop}
      * @param maxBytes approximate size of the states after which no further hint follows; all returned hints are in
      *     memory
      * @return without hints that can't be read now
      */
-    List<Hint> next(NodeId owner, int loop, int loops, int limit, long maxBytes);
+    List<Hint> next(NodeId owner, int partition, int limit, long maxBytes);
 
     /**
      * Returns the first {@code limit} hints for {@code owner} in the partition, for callers that must miss none.
@@ -38,7 +37,7 @@ public interface Hints extends HintedStates {
      * @throws dev.gramme.protocol.core.UnreadableException if one of them can't be read now
      */
     default List<Hint> first(NodeId owner, int partition, int limit) {
-        return next(owner, partition, Integer.MAX_VALUE, limit, Long.MAX_VALUE);
+        return next(owner, partition, limit, Long.MAX_VALUE);
     }
 
     /** Whether this node keeps any hint of the partition, or may after a crash. */

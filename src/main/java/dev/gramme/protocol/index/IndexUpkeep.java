@@ -4,6 +4,7 @@ import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.bucket.Index;
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.BackgroundBudget;
@@ -47,13 +48,11 @@ public final class IndexUpkeep implements OutboxConsumer {
     private final Passes passes;
 
     /**
-     * @param loop the number of this event loop, among the node's {@code loops}
      * @param partitions the number of partitions in the ring
      */
     public IndexUpkeep(
             NodeId self,
-            int loop,
-            int loops,
+            LoopPartitions loopPartitions,
             int partitions,
             IndexStore store,
             OutboxStore outboxStore,
@@ -65,7 +64,7 @@ public final class IndexUpkeep implements OutboxConsumer {
         this.requests = new EntryRequests(pendingRequests);
         this.queue = new DeliveryQueue(outboxStore, IndexUpkeep::isIndexUpdate);
         this.delivery = new EntryDelivery(self, store, queue, requests);
-        this.passes = new Passes(self, loop, loops, partitions, store, queue, requests);
+        this.passes = new Passes(self, loopPartitions, partitions, store, queue, requests);
     }
 
     /** The outbox is shared with change streams and transactions, which mark their items by these two buckets. */

@@ -10,6 +10,7 @@ import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.FullName;
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.HybridLogicalClock;
@@ -59,8 +60,7 @@ final class Passes {
     private record Stored(KeyPage marks, List<String> hiddenBuckets) {}
 
     private final NodeId self;
-    private final int loop;
-    private final int loops;
+    private final LoopPartitions loopPartitions;
     private final int partitions;
     private final IndexStore store;
     private final DeliveryQueue queue;
@@ -82,20 +82,17 @@ final class Passes {
     private int next = Integer.MAX_VALUE;
 
     /**
-     * @param loop the number of this loop, which has every {@code loops}-th partition from that number on
      * @param partitions the number of partitions in the ring
      */
     Passes(
             NodeId self,
-            int loop,
-            int loops,
+            LoopPartitions loopPartitions,
             int partitions,
             IndexStore store,
             DeliveryQueue queue,
             EntryRequests requests) {
         this.self = self;
-        this.loop = loop;
-        this.loops = loops;
+        this.loopPartitions = loopPartitions;
         this.partitions = partitions;
         this.store = store;
         this.queue = queue;
@@ -109,7 +106,7 @@ final class Passes {
 
     /** @param bucket null for all */
     void repair(@Nullable String bucket) {
-        for (int partition = loop; partition < partitions; partition += loops) {
+        for (int partition : loopPartitions.among(partitions)) {
             repairs.merge(partition, name -> bucket == null || bucket.equals(name), Predicate::or);
         }
         checkAgain();
@@ -130,7 +127,7 @@ final class Passes {
         if (!isBusy() && event.nanos() >= nextCheckNanos) {
             nextCheckNanos = event.nanosIn(pauseMillis);
             pauseMillis = Math.min(MAX_PAUSE_MILLIS, 4 * pauseMillis);
-            next = loop;
+            next = loopPartitions.first();
         }
         for (int left = running.size(); left > 0; left--) {
             Pass pass = running.remove();
@@ -141,11 +138,11 @@ final class Passes {
         while (next < partitions && !isInCharge(next, event.cluster().view())) {
             copiedInBulk.clear(next);
             repairs.remove(next);
-            next += loops;
+            next = loopPartitions.after(next);
         }
         if (next < partitions && running.size() < MAX_AT_ONCE && budget.isOpen(event.nanos()) && plan(next, event)) {
             budget.used(16L * BackgroundBudget.KEY_COST_BYTES, event.nanos());
-            next += loops;
+            next = loopPartitions.after(next);
         }
     }
 

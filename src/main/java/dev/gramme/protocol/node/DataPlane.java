@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The state machine that serves a share of this node's keys. A node has several, each on a <em>loop</em>, a queue whose
- * events are handled one at a time, and each has the partitions with {@code partition % loops == loop}. The runtime, or
+ * events are handled one at a time, and each has its own {@link LoopPartitions}. The runtime, or
  * the simulator, calls {@link #handle} with one event at a time and carries out the effects that it returns, such as
  * messages and log writes. A separate <em>control plane</em> gossips with other nodes, and sends this one the bucket
  * properties and the <em>view</em>: the ring, and which members are up. Not thread-safe.
@@ -132,11 +132,6 @@ public final class DataPlane {
     /** Returns the parked event that {@code event} resumes; {@code event} itself if there is none. */
     public Event unwrap(Event event) {
         return parts.parked.unwrap(event);
-    }
-
-    /** The number of the plane that handles {@code partition}. */
-    public static int loopOf(int partition, int loops) {
-        return partition % loops;
     }
 
     /**

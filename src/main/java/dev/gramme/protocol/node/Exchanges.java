@@ -1,5 +1,6 @@
 package dev.gramme.protocol.node;
 
+import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.antientropy.ExchangeInitiator;
 import dev.gramme.protocol.antientropy.ExchangeLimits;
@@ -45,7 +46,7 @@ final class Exchanges {
 
     static Exchanges of(
             DataPlaneSettings settings,
-            int loop,
+            LoopPartitions loopPartitions,
             LocalStores stores,
             MerkleTrees trees,
             BulkCopies bulkCopies,
@@ -54,12 +55,11 @@ final class Exchanges {
         BackgroundBudget budget = budgets.of(BackgroundWork.EXCHANGES);
         TreeBuildQueue builds = new TreeBuildQueue(trees, budget);
         NodeId self = settings.self();
-        int loops = settings.loops();
-        ExchangeLimits limits = settings.exchanges().ofLoop(loop, loops);
+
+        ExchangeLimits limits = settings.exchanges().ofLoop(loopPartitions);
         ExchangeInitiator initiator = new ExchangeInitiator(
                 self,
-                loop,
-                loops,
+                loopPartitions,
                 limits,
                 trees,
                 stores,

@@ -1,5 +1,6 @@
 package dev.gramme.protocol.node;
 
+import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.protocol.bulk.BulkCopies;
@@ -63,16 +64,16 @@ final class PartitionHandoffs {
 
     static PartitionHandoffs of(
             DataPlaneSettings settings,
-            int loop,
+            LoopPartitions loopPartitions,
             LocalStores stores,
             Exchanges exchanges,
             BulkCopies bulkCopies,
             PendingRequests requests,
             BackgroundBudgets budgets) {
         NodeId self = settings.self();
-        int loops = settings.loops();
+
         HintContext hints =
-                new HintContext(stores.hints(), stores, self, loop, loops, budgets.of(BackgroundWork.HINTS));
+                new HintContext(stores.hints(), stores, self, loopPartitions, budgets.of(BackgroundWork.HINTS));
         BackgroundBudget taken = budgets.of(BackgroundWork.RANGES_TAKEN);
         BackgroundBudget given = budgets.of(BackgroundWork.RANGES_GIVEN);
         return new PartitionHandoffs(
@@ -80,8 +81,7 @@ final class PartitionHandoffs {
                         hints, requests, settings.hintBatch(), settings.replicaTimeoutMillis(), settings.hints()),
                 new IncomingTransfers(
                         self,
-                        loop,
-                        loops,
+                        loopPartitions,
                         settings.pullsAtOnce(),
                         settings.pullPageBytes(),
                         stores,
@@ -93,7 +93,7 @@ final class PartitionHandoffs {
                 new TransferSource(
                         self, stores, exchanges.initiator()::isComparedWithAllButExcluded, exchanges.trees(), given),
                 new BulkSource(self, stores.store(), stores.incompletePartitions(), given),
-                new PartitionCleanup(self, loop, loops, stores, stores.hints(), stores.replica()::renewActor));
+                new PartitionCleanup(self, loopPartitions, stores, stores.hints(), stores.replica()::renewActor));
     }
 
     /** Must be called with the initial topology (the ring and any change in progress), and with each later one. */

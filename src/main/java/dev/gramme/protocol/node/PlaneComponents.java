@@ -2,6 +2,7 @@ package dev.gramme.protocol.node;
 
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.model.version.KeyLock;
@@ -129,22 +130,22 @@ final class PlaneComponents {
         this.clusterState = clusterState;
         this.effects = effects;
         NodeId self = settings.self();
-        int loops = settings.loops();
+        LoopPartitions loopPartitions = new LoopPartitions(loop, settings.loops());
         Topology topology = view.topology();
         int partitions = topology.settled().partitions();
-        IntPredicate isOfThisLoop = partition -> DataPlane.loopOf(partition, loops) == loop;
+        IntPredicate isOfThisLoop = loopPartitions::contains;
 
         // Admission and reads.
         this.ringAccess = new RingAccess(self);
-        this.loads = new KeyLoads(settings, loop, store);
-        this.parked = new ParkedEvents(loads, staleRequestGuard, loops);
+        this.loads = new KeyLoads(self, loopPartitions, store);
+        this.parked = new ParkedEvents(loads, staleRequestGuard, settings.loops());
         this.reads = new PlaneReads(store, incompletePartitions, parked, effects);
 
         // The two sides of a request.
         this.replica = new Replica(self, store, hints, dots, incompletePartitions);
         Acceptor acceptor = new Acceptor(self, replica.stateView(), incompletePartitions, dots);
         this.coordinator = new Coordinator(
-                coordinatorLimits(settings), replica, new LocalProposer(acceptor, loop, loops), topology.epoch());
+                coordinatorLimits(settings), replica, new LocalProposer(acceptor, loopPartitions), topology.epoch());
 
         // The purge of tombstones.
         QuarantinePlanner quarantine =
@@ -153,17 +154,24 @@ final class PlaneComponents {
                 replica, store, hints, dots, coordinator, incompletePartitions, this::isKeptForHistory, quarantine);
         this.fences = new PartitionFences(self, topology, purgeStore);
         this.purge = new TombstonePurge(
-                self, loop, loops, settings.purges(), purgeStore, fences, budgets.of(BackgroundWork.PURGES), topology);
+                self,
+                loopPartitions,
+                settings.purges(),
+                purgeStore,
+                fences,
+                budgets.of(BackgroundWork.PURGES),
+                topology);
 
         // Anti-entropy, hinted handoff and transfers.
         LocalStores stores = new LocalStores(replica, store, hints, dots, incompletePartitions);
         IntPredicate isIncompleteHere = isOfThisLoop.and(incompletePartitions::isIncomplete);
         this.bulkCopies =
                 new BulkCopies(self, stores, settings.pullPageBytes(), requests, isIncompleteHere, this::copiedInBulk);
-        this.exchanges = Exchanges.of(settings, loop, stores, merkleTrees, bulkCopies, requests, budgets);
-        this.partitionHandoffs = PartitionHandoffs.of(settings, loop, stores, exchanges, bulkCopies, requests, budgets);
+        this.exchanges = Exchanges.of(settings, loopPartitions, stores, merkleTrees, bulkCopies, requests, budgets);
+        this.partitionHandoffs =
+                PartitionHandoffs.of(settings, loopPartitions, stores, exchanges, bulkCopies, requests, budgets);
         this.partitionHandoffs.topologyChanged(topology);
-        this.badSectors = new BadSectorRepair(self, loop, loops, store.unreadableFiles(), requests);
+        this.badSectors = new BadSectorRepair(self, loopPartitions, store.unreadableFiles(), requests);
         this.witness = new Witness(self, store, incompletePartitions, budgets.of(BackgroundWork.EXCHANGES));
 
         // Requests of operators. A snapshot consults the sweep for abandoned transactions.
@@ -182,12 +190,18 @@ final class PlaneComponents {
 
         // The outbox and its consumers.
         this.expiries = new Expiries(self);
-        Flushes flushes = new Flushes(self, loop, loops, outboxStore, incompletePartitions::isIncomplete);
+        Flushes flushes = new Flushes(self, loopPartitions, outboxStore, incompletePartitions::isIncomplete);
         this.notices = new Notices(self, expiries, flushes, outboxStore, requests);
         LocalIndexStore indexStore = new LocalIndexStore(replica, store, coordinator, incompletePartitions);
         this.indexes = new IndexUpkeep(
-                self, loop, loops, partitions, indexStore, outboxStore, requests, budgets.of(BackgroundWork.INDEXES));
-        this.outbox = new Outbox(outboxStore, store::read, loop, loops, partitions);
+                self,
+                loopPartitions,
+                partitions,
+                indexStore,
+                outboxStore,
+                requests,
+                budgets.of(BackgroundWork.INDEXES));
+        this.outbox = new Outbox(outboxStore, store::read, loopPartitions, partitions);
         outbox.addUrgent(sweep);
         outbox.addThrottled(indexes, budgets.of(BackgroundWork.INDEXES));
         outbox.addThrottled(notices, budgets.of(BackgroundWork.INDEXES));

@@ -1,6 +1,7 @@
 package dev.gramme.protocol.outbox;
 
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.EventContext;
@@ -33,12 +34,15 @@ public final class Outbox {
 
     /**
      * @param states reads this node's state of a key in a partition, and may throw {@link UnreadableException}
-     * @param loop the number of this event loop, among the node's {@code loops}
      * @param partitions the number of partitions in the ring
      */
-    public Outbox(OutboxStore store, BiFunction<Integer, Key, VersionSet> states, int loop, int loops, int partitions) {
+    public Outbox(
+            OutboxStore store,
+            BiFunction<Integer, Key, VersionSet> states,
+            LoopPartitions loopPartitions,
+            int partitions) {
         this.states = states;
-        this.scanner = new OutboxScanner(store, loop, loops, partitions);
+        this.scanner = new OutboxScanner(store, loopPartitions, partitions);
     }
 
     /** Adds a consumer whose scans yield to clients. */

@@ -1,6 +1,7 @@
 package dev.gramme.protocol.outbox;
 
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.UnreadableException;
@@ -21,19 +22,16 @@ final class OutboxScanner {
     private static final int SKIP_COST_BYTES = BackgroundBudget.KEY_COST_BYTES / 16;
 
     private final OutboxStore store;
-    private final int loop;
-    private final int loops;
+    private final LoopPartitions loopPartitions;
     private final int partitions;
     private final List<Cursor> cursors = new ArrayList<>();
 
     /**
-     * @param loop the number of this event loop, among the node's {@code loops}
      * @param partitions the number of partitions in the ring
      */
-    OutboxScanner(OutboxStore store, int loop, int loops, int partitions) {
+    OutboxScanner(OutboxStore store, LoopPartitions loopPartitions, int partitions) {
         this.store = store;
-        this.loop = loop;
-        this.loops = loops;
+        this.loopPartitions = loopPartitions;
         this.partitions = partitions;
     }
 
@@ -60,8 +58,7 @@ final class OutboxScanner {
         private final @Nullable BackgroundBudget budget;
 
         /**
-         * The partition being scanned; beyond the last one between two scans. A loop has every {@code loops}-th
-         * partition.
+         * The partition being scanned; beyond the last one between two scans.
          */
         private int partition = Integer.MAX_VALUE;
 
@@ -79,7 +76,7 @@ final class OutboxScanner {
 
         void advance(EventContext event) {
             if (!isScanning() && target.scans().tryBegin(event.nanos())) {
-                partition = loop;
+                partition = loopPartitions.first();
             }
             while (isScanning() && !store.hasAny(partition)) {
                 nextPartition();
@@ -112,7 +109,7 @@ final class OutboxScanner {
         }
 
         private void nextPartition() {
-            partition += loops;
+            partition = loopPartitions.after(partition);
             after = null;
         }
     }

@@ -7,6 +7,7 @@ import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.coordinator.Admission;
@@ -68,10 +69,9 @@ public final class LocalProposer implements Proposer {
 
     /**
      * @param acceptor casts this node's own votes, which a proposer always gets before it asks others
-     * @param loop the number of this event loop, among the node's {@code loops}
      */
-    public LocalProposer(Acceptor acceptor, int loop, int loops) {
-        this.pacedWrites = new PacedWrites(this, loop, loops);
+    public LocalProposer(Acceptor acceptor, LoopPartitions loopPartitions) {
+        this.pacedWrites = new PacedWrites(this, loopPartitions);
         this.acceptor = acceptor;
         this.laggingOwners = new LaggingOwners(acceptor);
     }

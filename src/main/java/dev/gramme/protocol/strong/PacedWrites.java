@@ -2,6 +2,7 @@ package dev.gramme.protocol.strong;
 
 import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.coordinator.CoordinatorContext;
 import dev.gramme.protocol.coordinator.Operation;
@@ -40,8 +41,7 @@ final class PacedWrites {
     private static final int CHECK_MILLIS = 100;
 
     private final LocalProposer proposer;
-    private final int loop;
-    private final int loops;
+    private final LoopPartitions loopPartitions;
 
     /** Used only for lookups. */
     private final Map<Shard, Gate> gates = new HashMap<>();
@@ -49,10 +49,9 @@ final class PacedWrites {
     private int waiting;
     private long waitingBytes;
 
-    PacedWrites(LocalProposer proposer, int loop, int loops) {
+    PacedWrites(LocalProposer proposer, LoopPartitions loopPartitions) {
         this.proposer = proposer;
-        this.loop = loop;
-        this.loops = loops;
+        this.loopPartitions = loopPartitions;
     }
 
     void pace(ShardMessage.Pace pace, EventContext event, CoordinatorContext context) {
@@ -75,14 +74,13 @@ final class PacedWrites {
     }
 
     /**
-     * Returns the fraction of the shard's partitions for which this loop proposes, counting at least one. A loop has
-     * every {@code loops}-th partition, and a shard every {@code shards}-th. Every proposing loop gets the same
+     * Returns the fraction of the shard's partitions for which this loop proposes, counting at least one. Every proposing loop gets the same
      * message, so each takes only this share of the permits.
      */
     private double shareOf(Shard shard, int shards, ClusterView view, NodeId self) {
         int partitions = view.ring().partitions();
         int own = 0;
-        for (int partition = loop; partition < partitions; partition += loops) {
+        for (int partition : loopPartitions.among(partitions)) {
             if (partition % shards == shard.number() && self.equals(view.firstWritableOwner(partition))) {
                 own++;
             }

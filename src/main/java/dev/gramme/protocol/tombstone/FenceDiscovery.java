@@ -1,5 +1,6 @@
 package dev.gramme.protocol.tombstone;
 
+import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Phase;
 import dev.gramme.model.ring.Proposal;
@@ -45,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>To <i>promise</i> a fence is to record on the disk that this node keeps no older hint. The <i>settled</i> owners
  * are those before the ring change, and <i>prepared</i> is a phase of the change, which a node reports to the other
- * members. Each event loop has an instance for the partitions {@code loop}, {@code loop + loops} and so on.
+ * members.
  */
 final class FenceDiscovery {
     static final int FIRST_RETRY_MILLIS = 50;
@@ -74,8 +75,7 @@ final class FenceDiscovery {
     }
 
     private final NodeId self;
-    private final int loop;
-    private final int loops;
+    private final LoopPartitions loopPartitions;
     private final PartitionFences fences;
     private final FenceJournal journal;
     /**
@@ -117,16 +117,14 @@ final class FenceDiscovery {
     /** @param off whether this node does not purge; then it asks nothing and waits for nothing */
     FenceDiscovery(
             NodeId self,
-            int loop,
-            int loops,
+            LoopPartitions loopPartitions,
             boolean off,
             PartitionFences fences,
             FenceJournal journal,
             Topology topology) {
         this.off = off;
         this.self = self;
-        this.loop = loop;
-        this.loops = loops;
+        this.loopPartitions = loopPartitions;
         this.fences = fences;
         this.journal = journal;
         this.topology = topology;
@@ -158,7 +156,7 @@ final class FenceDiscovery {
         }
         if (!askedAtStart && next.settled().members().containsKey(self)) {
             askedAtStart = true;
-            for (int p = loop; p < next.settled().partitions(); p += loops) {
+            for (int p : loopPartitions.among(next.settled().partitions())) {
                 ask(p);
             }
         }
@@ -188,7 +186,7 @@ final class FenceDiscovery {
         if (joiningNode) {
             journal.becomesMember();
         }
-        for (int p = loop; p < topology.settled().partitions(); p += loops) {
+        for (int p : loopPartitions.among(topology.settled().partitions())) {
             if (joiningNode || gains(p)) {
                 purgedFences.put(p, 0L);
                 fences.restrict(p, joiningNode);

@@ -1,5 +1,6 @@
 package dev.gramme.protocol.tombstone;
 
+import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.EventContext;
@@ -11,8 +12,7 @@ import org.jspecify.annotations.Nullable;
  * owner. It hands the keys to {@link PurgeRounds}, where all nodes agree on each batch in a <i>round</i>. It pauses
  * between passes, and also between pages unless it is finding keys.
  *
- * <p>Each of the node's {@code loops} event loops has its own pass, over the partitions {@code loop}, {@code loop +
- * loops} and so on. Not thread-safe.
+ * <p>Not thread-safe.
  */
 final class PurgePass {
     /** Pause after a member has said that it does not purge, which only a restart with another setting changes. */
@@ -28,8 +28,7 @@ final class PurgePass {
     /** The most pages in one event, so that requests need not wait long. */
     private static final int PAGES_PER_TICK = 4;
 
-    private final int loop;
-    private final int loops;
+    private final LoopPartitions loopPartitions;
     private final PurgeLimits limits;
     private final PurgeStore purgeStore;
     private final BackgroundBudget backgroundBudget;
@@ -50,13 +49,16 @@ final class PurgePass {
 
     private record Scanned(PartitionPurge purge, int maxBytes, PurgeStore.@Nullable Page page) {}
 
-    PurgePass(int loop, int loops, PurgeLimits limits, PurgeStore purgeStore, BackgroundBudget backgroundBudget) {
-        this.loop = loop;
-        this.loops = loops;
+    PurgePass(
+            LoopPartitions loopPartitions,
+            PurgeLimits limits,
+            PurgeStore purgeStore,
+            BackgroundBudget backgroundBudget) {
+        this.loopPartitions = loopPartitions;
         this.limits = limits;
         this.purgeStore = purgeStore;
         this.backgroundBudget = backgroundBudget;
-        this.partition = loop;
+        this.partition = loopPartitions.first();
     }
 
     void tick(PurgeRounds rounds, EventContext event) {
@@ -113,7 +115,7 @@ final class PurgePass {
         if (next == null) {
             // The pass is complete when every partition has been begun and read to its end.
             if (partition >= settled.partitions() && rounds.areAllRead()) {
-                partition = loop;
+                partition = loopPartitions.first();
                 pagesWithoutKeys = QUIET_PAGES;
                 nextScanNanos = event.nanosIn(limits.passGapMillis());
             }
@@ -141,10 +143,12 @@ final class PurgePass {
             return begun;
         }
         while (partition < settled.partitions() && !rounds.leads(partition, settled)) {
-            partition += loops;
+            partition = loopPartitions.after(partition);
         }
         PartitionPurge next = partition < settled.partitions() ? rounds.begin(partition) : null;
-        partition += next == null ? 0 : loops;
+        if (next != null) {
+            partition = loopPartitions.after(partition);
+        }
         return next;
     }
 

@@ -1,6 +1,7 @@
 package dev.gramme.protocol.tombstone;
 
 import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Topology;
@@ -64,8 +65,7 @@ public final class TombstonePurge {
 
     public TombstonePurge(
             NodeId self,
-            int loop,
-            int loops,
+            LoopPartitions loopPartitions,
             PurgeLimits limits,
             PurgeStore purgeStore,
             PartitionFences fences,
@@ -76,11 +76,11 @@ public final class TombstonePurge {
         this.journal = new FenceJournal(self, purgeStore, fences, this::writeEnded);
         this.participant = new PurgeParticipant(self, purgeStore, fences, journal, limits, this::reply);
         this.limits = limits;
-        this.pass = new PurgePass(loop, loops, limits, purgeStore, backgroundBudget);
+        this.pass = new PurgePass(loopPartitions, limits, purgeStore, backgroundBudget);
         this.rounds = new PurgeRounds(self, purgeStore, fences, this::request, pass);
         this.recentDeletes = new RecentDeletePurge(rounds, limits, purgeStore, backgroundBudget);
-        this.discovery = new FenceDiscovery(self, loop, loops, limits.isOff(), fences, journal, first);
-        for (int p = loop; p < first.settled().partitions(); p += loops) {
+        this.discovery = new FenceDiscovery(self, loopPartitions, limits.isOff(), fences, journal, first);
+        for (int p : loopPartitions.among(first.settled().partitions())) {
             journal.witnesses().started(p);
         }
     }

@@ -1,5 +1,6 @@
 package dev.gramme.protocol.transfer;
 
+import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Ring;
@@ -25,8 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Copies the partitions that this node must {@linkplain Topology#receives receive} when the ring changes, mostly
- * because it becomes their owner: a few at a time, each from its <i>sources</i>, the old owners that hold it. Each
- * event loop has an instance for the partitions {@code loop}, {@code loop + loops} and so on. Not thread-safe.
+ * because it becomes their owner: a few at a time, each from its <i>sources</i>, the old owners that hold it. Not thread-safe.
  *
  * <p>Progress is kept in memory only. After a restart the sources offer the data again, and send only the states that
  * are missing. Data that was received for an earlier, abandoned change of the ring is used in the same way.
@@ -39,8 +39,7 @@ public final class IncomingTransfers {
     static final int PULL_TIMEOUT_MILLIS = 5_000;
 
     private final NodeId self;
-    private final int loop;
-    private final int loops;
+    private final LoopPartitions loopPartitions;
     private final int pullsAtOnce;
     private final int pageBytes;
     private final TransferStore transferStore;
@@ -65,8 +64,7 @@ public final class IncomingTransfers {
      */
     public IncomingTransfers(
             NodeId self,
-            int loop,
-            int loops,
+            LoopPartitions loopPartitions,
             int pullsOfNode,
             int pageBytes,
             TransferStore transferStore,
@@ -76,9 +74,8 @@ public final class IncomingTransfers {
             PendingRequests requests,
             BackgroundBudget backgroundBudget) {
         this.self = self;
-        this.loop = loop;
-        this.loops = loops;
-        this.pullsAtOnce = Math.max(1, pullsOfNode / loops + (loop < pullsOfNode % loops ? 1 : 0));
+        this.loopPartitions = loopPartitions;
+        this.pullsAtOnce = loopPartitions.shareOf(pullsOfNode);
         this.pageBytes = pageBytes;
         this.transferStore = transferStore;
         this.bulkCopies = bulkCopies;
@@ -100,7 +97,7 @@ public final class IncomingTransfers {
         }
         if (target != null && topology.transferring() && !started) {
             started = true;
-            for (int p = loop; p < target.partitions(); p += loops) {
+            for (int p : loopPartitions.among(target.partitions())) {
                 if (topology.receives(self, p) && !topology.received().get(p)) {
                     queue.add(p);
                 }
@@ -123,7 +120,10 @@ public final class IncomingTransfers {
      */
     private void rememberHeldPartitions(Topology topology) {
         Ring target = topology.target();
-        for (int p = loop; target != null && p < target.partitions(); p += loops) {
+        if (target == null) {
+            return;
+        }
+        for (int p : loopPartitions.among(target.partitions())) {
             heldBefore.set(p, topology.receives(self, p) && transferStore.holds(p));
         }
     }

@@ -1,5 +1,6 @@
 package dev.gramme.protocol.transfer;
 
+import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.model.version.Invariants;
@@ -20,8 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A few partitions are dropped at a time. A partition stays while this node has hints of it, because some hints
  * point to the stored data instead of holding a copy. It also stays while its owners may lack some of the data: they
- * receive it first ({@link HandoffBeforeDrop}). Each event loop has an instance for the partitions {@code loop}, {@code
- * loop + loops} and so on.
+ * receive it first ({@link HandoffBeforeDrop}).
  */
 public final class PartitionCleanup {
     static final int DROPS_PER_TICK = 8;
@@ -42,8 +42,7 @@ public final class PartitionCleanup {
     }
 
     private final NodeId self;
-    private final int loop;
-    private final int loops;
+    private final LoopPartitions loopPartitions;
     private final TransferStore transferStore;
     private final HandoffBeforeDrop handoffBeforeDrop;
     private final Hints hints;
@@ -62,10 +61,13 @@ public final class PartitionCleanup {
     private boolean failed;
 
     public PartitionCleanup(
-            NodeId self, int loop, int loops, TransferStore transferStore, Hints hints, ActorRenewal actorRenewal) {
+            NodeId self,
+            LoopPartitions loopPartitions,
+            TransferStore transferStore,
+            Hints hints,
+            ActorRenewal actorRenewal) {
         this.self = self;
-        this.loop = loop;
-        this.loops = loops;
+        this.loopPartitions = loopPartitions;
         this.transferStore = transferStore;
         this.handoffBeforeDrop = new HandoffBeforeDrop(transferStore);
         this.hints = hints;
@@ -83,7 +85,7 @@ public final class PartitionCleanup {
         topology = next;
         handoffBeforeDrop.reset();
         toDrop.clear();
-        for (int p = loop; p < next.settled().partitions(); p += loops) {
+        for (int p : loopPartitions.among(next.settled().partitions())) {
             boolean isOwned = next.settled().owns(self, p);
             boolean isGainedEmpty = !isOwned && next.owns(self, p) && !transferStore.holds(p);
             filledByOwners.set(p, !isOwned && (filledByOwners.get(p) || isGainedEmpty));
@@ -120,7 +122,7 @@ public final class PartitionCleanup {
                     && !awaitsDelivery(p, event.cluster())) {
                 isPageHandedOff = handoffBeforeDrop.handOffPage(p, event);
                 if (isPageHandedOff) {
-                    nextPageNanos = event.nanosIn((long) PAGE_GAP_MILLIS * loops);
+                    nextPageNanos = event.nanosIn((long) PAGE_GAP_MILLIS * loopPartitions.loops());
                 }
             }
         }
@@ -144,8 +146,7 @@ public final class PartitionCleanup {
         return hints.hasAny(partition)
                 && current.owners(partition).stream()
                         .filter(clusterState.view()::isWritable)
-                        .anyMatch(owner ->
-                                !hints.next(owner, partition, partitions, 1, 1).isEmpty());
+                        .anyMatch(owner -> !hints.next(owner, partition, 1, 1).isEmpty());
     }
 
     /** Plans to drop the partition again if a full disk has refused it. */

@@ -8,8 +8,8 @@ import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.Renewal;
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.version.Now;
-import dev.gramme.protocol.node.DataPlane;
 import dev.gramme.protocol.node.Event;
 import dev.gramme.protocol.node.RequestIds;
 import dev.gramme.protocol.node.admin.Explanation;
@@ -83,7 +83,7 @@ public final class DataLoops implements RequestCoordinator {
 
     /** The number of the loop that owns the partition. */
     int numberOf(int partition) {
-        return DataPlane.loopOf(partition, loops.size());
+        return LoopPartitions.loopOf(partition, loops.size());
     }
 
     /** The loop that sent a request to another node. Its number is encoded in the request's id. */

@@ -197,22 +197,18 @@ public final class HintStore implements Hints {
     }
 
     @Override
-    public List<Hint> next(NodeId owner, int loop, int loops, int limit, long maxBytes) {
+    public List<Hint> next(NodeId owner, int partition, int limit, long maxBytes) {
         AtomicIntegerArray waiting = counts.get(owner);
-        if (waiting == null) {
+        if (waiting == null || waiting.get(partition) == 0 || limit <= 0) {
             return List.of();
         }
         List<Hint> found = new ArrayList<>();
         long bytes = 0;
-        for (int partition = loop; partition < partitions && found.size() < limit; partition += loops) {
-            if (waiting.get(partition) > 0) {
-                for (HintId id : firstIdsIfAvailable(owner, partition, limit - found.size())) {
-                    VersionSet state = bytes < maxBytes ? readIfAvailable(id) : null;
-                    if (state != null) {
-                        found.add(new Hint(partition, id.key(), owner, state));
-                        bytes += StateCodec.sizeHint(state);
-                    }
-                }
+        for (HintId id : firstIdsIfAvailable(owner, partition, limit)) {
+            VersionSet state = bytes < maxBytes ? readIfAvailable(id) : null;
+            if (state != null) {
+                found.add(new Hint(partition, id.key(), owner, state));
+                bytes += StateCodec.sizeHint(state);
             }
         }
         return Collections.unmodifiableList(found);

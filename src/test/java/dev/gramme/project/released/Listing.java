@@ -103,8 +103,10 @@ public final class Listing {
         hints.counts().forEach((owner, count) -> {
             lines.add("hints for " + owner.name() + ": " + count);
             TreeSet<String> sorted = new TreeSet<>();
-            for (Hints.Hint hint : hints.next(owner, 0, 1, Integer.MAX_VALUE, Long.MAX_VALUE)) {
-                sorted.add("for " + owner.name() + " " + record(hint.key(), hint.state()));
+            for (int partition = 0; partition < Release.PARTITIONS; partition++) {
+                for (Hints.Hint hint : hints.next(owner, partition, Integer.MAX_VALUE, Long.MAX_VALUE)) {
+                    sorted.add("for " + owner.name() + " " + record(hint.key(), hint.state()));
+                }
             }
             lines.addAll(sorted);
         });

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Liveness;
+import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
@@ -33,7 +34,7 @@ class ExchangeScheduleTest {
     private static final long BEGINNING = Long.MAX_VALUE - 1_000;
 
     private final Ring ring = Claim.first(PARTITIONS, 3, List.of(member(A), member(B), member(C)));
-    private final ExchangeSchedule schedule = new ExchangeSchedule(A, 0, 1, HOUR_MILLIS);
+    private final ExchangeSchedule schedule = new ExchangeSchedule(A, LoopPartitions.ALL, HOUR_MILLIS);
 
     private static RingMember member(NodeId id) {
         return new RingMember(id, "z", 100);
@@ -186,7 +187,7 @@ class ExchangeScheduleTest {
 
     @Test
     void a_node_without_partitions_compares_nothing() {
-        ExchangeSchedule nonOwner = new ExchangeSchedule(new NodeId("x"), 0, 1, HOUR_MILLIS);
+        ExchangeSchedule nonOwner = new ExchangeSchedule(new NodeId("x"), LoopPartitions.ALL, HOUR_MILLIS);
         nonOwner.viewChanged(view(), at(0));
         assertNull(nonOwner.takeDue(at(HOUR_MILLIS)));
         nonOwner.requestAll(null, view().topology());

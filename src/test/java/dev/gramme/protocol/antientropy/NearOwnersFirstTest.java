@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Liveness;
+import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
@@ -39,7 +40,7 @@ class NearOwnersFirstTest {
                     .map(name -> new RingMember(new NodeId(name), name.substring(0, 4), 100))
                     .toList());
 
-    private final ExchangeSchedule schedule = new ExchangeSchedule(SELF, 0, 1, 3_600_000);
+    private final ExchangeSchedule schedule = new ExchangeSchedule(SELF, LoopPartitions.ALL, 3_600_000);
 
     private static ClusterView view(String... down) {
         SortedMap<NodeId, Liveness> liveness = new TreeMap<>();
@@ -94,7 +95,11 @@ class NearOwnersFirstTest {
         incomplete.markIncomplete(partition);
         TwoOwners.Owner store = new TwoOwners().a;
         PartitionRebuild rebuild = new PartitionRebuild(
-                SELF, 0, 1, incomplete, store, new LossCheck(SELF, 0, 1, incomplete, new PendingRequests()));
+                SELF,
+                LoopPartitions.ALL,
+                incomplete,
+                store,
+                new LossCheck(SELF, LoopPartitions.ALL, incomplete, new PendingRequests()));
         EventContext event = new EventContext(NoPurges.cluster(view), new Now(0, 0), store);
         List<String> sites = new ArrayList<>();
         while (sites.size() < exchanges) {

@@ -3,6 +3,7 @@ package dev.gramme.protocol.antientropy;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.Liveness;
+import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
@@ -94,8 +95,7 @@ public final class TwoOwners {
             TreeBuildQueue toBuild = new TreeBuildQueue(this, exchangeGate);
             this.exchangeInitiator = new ExchangeInitiator(
                     id,
-                    0,
-                    1,
+                    LoopPartitions.ALL,
                     bounds,
                     this,
                     this,

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Liveness;
+import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
@@ -40,7 +41,7 @@ class BadSectorRepairTest {
 
     private final SimReadErrors errors = new SimReadErrors();
     private final PendingRequests requests = new PendingRequests();
-    private final BadSectorRepair repair = new BadSectorRepair(SELF, 0, 1, errors, requests);
+    private final BadSectorRepair repair = new BadSectorRepair(SELF, LoopPartitions.ALL, errors, requests);
     private final MemoryDisk lastDisk = new MemoryDisk(3);
     private final Map<NodeId, Witness> witnesses =
             Map.of(OWNERS.get(1), witness(OWNERS.get(1), new MemoryDisk(2)), LAST, witness(LAST, lastDisk));

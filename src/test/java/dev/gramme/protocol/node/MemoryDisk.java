@@ -224,8 +224,8 @@ public final class MemoryDisk implements ReplicaStore, DotSource {
             }
 
             @Override
-            public List<Hint> next(NodeId owner, int loop, int loops, int limit, long maxBytes) {
-                return hintsUnreadable ? List.of() : disk.next(owner, loop, loops, limit, maxBytes);
+            public List<Hint> next(NodeId owner, int partition, int limit, long maxBytes) {
+                return hintsUnreadable ? List.of() : disk.next(owner, partition, limit, maxBytes);
             }
 
             @Override
@@ -272,11 +272,11 @@ public final class MemoryDisk implements ReplicaStore, DotSource {
         return hint == null ? null : hint.state();
     }
 
-    private List<Hint> next(NodeId owner, int loop, int loops, int limit, long maxBytes) {
+    private List<Hint> next(NodeId owner, int partition, int limit, long maxBytes) {
         List<Hint> next = new ArrayList<>();
         long bytes = 0;
         for (Hint hint : hints.getOrDefault(owner, new TreeMap<>()).values()) {
-            if (hint.partition() % loops == loop && next.size() < limit && bytes < maxBytes) {
+            if (hint.partition() == partition && next.size() < limit && bytes < maxBytes) {
                 next.add(hint);
                 bytes += StateCodec.sizeHint(hint.state());
             }

@@ -3,6 +3,7 @@ package dev.gramme.protocol.outbox;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.version.Now;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.coordinator.FiveNodes;
@@ -53,7 +54,7 @@ class OutboxScannerTest {
         }
     };
 
-    private final OutboxScanner scanner = new OutboxScanner(store, 0, 1, 8);
+    private final OutboxScanner scanner = new OutboxScanner(store, LoopPartitions.ALL, 8);
 
     @Test
     void a_closed_budget_delays_only_its_own_consumer() {

@@ -3,6 +3,7 @@ package dev.gramme.protocol.tombstone;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.Liveness;
+import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Ring;
@@ -110,7 +111,7 @@ final class PurgeFixture {
             this.self = id;
             this.topology = topology;
             this.fences = new PartitionFences(id, topology, store);
-            this.purge = new TombstonePurge(id, 0, 1, limits, store, fences, backgroundBudget, topology);
+            this.purge = new TombstonePurge(id, LoopPartitions.ALL, limits, store, fences, backgroundBudget, topology);
             purge.viewChanged(event());
         }
 

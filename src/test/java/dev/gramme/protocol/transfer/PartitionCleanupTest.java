@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Phase;
 import dev.gramme.model.ring.Proposal;
@@ -45,7 +46,7 @@ class PartitionCleanupTest {
 
     private final Disk disk = new Disk();
     private final PartitionCleanup cleanup =
-            new PartitionCleanup(SELF, 0, 1, disk, disk, (clusterState, out) -> disk.actorRenewals++);
+            new PartitionCleanup(SELF, LoopPartitions.ALL, disk, disk, (clusterState, out) -> disk.actorRenewals++);
     private long nanos = 1_000_000_000L;
     private long epoch;
 
@@ -256,7 +257,7 @@ class PartitionCleanupTest {
         }
 
         @Override
-        public List<Hint> next(NodeId owner, int loop, int loops, int limit, long maxBytes) {
+        public List<Hint> next(NodeId owner, int partition, int limit, long maxBytes) {
             throw unexpected();
         }
 

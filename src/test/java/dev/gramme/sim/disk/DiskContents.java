@@ -167,16 +167,12 @@ public final class DiskContents {
 
     /** Returns the hints of all keys in their order, each as a map by owner. */
     public List<SortedMap<NodeId, Hint>> hints() {
-        return hints(0, 1);
+        return partitions.stream().flatMap(partition -> partition.hints.values().stream()).toList();
     }
 
-    /** Returns those of {@link #hints()} that lie in the partitions of one loop. */
-    List<SortedMap<NodeId, Hint>> hints(int loop, int loops) {
-        List<SortedMap<NodeId, Hint>> found = new ArrayList<>();
-        for (long partition = loop; partition < partitions.size(); partition += loops) {
-            found.addAll(at((int) partition).hints.values());
-        }
-        return found;
+    /** Returns those of {@link #hints()} that lie in the partition. */
+    List<SortedMap<NodeId, Hint>> hints(int partition) {
+        return partition < partitions.size() ? List.copyOf(at(partition).hints.values()) : List.of();
     }
 
     boolean hasHints(int partition) {

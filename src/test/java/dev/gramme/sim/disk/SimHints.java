@@ -40,10 +40,10 @@ public record SimHints(SimDisk disk) implements Hints {
     }
 
     @Override
-    public List<Hint> next(NodeId owner, int loop, int loops, int limit, long maxBytes) {
+    public List<Hint> next(NodeId owner, int partition, int limit, long maxBytes) {
         List<Hint> next = new ArrayList<>();
         long bytes = 0;
-        for (SortedMap<NodeId, Hint> byOwner : disk.visible().hints(loop, loops)) {
+        for (SortedMap<NodeId, Hint> byOwner : disk.visible().hints(partition)) {
             Hint hint = byOwner.get(owner);
             if (hint != null && next.size() < limit && bytes < maxBytes) {
                 next.add(hint);

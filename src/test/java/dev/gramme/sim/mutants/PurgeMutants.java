@@ -40,10 +40,10 @@ final class PurgeMutants {
             // learnt of a purge that it had missed; these calls are not delayed.
             return new LateHints(hints) {
                 @Override
-                public List<Hint> next(NodeId owner, int loop, int loops, int limit, long maxBytes) {
+                public List<Hint> next(NodeId owner, int partition, int limit, long maxBytes) {
                     return tick
-                            ? super.next(owner, loop, loops, limit, maxBytes)
-                            : hints.next(owner, loop, loops, limit, maxBytes);
+                            ? super.next(owner, partition, limit, maxBytes)
+                            : hints.next(owner, partition, limit, maxBytes);
                 }
             };
         }
@@ -145,8 +145,8 @@ final class PurgeMutants {
         }
 
         @Override
-        public List<Hint> next(NodeId owner, int loop, int loops, int limit, long maxBytes) {
-            return calls++ % LATE == 0 ? hints.next(owner, loop, loops, limit, maxBytes) : List.of();
+        public List<Hint> next(NodeId owner, int partition, int limit, long maxBytes) {
+            return calls++ % LATE == 0 ? hints.next(owner, partition, limit, maxBytes) : List.of();
         }
 
         @Override

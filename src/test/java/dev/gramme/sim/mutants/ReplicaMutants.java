@@ -151,7 +151,7 @@ final class ReplicaMutants {
                 }
 
                 @Override
-                public List<Hint> next(NodeId owner, int loop, int loops, int limit, long maxBytes) {
+                public List<Hint> next(NodeId owner, int partition, int limit, long maxBytes) {
                     return List.of();
                 }
 

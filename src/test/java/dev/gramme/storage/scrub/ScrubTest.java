@@ -337,7 +337,9 @@ class ScrubTest {
             flip(file, text.lastIndexOf("v17"));
             assertEquals(1, scrubbed(storage).findingCount());
             assertTrue(Files.exists(directory.resolve("quarantine").resolve("hints.mv")));
-            assertEquals(List.of(), storage.hints().next(OTHER, 0, 1, 50, Long.MAX_VALUE));
+            for (int partition = 0; partition < Fixture.PARTITIONS; partition++) {
+                assertEquals(List.of(), storage.hints().next(OTHER, partition, 50, Long.MAX_VALUE));
+            }
             assertEquals(Map.of(), storage.hints().counts());
         }
     }

@@ -1,13 +1,13 @@
 package dev.gramme.protocol.node.reads;
 
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.LoopPartitions;
+import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.UnreadableException;
 import dev.gramme.protocol.core.reads.ReadLane;
-import dev.gramme.protocol.node.DataPlane;
-import dev.gramme.protocol.node.DataPlaneSettings;
 import dev.gramme.protocol.node.Effect;
 import dev.gramme.protocol.node.PlaneEffects;
 import dev.gramme.protocol.replica.ReplicaStore;
@@ -32,24 +32,24 @@ public final class KeyLoads {
         void loaded(int sizeBytes, ClusterState cluster, PlaneEffects out);
     }
 
-    private final DataPlaneSettings settings;
-    private final int loop;
+    private final NodeId self;
+    private final LoopPartitions loopPartitions;
     private final ReplicaStore store;
 
     /** Used only for lookups. */
     private final Map<Key, Load> inFlight = new HashMap<>();
 
-    public KeyLoads(DataPlaneSettings settings, int loop, ReplicaStore store) {
-        this.settings = settings;
-        this.loop = loop;
+    public KeyLoads(NodeId self, LoopPartitions loopPartitions, ReplicaStore store) {
+        this.self = self;
+        this.loopPartitions = loopPartitions;
         this.store = store;
     }
 
     /** Whether this loop owns the key, and would have to read a file for its state. */
     boolean isOnDisk(Key key, ClusterState cluster) {
         int partition = cluster.partitionOf(key);
-        return DataPlane.loopOf(partition, settings.loops()) == loop
-                && cluster.owns(settings.self(), partition)
+        return loopPartitions.contains(partition)
+                && cluster.owns(self, partition)
                 && !store.isInMemory(partition, key)
                 && store.hasFile(partition);
     }
