@@ -220,12 +220,12 @@ final class EffectRunner {
     private void persist(int loop, Effect.Persist persist) {
         cluster.ringChangeRules().checkDroppedHints(node, process.topologyOf(loop), persist.mutations());
         boolean accepted = node.disk()
-                .append(persist.mutations(), () -> process.post(loop, new Event.Persisted(persist.token())), () -> {
-                    process.post(loop, new Event.PersistFailed(persist.token(), false));
+                .append(persist.mutations(), () -> process.post(loop, new Event.Persisted(persist.writeId())), () -> {
+                    process.post(loop, new Event.PersistFailed(persist.writeId(), false));
                     cluster.timeline().after(NodeProcess.QUEUEING_NANOS * 2, () -> node.run(process, node::crash));
                 });
         if (!accepted) {
-            process.post(loop, new Event.PersistFailed(persist.token(), true));
+            process.post(loop, new Event.PersistFailed(persist.writeId(), true));
             process.selfChanged();
         }
     }

@@ -1,5 +1,6 @@
 package dev.gramme.protocol.antientropy;
 
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.WriteWaiter;
 import java.util.HashSet;
@@ -8,12 +9,11 @@ import java.util.Set;
 
 /**
  * The writes to this node's disk that an anti-entropy {@link Exchange} waits for. The exchange stores the states that
- * it fetches from its peer, and must not end before they are durable. Each write is identified by a <i>token</i>, a
- * number that has nothing to do with the ring.
+ * it fetches from its peer, and must not end before they are durable.
  */
 final class AwaitedWrites {
     private final WriteWaiter waiter;
-    private final Set<Long> tokens = new HashSet<>();
+    private final Set<WriteId> writeIds = new HashSet<>();
     private boolean hasFailed;
 
     /** @param waiter is told when one of them has ended, and calls {@link #ended} */
@@ -21,23 +21,23 @@ final class AwaitedWrites {
         this.waiter = waiter;
     }
 
-    void add(List<Long> pendingTokens, Effects out) {
-        for (long token : pendingTokens) {
-            if (tokens.add(token)) {
-                out.await(token, waiter);
+    void add(List<WriteId> pendingWrites, Effects out) {
+        for (WriteId writeId : pendingWrites) {
+            if (writeIds.add(writeId)) {
+                out.await(writeId, waiter);
             }
         }
     }
 
     /** Returns whether the exchange waited for this write. */
-    boolean ended(long token, boolean durable) {
-        boolean isOurs = tokens.remove(token);
+    boolean ended(WriteId writeId, boolean durable) {
+        boolean isOurs = writeIds.remove(writeId);
         hasFailed |= isOurs && !durable;
         return isOurs;
     }
 
     boolean isEmpty() {
-        return tokens.isEmpty();
+        return writeIds.isEmpty();
     }
 
     boolean hasFailed() {

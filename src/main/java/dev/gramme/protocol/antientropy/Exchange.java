@@ -1,5 +1,6 @@
 package dev.gramme.protocol.antientropy;
 
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.ring.Key;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.core.BackgroundBudget;
@@ -373,8 +374,8 @@ public final class Exchange {
     }
 
     /** Notes that a write of this node is durable or has failed. Returns whether this exchange waited for it. */
-    boolean writeEnded(long token, boolean durable) {
-        return ownWrites.ended(token, durable);
+    boolean writeEnded(WriteId writeId, boolean durable) {
+        return ownWrites.ended(writeId, durable);
     }
 
     /** Continues if the fetched states are durable. Call this in a later event than the one in which they arrived. */

@@ -1,5 +1,6 @@
 package dev.gramme.protocol.antientropy;
 
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.NodeId;
@@ -371,10 +372,10 @@ public final class ExchangeInitiator {
     }
 
     /** Continues with the exchanges that waited for this write. */
-    private void writeEnded(long token, ReplicaStatus status, EventContext event) {
+    private void writeEnded(WriteId writeId, ReplicaStatus status, EventContext event) {
         boolean isAwaited = false;
         for (Exchange exchange : active) {
-            if (exchange.writeEnded(token, status == ReplicaStatus.OK)) {
+            if (exchange.writeEnded(writeId, status == ReplicaStatus.OK)) {
                 isAwaited = true;
                 exchange.proceedIfDurable();
                 proceed(exchange, event);

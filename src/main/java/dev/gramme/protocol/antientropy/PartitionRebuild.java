@@ -1,5 +1,6 @@
 package dev.gramme.protocol.antientropy;
 
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.NodeId;
@@ -72,10 +73,10 @@ final class PartitionRebuild {
         final Set<NodeId> askedForBulkCopy = new HashSet<>();
         final Map<NodeId, Backoff> backoffs = new HashMap<>();
         /**
-         * The token of the barrier in flight; 0 if there is none. A barrier is an empty write to the log that follows
+         * The barrier in flight; null if there is none. A barrier is an empty write to the log that follows
          * all that the exchanges have brought, so these are durable when it is.
          */
-        long barrierToken;
+        @Nullable WriteId barrierWrite;
 
         Rebuild(long loss, Topology topology) {
             this.loss = loss;
@@ -195,7 +196,7 @@ final class PartitionRebuild {
         if (complete
                 && !isOnlyOwnerInTransition(partition, view.topology())
                 && !cluster.mustStayIncomplete(partition)
-                && rebuild.barrierToken == 0
+                && rebuild.barrierWrite == null
                 && ownedStates.isWritable()) {
             finish(partition, rebuild, event);
         }
@@ -206,11 +207,11 @@ final class PartitionRebuild {
         nearlyDone.add(partition);
         if (lossCheck.decide(partition, event)) {
             // The log is ordered: when this write is durable, so are all earlier ones.
-            rebuild.barrierToken = event.out().persist(List.of(new Mutation.Barrier(partition)));
+            rebuild.barrierWrite = event.out().persist(List.of(new Mutation.Barrier(partition)));
             event.out()
                     .await(
-                            rebuild.barrierToken,
-                            (token, status, at) -> barrierEnded(partition, token, status, at.out()));
+                            rebuild.barrierWrite,
+                            (writeId, status, at) -> barrierEnded(partition, writeId, status, at.out()));
         }
     }
 
@@ -319,12 +320,12 @@ final class PartitionRebuild {
         backoff.pause(ExchangeSchedule.TREE_RETRY_MILLIS, nowNanos);
     }
 
-    private void barrierEnded(int partition, long token, ReplicaStatus status, Effects out) {
+    private void barrierEnded(int partition, WriteId writeId, ReplicaStatus status, Effects out) {
         Rebuild rebuild = rebuilds.get(partition);
-        if (rebuild == null || rebuild.barrierToken != token) {
+        if (rebuild == null || !writeId.equals(rebuild.barrierWrite)) {
             return;
         }
-        rebuild.barrierToken = 0;
+        rebuild.barrierWrite = null;
         if (status == ReplicaStatus.OK) {
             rebuilds.remove(partition);
             incompletePartitions.markComplete(partition, rebuild.loss, rebuild.epoch);

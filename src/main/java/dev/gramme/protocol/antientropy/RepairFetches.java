@@ -1,5 +1,6 @@
 package dev.gramme.protocol.antientropy;
 
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateDigest;
@@ -96,15 +97,15 @@ final class RepairFetches {
             return ExchangeStatus.REFUSED;
         }
         // Null means that the store can't be read. With a full disk nothing is merged.
-        List<Long> pendingTokens =
+        List<WriteId> pendingWrites =
                 ownedStates.isWritable() ? ownedStates.merge(partition, page.entries(), event) : List.of();
-        if (pendingTokens == null) {
+        if (pendingWrites == null) {
             return ExchangeStatus.BROKEN;
         }
         if (!ownedStates.isWritable()) {
             return ExchangeStatus.FULL;
         }
-        ownWrites.add(pendingTokens, event.out());
+        ownWrites.add(pendingWrites, event.out());
         receivedKeys += page.entries().size();
         return null;
     }

@@ -1,5 +1,6 @@
 package dev.gramme.protocol.changes;
 
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.bucket.ChangeStream;
@@ -134,22 +135,22 @@ public final class Notices implements OutboxConsumer {
 
     @Override
     public List<Mutation> entriesFor(
-            Mutation.SetState set, Supplier<VersionSet> before, long token, EventContext event) {
+            Mutation.SetState set, Supplier<VersionSet> before, WriteId writeId, EventContext event) {
         BucketProperties bucket = event.cluster().buckets().get(set.key().bucket());
         return bucket != null && needsNotice(set, bucket, before, event)
-                ? add(set.partition(), set.key(), token, event)
+                ? add(set.partition(), set.key(), writeId, event)
                 : List.of();
     }
 
     /** A former owner never gets the write in its hint, so this node sends the notice in its place. */
     @Override
-    public List<Mutation> entriesForDropped(Mutation.DropHint hint, long token, EventContext event) {
+    public List<Mutation> entriesForDropped(Mutation.DropHint hint, WriteId writeId, EventContext event) {
         return hasStreamOfKeys(hint.key(), event) && !event.cluster().owns(hint.owner(), hint.partition())
-                ? add(hint.partition(), hint.key(), token, event)
+                ? add(hint.partition(), hint.key(), writeId, event)
                 : List.of();
     }
 
-    private List<Mutation> add(int partition, Key key, long token, EventContext event) {
+    private List<Mutation> add(int partition, Key key, WriteId writeId, EventContext event) {
         Topology topology = event.cluster().view().topology();
         long wallMillis = event.now().wallMillis();
         DeliveryQueue.Additions added = queue.additions();
@@ -159,7 +160,7 @@ public final class Notices implements OutboxConsumer {
                 && hasStreamOfKeys(key, event)) {
             added.add(partition, new Notice(key, /* isDeferred= */ true).entry(), wallMillis);
         }
-        return added.joinRecord(token, event.out());
+        return added.joinRecord(writeId, event.out());
     }
 
     private static boolean hasStreamOfKeys(Key key, EventContext event) {

@@ -34,12 +34,12 @@ public interface Effects {
     /**
      * Makes the mutations visible at once, and durable soon.
      *
-     * @return a token, under which the commit log will report that they are durable, or never will be
+     * @return the id, under which the commit log will report that they are durable, or never will be
      */
-    long persist(List<Mutation> mutations);
+    WriteId persist(List<Mutation> mutations);
 
-    /** Has {@code waiter} told when the write with this token has ended. Several may wait for one write. */
-    void await(long token, WriteWaiter waiter);
+    /** Has {@code waiter} told when the write with this id has ended. Several may wait for one write. */
+    void await(WriteId writeId, WriteWaiter waiter);
 
     DiskReads reads();
 

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Port through which the coordinator reads and writes this node's own copies of keys, without a message: those that it
  * holds as an owner, and the hints that it keeps for other owners. {@code Replica} implements it.
  *
- * <p>A write is visible at once and durable later. It returns a <i>token</i>, with which the caller can {@linkplain
+ * <p>A write is visible at once and durable later. It returns a {@link WriteId}, with which the caller can {@linkplain
  * Effects#await wait} for that. A <i>state</i> is a key's siblings with their causal context. Its <i>fence</i>, a
  * number that grows with each purge of tombstones, tells how recent it is. A state from before a purge is not stored,
  * because it could bring a deleted value back.
@@ -59,9 +59,9 @@ public interface LocalReplica {
     /**
      * Keeps {@code state} as a hint for {@code owner}. The state is no older than {@code fence}.
      *
-     * @return the token of the write; 0 if nothing was written
+     * @return the id of the write; null if nothing was written
      */
-    long keepHint(int partition, Key key, NodeId owner, VersionSet state, long fence, EventContext event);
+    @Nullable WriteId keepHint(int partition, Key key, NodeId owner, VersionSet state, long fence, EventContext event);
 
     /** Merges what a read has found into this node's own state. It is no older than {@code fence}. */
     void repair(int partition, Key key, VersionSet state, long fence, EventContext event);

@@ -71,11 +71,11 @@ public interface OwnedStates {
     }
 
     /**
-     * Merges these states into those of this node. Returns the tokens that identify the writes to the commit log, for
+     * Merges these states into those of this node. Returns the ids of the writes to the commit log, for
      * the caller to wait for; none if all states are durable already.
      */
     @Nullable
-    List<Long> merge(int partition, List<Message.KeyState> entries, EventContext event);
+    List<WriteId> merge(int partition, List<Message.KeyState> entries, EventContext event);
 
     /** Whether the disk accepts writes now. */
     boolean isWritable();

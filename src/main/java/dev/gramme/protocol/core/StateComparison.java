@@ -11,4 +11,4 @@ import java.util.List;
  * @param pendingTokens identify writes to the commit log. Some of the other keys are equal only in memory so far, and
  *     count as stored when these writes are durable
  */
-public record StateComparison(List<Key> keys, List<Long> pendingTokens) {}
+public record StateComparison(List<Key> keys, List<WriteId> pendingWrites) {}

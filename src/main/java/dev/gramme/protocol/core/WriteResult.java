@@ -13,8 +13,6 @@ public sealed interface WriteResult {
 
     /**
      * The version is visible at this node, and will soon be durable.
-     *
-     * @param token names the write when the commit log reports that it is durable, or never will be
      * @param state what this node holds of the key now
      * @param dot the unique id of the version
      * @param time its timestamp, by the hybrid logical clock
@@ -24,7 +22,7 @@ public sealed interface WriteResult {
      * @param fence how recent {@code state} is, by a number that grows with each purge of tombstones
      */
     record Written(
-            long token,
+            WriteId writeId,
             VersionSet state,
             Dot dot,
             long time,

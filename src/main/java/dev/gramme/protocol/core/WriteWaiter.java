@@ -4,7 +4,6 @@ import dev.gramme.protocol.message.ReplicaStatus;
 
 /**
  * A callback for the moment at which a write to this node's commit log is durable, or has failed.
- * {@link Effects#persist} returns a token for the write, and {@link Effects#await} registers a waiter for that token.
  */
 public interface WriteWaiter {
     /**
@@ -12,7 +11,7 @@ public interface WriteWaiter {
      *
      * @param status {@link ReplicaStatus#OK} if it is durable, else why it never will be
      */
-    void writeEnded(long token, ReplicaStatus status, EventContext event);
+    void writeEnded(WriteId writeId, ReplicaStatus status, EventContext event);
 
     /**
      * Whether {@link #writeEnded} may itself block on the disk, for example by reading a key. If so, it must not run on

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The callbacks that wait for writes to the commit log, by the <i>token</i> that identifies each write. A write has
+ * The callbacks that wait for writes to the commit log. A write has
  * ended when it is durable or has failed. Each event loop of a node has its own instance.
  *
  * <p>Mostly only the part that asked for the write waits for it. But if the same data arrives again before it is
@@ -19,8 +19,8 @@ public final class WriteWaiters {
         private final List<WriteWaiter> all = new ArrayList<>();
 
         @Override
-        public void writeEnded(long token, ReplicaStatus status, EventContext event) {
-            all.forEach(waiter -> waiter.writeEnded(token, status, event));
+        public void writeEnded(WriteId writeId, ReplicaStatus status, EventContext event) {
+            all.forEach(waiter -> waiter.writeEnded(writeId, status, event));
         }
 
         @Override
@@ -29,10 +29,10 @@ public final class WriteWaiters {
         }
     }
 
-    private final Map<Long, WriteWaiter> byToken = new HashMap<>();
+    private final Map<WriteId, WriteWaiter> byWrite = new HashMap<>();
 
-    public void add(long token, WriteWaiter waiter) {
-        byToken.merge(token, waiter, WriteWaiters::both);
+    public void add(WriteId writeId, WriteWaiter waiter) {
+        byWrite.merge(writeId, waiter, WriteWaiters::both);
     }
 
     private static WriteWaiter both(WriteWaiter known, WriteWaiter next) {
@@ -47,16 +47,16 @@ public final class WriteWaiters {
     }
 
     /** Whether a callback that {@link #ended} would run may itself block on the disk. */
-    public boolean mayWaitForDisk(long token) {
-        WriteWaiter waiter = byToken.get(token);
+    public boolean mayWaitForDisk(WriteId writeId) {
+        WriteWaiter waiter = byWrite.get(writeId);
         return waiter != null && waiter.mayWaitForDisk();
     }
 
     /** Tells all who wait for the write that it has ended. */
-    public void ended(long token, ReplicaStatus status, EventContext event) {
-        WriteWaiter waiter = byToken.remove(token);
+    public void ended(WriteId writeId, ReplicaStatus status, EventContext event) {
+        WriteWaiter waiter = byWrite.remove(writeId);
         if (waiter != null) {
-            waiter.writeEnded(token, status, event);
+            waiter.writeEnded(writeId, status, event);
         }
     }
 }

@@ -1,5 +1,6 @@
 package dev.gramme.protocol.index;
 
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.bucket.Index;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
@@ -67,9 +68,9 @@ final class EntryResponder implements WriteWaiter {
                 }
                 responder.answers.add(new IndexReply.Answer(item.number(), isDone, contradictedAt, fence));
             }
-            for (long token : store.merge(states, event)) {
+            for (WriteId writeId : store.merge(states, event)) {
                 responder.writes++;
-                event.out().await(token, responder);
+                event.out().await(writeId, responder);
             }
         } catch (UnreadableException e) {
             responder.hasFailed = true;
@@ -132,7 +133,7 @@ final class EntryResponder implements WriteWaiter {
     }
 
     @Override
-    public void writeEnded(long token, ReplicaStatus status, EventContext event) {
+    public void writeEnded(WriteId writeId, ReplicaStatus status, EventContext event) {
         writes--;
         hasFailed |= status != ReplicaStatus.OK;
         replyIfDone(event);

@@ -1,5 +1,6 @@
 package dev.gramme.protocol.index;
 
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.request.BucketPage;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
@@ -38,7 +39,7 @@ public interface IndexStore {
      *
      * @return the ids of the log writes to wait for, until the states are durable
      */
-    List<Long> merge(List<Message.KeyState> states, EventContext event);
+    List<WriteId> merge(List<Message.KeyState> states, EventContext event);
 
     /** Reads a key of one of this loop's partitions as a client would. The answer may come at once. */
     void get(GetCommand command, Consumer<GetOutcome> then, EventContext event);

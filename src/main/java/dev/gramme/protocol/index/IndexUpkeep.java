@@ -1,5 +1,6 @@
 package dev.gramme.protocol.index;
 
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.bucket.Index;
@@ -95,10 +96,10 @@ public final class IndexUpkeep implements OutboxConsumer {
 
     @Override
     public List<Mutation> entriesFor(
-            Mutation.SetState set, Supplier<VersionSet> before, long token, EventContext event) {
+            Mutation.SetState set, Supplier<VersionSet> before, WriteId writeId, EventContext event) {
         DeliveryQueue.Additions added = queue.additions();
         addUpdates(set, before.get(), added, event.cluster());
-        return added.joinRecord(token, event.out());
+        return added.joinRecord(writeId, event.out());
     }
 
     private static void addUpdates(

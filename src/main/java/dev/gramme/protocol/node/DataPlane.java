@@ -1,5 +1,6 @@
 package dev.gramme.protocol.node;
 
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
@@ -177,8 +178,8 @@ public final class DataPlane {
      */
     private boolean isBundle(Event event) {
         return (event instanceof Event.Received received && received.message() instanceof Message.Requests)
-                || (event instanceof Event.Persisted persisted && parts.bundles.isJoined(persisted.token()))
-                || (event instanceof Event.PersistFailed failed && parts.bundles.isJoined(failed.token()));
+                || (event instanceof Event.Persisted persisted && parts.bundles.isJoined(persisted.writeId()))
+                || (event instanceof Event.PersistFailed failed && parts.bundles.isJoined(failed.writeId()));
     }
 
     private void dispatch(Event event, EventContext context, PlaneEffects out) {
@@ -201,10 +202,10 @@ public final class DataPlane {
             case Event.Restore restore -> parts.restoreOperation.restore(restore, context, out);
             case Event.Received received -> parts.messages.received(received.from(), received.message(), context, out);
             case Event.Undeliverable lost -> parts.messages.undeliverable(lost.to(), lost.message(), context);
-            case Event.Persisted persisted -> writeEnded(persisted.token(), ReplicaStatus.OK, context);
+            case Event.Persisted persisted -> writeEnded(persisted.writeId(), ReplicaStatus.OK, context);
             case Event.PersistFailed failed -> {
                 ReplicaStatus why = failed.full() ? ReplicaStatus.STORAGE_FULL : ReplicaStatus.STORAGE_BROKEN;
-                writeEnded(failed.token(), why, context);
+                writeEnded(failed.writeId(), why, context);
             }
             case Event.ReadEnded ended -> ended.read().ended(context, out);
             case Event.Loaded loaded -> loaded.then().accept(context);
@@ -280,7 +281,7 @@ public final class DataPlane {
         parts.purge.written(record, context);
         parts.loads.written(record);
         parts.snapshot.beforeWrite(record);
-        return new Effect.Persist(write.token(), parts.outbox.extend(write.token(), record, context));
+        return new Effect.Persist(write.writeId(), parts.outbox.extend(write.writeId(), record, context));
     }
 
     private static ClusterState after(Event event, ClusterState before) {
@@ -320,12 +321,12 @@ public final class DataPlane {
     }
 
     /** Tells those who wait for a write that it is durable or has failed. A joined write ends each of its parts. */
-    private void writeEnded(long token, ReplicaStatus status, EventContext context) {
-        if (parts.bundles.isJoined(token)) {
-            parts.bundles.ended(token).forEach(part -> writeEnded(part, status, context));
+    private void writeEnded(WriteId writeId, ReplicaStatus status, EventContext context) {
+        if (parts.bundles.isJoined(writeId)) {
+            parts.bundles.ended(writeId).forEach(part -> writeEnded(part, status, context));
             return;
         }
-        parts.replica.stateView().writeEnded(token, status == ReplicaStatus.OK);
-        parts.writeWaiters.ended(token, status, context);
+        parts.replica.stateView().writeEnded(writeId, status == ReplicaStatus.OK);
+        parts.writeWaiters.ended(writeId, status, context);
     }
 }

@@ -59,7 +59,7 @@ final class DiskWaits {
             case Event.Received received -> arePossible(received.message(), clusterState);
             case Event.ReadEnded ended -> ended.read().mayWaitAtEnd();
             case Event.Persisted persisted ->
-                bundles.isJoined(persisted.token()) || writeWaiters.mayWaitForDisk(persisted.token());
+                bundles.isJoined(persisted.writeId()) || writeWaiters.mayWaitForDisk(persisted.writeId());
             default -> true;
         };
     }

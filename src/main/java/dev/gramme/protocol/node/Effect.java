@@ -1,5 +1,6 @@
 package dev.gramme.protocol.node;
 
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.access.AccessKeyTable;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Catalogue;
@@ -59,7 +60,7 @@ public sealed interface Effect {
      * Make these mutations visible at once and durable soon. {@link Event.Persisted} or {@link Event.PersistFailed}
      * answers.
      */
-    record Persist(long token, List<Mutation> mutations) implements OfData {}
+    record Persist(WriteId writeId, List<Mutation> mutations) implements OfData {}
 
     /** Run this read on another thread. {@link Event.ReadEnded} answers. */
     record Read(DiskRead read) implements OfData {}

@@ -1,5 +1,6 @@
 package dev.gramme.protocol.node;
 
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.access.AccessKeyChange;
 import dev.gramme.model.access.AccessKeyTable;
 import dev.gramme.model.bucket.BucketProperties;
@@ -103,16 +104,16 @@ public sealed interface Event {
      */
     record Undeliverable(NodeId to, Message message) implements Event {}
 
-    /** The mutations of the {@link Effect.Persist} with this {@code token} are durable. */
-    record Persisted(long token) implements ForData {}
+    /** The mutations of the {@link Effect.Persist} with this {@code writeId} are durable. */
+    record Persisted(WriteId writeId) implements ForData {}
 
     /**
-     * The mutations of the {@link Effect.Persist} with this {@code token} are not durable and will not become so.
+     * The mutations of the {@link Effect.Persist} with this {@code writeId} are not durable and will not become so.
      *
      * @param full the disk is full: the node goes on reading and refuses writes. Otherwise the disk is broken and the
      *     node is stopping
      */
-    record PersistFailed(long token, boolean full) implements ForData {}
+    record PersistFailed(WriteId writeId, boolean full) implements ForData {}
 
     /** The read of an {@link Effect.Read} has run. */
     record ReadEnded(DiskRead read) implements ForData {}

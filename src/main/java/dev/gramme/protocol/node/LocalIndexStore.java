@@ -1,5 +1,6 @@
 package dev.gramme.protocol.node;
 
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.request.BucketPage;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
@@ -24,7 +25,7 @@ import java.util.function.Consumer;
  *
  * <p>All methods only delegate. {@link #get} is a read from the key's replicas, like a client's; the others use this
  * node alone. A partition is <em>incomplete</em> if this node may have lost some of it, and {@link #merge} returns the
- * tokens that identify its log writes.
+ * ids of its log writes.
  */
 final class LocalIndexStore implements IndexStore {
     private final Replica replica;
@@ -65,7 +66,7 @@ final class LocalIndexStore implements IndexStore {
     }
 
     @Override
-    public List<Long> merge(List<Message.KeyState> states, EventContext event) {
+    public List<WriteId> merge(List<Message.KeyState> states, EventContext event) {
         return replica.partitionWriter().mergeAll(states, event.cluster(), event.now(), event.out());
     }
 

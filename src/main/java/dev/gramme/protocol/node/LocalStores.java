@@ -1,5 +1,6 @@
 package dev.gramme.protocol.node;
 
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.VersionSet;
@@ -140,7 +141,7 @@ final class LocalStores implements TransferStore, HintDelivery.Holder, BulkCopie
     }
 
     @Override
-    public @Nullable List<Long> merge(int partition, List<Message.KeyState> entries, EventContext event) {
+    public @Nullable List<WriteId> merge(int partition, List<Message.KeyState> entries, EventContext event) {
         try {
             return replica.partitionWriter().merge(partition, entries, event.cluster(), event.now(), event.out());
         } catch (StoreBrokenException e) {

@@ -1,5 +1,6 @@
 package dev.gramme.protocol.node;
 
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.ListOutcome;
 import dev.gramme.model.request.PutOutcome;
@@ -27,8 +28,7 @@ import java.util.List;
  * {@link Effects} to send, write or answer, and each call only adds to a list. The plane {@linkplain #take takes} that
  * list at the end of the event, for the runtime to carry out.
  *
- * <p>This class also issues the ids of requests to other nodes, and the <em>tokens</em> that identify writes to the
- * log. A component can {@link #await} a token, to be called back when that write is durable or has failed.
+ * <p>This class also issues the ids of requests to other nodes, and of writes to the log.
  */
 public final class PlaneEffects implements Effects {
     /** One shared effect for each metric, so that counting allocates nothing. */
@@ -40,7 +40,7 @@ public final class PlaneEffects implements Effects {
     private final DiskReads reads;
     private final int loop;
     private final RequestIds ids;
-    private long lastToken;
+    private long lastWrite;
     private List<Effect> effects = new ArrayList<>();
 
     PlaneEffects(int loop, RequestIds ids, WriteWaiters waiters, DiskReads reads) {
@@ -70,15 +70,15 @@ public final class PlaneEffects implements Effects {
     }
 
     @Override
-    public long persist(List<Mutation> mutations) {
-        lastToken++;
-        effects.add(new Effect.Persist(lastToken, mutations));
-        return lastToken;
+    public WriteId persist(List<Mutation> mutations) {
+        WriteId writeId = new WriteId(++lastWrite);
+        effects.add(new Effect.Persist(writeId, mutations));
+        return writeId;
     }
 
     @Override
-    public void await(long token, WriteWaiter waiter) {
-        waiters.add(token, waiter);
+    public void await(WriteId writeId, WriteWaiter waiter) {
+        waiters.add(writeId, waiter);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.gramme.protocol.node;
 
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
@@ -23,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * the log, and their messages to each node into one message. When the joined write ends, {@link #ended} says which puts
  * were waiting for it.
  *
- * <p>"Record" alone means an item with a sort key; the records <em>beneath</em> one key differ only in that. A
- * <em>token</em> identifies a write to the log. A joined write takes the token of its last part.
+ * <p>"Record" alone means an item with a sort key; the records <em>beneath</em> one key differ only in that.
+ * A joined write takes the id of its last part.
  */
 final class RecordBundles {
     /** A frame between two nodes holds 12 MiB. More than this is sent in several messages. */
@@ -32,17 +33,17 @@ final class RecordBundles {
 
     private record Destination(NodeId node, String bucket, Bytes key) {}
 
-    /** By the token of a joined write, the tokens of all its parts. */
-    private final Map<Long, List<Long>> joinedTokens = new HashMap<>();
+    /** By the id of a joined write, the ids of all its parts. */
+    private final Map<WriteId, List<WriteId>> joinedWrites = new HashMap<>();
 
-    /** Whether several writes end with this token. */
-    boolean isJoined(long token) {
-        return !joinedTokens.isEmpty() && joinedTokens.containsKey(token);
+    /** Whether several writes end with this id. */
+    boolean isJoined(WriteId writeId) {
+        return !joinedWrites.isEmpty() && joinedWrites.containsKey(writeId);
     }
 
-    /** Returns the tokens of the writes that end with a {@linkplain #isJoined joined} one, in their order. */
-    List<Long> ended(long token) {
-        return Objects.requireNonNull(joinedTokens.remove(token));
+    /** Returns the ids of the writes that end with a {@linkplain #isJoined joined} one, in their order. */
+    List<WriteId> ended(WriteId writeId) {
+        return Objects.requireNonNull(joinedWrites.remove(writeId));
     }
 
     /**
@@ -126,10 +127,10 @@ final class RecordBundles {
     /** Moves the writes to the effects, as one. */
     private void join(List<Effect.Persist> writes, List<Effect> effects) {
         if (writes.size() > 1) {
-            long token = writes.getLast().token();
-            joinedTokens.put(token, writes.stream().map(Effect.Persist::token).toList());
+            WriteId writeId = writes.getLast().writeId();
+            joinedWrites.put(writeId, writes.stream().map(Effect.Persist::writeId).toList());
             effects.add(new Effect.Persist(
-                    token,
+                    writeId,
                     writes.stream().flatMap(write -> write.mutations().stream()).toList()));
         } else {
             effects.addAll(writes);

@@ -1,5 +1,6 @@
 package dev.gramme.protocol.outbox;
 
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.Invariants;
@@ -106,10 +107,10 @@ public final class DeliveryQueue implements ScanTarget {
             added.put(update, latest);
         }
 
-        /** Returns the updates for the caller to add to a log record, whose write {@code token} identifies. */
-        public List<Mutation> joinRecord(long token, Effects out) {
+        /** Returns the updates for the caller to add to a log record, whose write {@code writeId} identifies. */
+        public List<Mutation> joinRecord(WriteId writeId, Effects out) {
             if (!mutations.isEmpty()) {
-                out.await(token, this);
+                out.await(writeId, this);
             }
             return mutations;
         }
@@ -122,7 +123,7 @@ public final class DeliveryQueue implements ScanTarget {
         }
 
         @Override
-        public void writeEnded(long token, ReplicaStatus status, EventContext event) {
+        public void writeEnded(WriteId writeId, ReplicaStatus status, EventContext event) {
             // A write that failed stays visible, to clients too. So its updates are delivered all the same.
             added.forEach((update, state) -> {
                 if (update.unsent == null || update.unsent.time() <= state.time()) {

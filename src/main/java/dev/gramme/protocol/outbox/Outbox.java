@@ -1,5 +1,6 @@
 package dev.gramme.protocol.outbox;
 
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.version.VersionSet;
@@ -61,15 +62,15 @@ public final class Outbox {
      * Returns a log record with the entries that its states cause; the same list if they cause none. Must be called for
      * each record of an event in turn, at the event's end, and then {@link #eventEnded}.
      *
-     * @param token identifies the write of the record, so that consumers can wait until it is durable
+     * @param writeId identifies the write of the record, so that consumers can wait until it is durable
      */
-    public List<Mutation> extend(long token, List<Mutation> record, EventContext event) {
+    public List<Mutation> extend(WriteId writeId, List<Mutation> record, EventContext event) {
         List<Mutation> entries = new ArrayList<>();
         for (Mutation mutation : record) {
             if (mutation instanceof Mutation.SetState set) {
-                addEntries(set, token, entries, event);
+                addEntries(set, writeId, entries, event);
             } else if (mutation instanceof Mutation.DropHint hint) {
-                consumers.forEach(consumer -> entries.addAll(consumer.entriesForDropped(hint, token, event)));
+                consumers.forEach(consumer -> entries.addAll(consumer.entriesForDropped(hint, writeId, event)));
             }
         }
         return entries.isEmpty()
@@ -77,12 +78,12 @@ public final class Outbox {
                 : Stream.concat(record.stream(), entries.stream()).toList();
     }
 
-    private void addEntries(Mutation.SetState set, long token, List<Mutation> entries, EventContext event) {
+    private void addEntries(Mutation.SetState set, WriteId writeId, List<Mutation> entries, EventContext event) {
         boolean isOfInterest = false;
         for (OutboxConsumer consumer : consumers) {
             if (consumer.isInterestedIn(set, event.cluster())) {
                 isOfInterest = true;
-                entries.addAll(consumer.entriesFor(set, () -> before(set), token, event));
+                entries.addAll(consumer.entriesFor(set, () -> before(set), writeId, event));
             }
         }
         if (isOfInterest) {

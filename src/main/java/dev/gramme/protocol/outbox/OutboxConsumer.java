@@ -1,5 +1,6 @@
 package dev.gramme.protocol.outbox;
 
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
@@ -20,12 +21,12 @@ public interface OutboxConsumer {
      * Returns the changes of the outbox that belong in the same log record as a state.
      *
      * @param before reads the state that it replaces
-     * @param token identifies the write of that log record, so that the consumer can wait until it is durable
+     * @param writeId identifies the write of that log record, so that the consumer can wait until it is durable
      */
-    List<Mutation> entriesFor(Mutation.SetState set, Supplier<VersionSet> before, long token, EventContext event);
+    List<Mutation> entriesFor(Mutation.SetState set, Supplier<VersionSet> before, WriteId writeId, EventContext event);
 
     /** Like {@link #entriesFor}, for a hint that ends. */
-    default List<Mutation> entriesForDropped(Mutation.DropHint hint, long token, EventContext event) {
+    default List<Mutation> entriesForDropped(Mutation.DropHint hint, WriteId writeId, EventContext event) {
         return List.of();
     }
 

@@ -1,5 +1,6 @@
 package dev.gramme.protocol.replica;
 
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Now;
@@ -61,10 +62,10 @@ public final class BackupRestore {
      * Merges the states that this node owns, and stores hints for the other owners.
      *
      * @param fence the states are not older than this fence
-     * @return the tokens of the writes to wait for
+     * @return the ids of the writes to wait for
      * @throws StoreBrokenException if a partition's store is needed and can't be read; then nothing was done
      */
-    public Set<Long> restore(
+    public Set<WriteId> restore(
             List<Message.KeyState> records, long fence, ClusterState clusterState, Now now, Effects out) {
         PartitionWriter.Batch batch = writer.new Batch();
         for (Message.KeyState entry : records) {

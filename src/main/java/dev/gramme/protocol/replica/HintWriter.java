@@ -1,5 +1,6 @@
 package dev.gramme.protocol.replica;
 
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.ConflictPolicy;
@@ -23,8 +24,7 @@ import org.jspecify.annotations.Nullable;
  * into an owner, or the reverse. So a new hint continues the existing one: a hint with a state keeps having one, and a
  * pointer to data that this node no longer owns becomes a state.
  *
- * <p>A <i>record</i> is one atomic write to the commit log, and its <i>token</i> lets the caller wait until it is
- * durable.
+ * <p>A <i>record</i> is one atomic write to the commit log.
  */
 final class HintWriter {
     private final NodeId self;
@@ -63,9 +63,9 @@ final class HintWriter {
      * Writes the state that this node has made of a client's write: as its own state if it is an owner, and otherwise
      * as a hint. The same record has hints for the owners that have no other fallback.
      *
-     * @return the token of the write
+     * @return the id of the write
      */
-    long write(WriteTarget target, VersionSet state, ConflictPolicy policy, Effects out) {
+    WriteId write(WriteTarget target, VersionSet state, ConflictPolicy policy, Effects out) {
         int partition = target.partition();
         NodeId hintFor = target.hintFor();
         List<Mutation> mutations = new ArrayList<>(1 + target.unserved().size());
@@ -86,11 +86,11 @@ final class HintWriter {
     }
 
     /**
-     * Stores {@code state} for {@code owner}, as a fallback. Returns the token of the write to wait for; null if it is
+     * Stores {@code state} for {@code owner}, as a fallback. Returns the id of the write to wait for; null if it is
      * durable already.
      */
     @Nullable
-    Long merge(int partition, Key key, VersionSet state, NodeId owner, ClusterState clusterState, Effects out) {
+    WriteId merge(int partition, Key key, VersionSet state, NodeId owner, ClusterState clusterState, Effects out) {
         ConflictPolicy policy = clusterState.policy(key);
         VersionSet existing = stateView.hint(partition, key, owner);
         VersionSet merged =
@@ -98,7 +98,7 @@ final class HintWriter {
         // Nothing is new, and no write of this hint has failed. An earlier write may still be pending.
         if (existing != null && existing.equals(merged) && stateView.isStored(key, owner)) {
             out.count(MetricEvent.REPLICA_WRITE_CHANGED_NOTHING);
-            return stateView.pendingToken(key, owner);
+            return stateView.pendingWrite(key, owner);
         }
         out.count(MetricEvent.HINT_STORED);
         return stateView.write(List.of(new Mutation.SetHint(partition, key, owner, merged)), out);
@@ -107,9 +107,9 @@ final class HintWriter {
     /**
      * Stores a hint, because {@code owner} must still receive {@code state}.
      *
-     * @return the token of the write
+     * @return the id of the write
      */
-    long keep(int partition, Key key, NodeId owner, VersionSet state, ClusterState clusterState, Effects out) {
+    WriteId keep(int partition, Key key, NodeId owner, VersionSet state, ClusterState clusterState, Effects out) {
         boolean owned = clusterState.owns(self, partition);
         VersionSet hint = hint(partition, key, owner, state, owned, clusterState.policy(key));
         out.count(MetricEvent.HINT_STORED);

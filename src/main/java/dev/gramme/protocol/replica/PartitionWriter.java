@@ -1,5 +1,6 @@
 package dev.gramme.protocol.replica;
 
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Now;
@@ -21,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * Merges many states from another node or a backup into this node's replica, in one log record. The result is the same
  * as if they had arrived one by one.
  *
- * <p>A <i>state</i> is a key's siblings with their causal context, and a <i>digest</i> is its hash. A <i>token</i>
- * identifies a write to the commit log. Callers wait for the returned tokens before they report the states as stored.
+ * <p>A <i>state</i> is a key's siblings with their causal context, and a <i>digest</i> is its hash.
+ * Callers wait for the returned ids before they report the states as stored.
  */
 public final class PartitionWriter {
     private final PendingStateView stateView;
@@ -50,16 +51,16 @@ public final class PartitionWriter {
                 batch.waitFor(offer.key(), null);
             }
         }
-        return new StateComparison(keys, new ArrayList<>(batch.pendingTokens));
+        return new StateComparison(keys, new ArrayList<>(batch.pendingWrites));
     }
 
     /**
      * Merges these states into those of this node, in one write. Ignores keys of other partitions.
      *
-     * @return the tokens of the writes to wait for
+     * @return the ids of the writes to wait for
      * @throws StoreBrokenException if the partition's store can't be read; then nothing was done
      */
-    public List<Long> merge(
+    public List<WriteId> merge(
             int partition, List<Message.KeyState> entries, ClusterState clusterState, Now now, Effects out) {
         return mergeAll(
                 entries.stream()
@@ -71,7 +72,7 @@ public final class PartitionWriter {
     }
 
     /** Like {@link #merge}, for keys of any partitions of this loop. */
-    public List<Long> mergeAll(List<Message.KeyState> entries, ClusterState clusterState, Now now, Effects out) {
+    public List<WriteId> mergeAll(List<Message.KeyState> entries, ClusterState clusterState, Now now, Effects out) {
         Batch batch = new Batch();
         for (Message.KeyState entry : entries) {
             batch.observe(entry.state(), now);
@@ -83,7 +84,7 @@ public final class PartitionWriter {
     /** Collects one log record. A state that is stored already is not written again, but its write is awaited. */
     final class Batch {
         private final List<Mutation> mutations = new ArrayList<>();
-        private final Set<Long> pendingTokens = new LinkedHashSet<>();
+        private final Set<WriteId> pendingWrites = new LinkedHashSet<>();
 
         /** Moves this node's clock past the times of the state's versions. */
         void observe(VersionSet state, Now now) {
@@ -114,18 +115,18 @@ public final class PartitionWriter {
          * Waits for the pending write, if any, of the hint for {@code hintFor}, or of the owned state if that is null.
          */
         private void waitFor(Key key, @Nullable NodeId hintFor) {
-            Long token = stateView.pendingToken(key, hintFor);
-            if (token != null) {
-                pendingTokens.add(token);
+            WriteId writeId = stateView.pendingWrite(key, hintFor);
+            if (writeId != null) {
+                pendingWrites.add(writeId);
             }
         }
 
-        /** Returns the tokens of the writes to wait for. */
-        Set<Long> write(Effects out) {
+        /** Returns the ids of the writes to wait for. */
+        Set<WriteId> write(Effects out) {
             if (!mutations.isEmpty()) {
-                pendingTokens.add(stateView.write(mutations, out));
+                pendingWrites.add(stateView.write(mutations, out));
             }
-            return pendingTokens;
+            return pendingWrites;
         }
     }
 }

@@ -1,5 +1,6 @@
 package dev.gramme.protocol.replica;
 
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.ClusterState;
@@ -36,7 +37,7 @@ public final class PeerRequestHandler {
     /** A coordinator that waits until its write is durable here. */
     private record WaitingCoordinator(NodeId node, long id) implements WriteWaiter {
         @Override
-        public void writeEnded(long token, ReplicaStatus status, EventContext event) {
+        public void writeEnded(WriteId writeId, ReplicaStatus status, EventContext event) {
             event.out().send(node, new Message.ReplicaPutReply(id, status));
         }
 
@@ -126,12 +127,12 @@ public final class PeerRequestHandler {
         if (!isAskedAsOwner) {
             replica.hints().recordFence(partition, message.key(), message.fence(), clusterState.purgeFences());
         }
-        Long token = replica.merge(partition, message.key(), message.state(), hintFor, event);
-        // Without a token, the state is durable already.
-        if (token == null) {
+        WriteId writeId = replica.merge(partition, message.key(), message.state(), hintFor, event);
+        // Without a write, the state is durable already.
+        if (writeId == null) {
             out.send(from, new Message.ReplicaPutReply(message.id(), ReplicaStatus.OK));
         } else {
-            out.await(token, new WaitingCoordinator(from, message.id()));
+            out.await(writeId, new WaitingCoordinator(from, message.id()));
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.gramme.protocol.replica;
 
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.VersionSet;
@@ -21,8 +22,6 @@ import org.jspecify.annotations.Nullable;
  * the event that asked for it, but one event may write the same key twice. So this view remembers the writes of the
  * current event and shows them to the reads that follow. It also knows the last pending write of each location, because
  * a duplicate is not written again, and may be acknowledged only when the first copy is durable.
- *
- * <p>A <i>token</i> names a write to the commit log. Later writes have higher tokens.
  */
 public final class PendingStateView {
     private static final int MAX_FAILED_WRITES = 16_384;
@@ -37,19 +36,19 @@ public final class PendingStateView {
     private final Map<Location, VersionSet> thisEvent = new HashMap<>();
 
     /** The last write of each location, while it is neither durable nor failed. It may be from an earlier event. */
-    private final Map<Location, Long> latestToken = new HashMap<>();
+    private final Map<Location, WriteId> latestWrite = new HashMap<>();
 
-    /** By token, the locations of each write that has not ended. */
-    private final Map<Long, List<Location>> pendingLocations = new HashMap<>();
+    /** By id, the locations of each write that has not ended. */
+    private final Map<WriteId, List<Location>> pendingLocations = new HashMap<>();
 
     /** The hints among {@link #thisEvent}. */
     private final ArrayDeque<Location> hintedThisEvent = new ArrayDeque<>();
 
     /**
-     * Places that show a state which could not be written, with the token of the failed write. If there are too many,
+     * Places that show a state which could not be written, with the id of the failed write. If there are too many,
      * no location is trusted.
      */
-    private final Map<Location, Long> failedWrites = new HashMap<>();
+    private final Map<Location, WriteId> failedWrites = new HashMap<>();
 
     private boolean tooManyFailedWrites;
 
@@ -107,17 +106,17 @@ public final class PendingStateView {
         return written != null ? written : hints.read(partition, key, owner);
     }
 
-    /** @return the token of the write */
-    public long write(List<Mutation> mutations, Effects out) {
-        Long token = out.persist(mutations);
+    /** @return the id of the write */
+    public WriteId write(List<Mutation> mutations, Effects out) {
+        WriteId writeId = out.persist(mutations);
         List<Location> locations = new ArrayList<>(mutations.size());
         for (Mutation mutation : mutations) {
             switch (mutation) {
-                case Mutation.SetState set -> remember(new Location(set.key(), null), set.state(), token, locations);
+                case Mutation.SetState set -> remember(new Location(set.key(), null), set.state(), writeId, locations);
                 case Mutation.SetHint set -> {
                     Location location = new Location(set.key(), set.owner());
                     hintedThisEvent.add(location);
-                    remember(location, set.state(), token, locations);
+                    remember(location, set.state(), writeId, locations);
                 }
                 case Mutation.DropHint drop -> {
                     // Show the hint until this event is over, so that no read misses its state.
@@ -125,36 +124,36 @@ public final class PendingStateView {
                 default -> throw new IllegalStateException("a replica writes only states and hints, not " + mutation);
             }
         }
-        pendingLocations.put(token, locations);
-        return token;
+        pendingLocations.put(writeId, locations);
+        return writeId;
     }
 
-    private void remember(Location location, VersionSet state, Long token, List<Location> locations) {
+    private void remember(Location location, VersionSet state, WriteId writeId, List<Location> locations) {
         thisEvent.put(location, state);
-        latestToken.put(location, token);
+        latestWrite.put(location, writeId);
         locations.add(location);
     }
 
-    /** The token of the last write of this location that is not durable yet; null if there is none. */
-    public @Nullable Long pendingToken(Key key, @Nullable NodeId hintFor) {
-        return latestToken.isEmpty() ? null : latestToken.get(new Location(key, hintFor));
+    /** The id of the last write of this location that is not durable yet; null if there is none. */
+    public @Nullable WriteId pendingWrite(Key key, @Nullable NodeId hintFor) {
+        return latestWrite.isEmpty() ? null : latestWrite.get(new Location(key, hintFor));
     }
 
     /** Notes that a write is durable, or never will be. Call this before those who wait for it go on. */
-    public void writeEnded(long token, boolean isDurable) {
+    public void writeEnded(WriteId writeId, boolean isDurable) {
         if (isDurable) {
-            persisted(token);
+            persisted(writeId);
         } else {
-            persistFailed(token);
+            persistFailed(writeId);
         }
     }
 
-    private void persisted(long token) {
-        for (Location location : finish(token)) {
+    private void persisted(WriteId writeId) {
+        for (Location location : finish(writeId)) {
             // A write that a full queue refused can fail before an earlier one is durable. Only a later write makes up
             // for the failure.
-            Long failed = failedWrites.get(location);
-            if (failed != null && failed < token) {
+            WriteId failed = failedWrites.get(location);
+            if (failed != null && failed.isBefore(writeId)) {
                 failedWrites.remove(location);
             }
         }
@@ -176,22 +175,22 @@ public final class PendingStateView {
     }
 
     /** Notes that a write failed. Its state stays visible until the process ends. */
-    private void persistFailed(long token) {
-        for (Location location : finish(token)) {
+    private void persistFailed(WriteId writeId) {
+        for (Location location : finish(writeId)) {
             tooManyFailedWrites |= failedWrites.size() >= MAX_FAILED_WRITES;
             if (!tooManyFailedWrites) {
-                failedWrites.merge(location, token, Math::max);
+                failedWrites.merge(location, writeId, WriteId::max);
             }
         }
     }
 
-    private List<Location> finish(long token) {
-        List<Location> locations = pendingLocations.remove(token);
+    private List<Location> finish(WriteId writeId) {
+        List<Location> locations = pendingLocations.remove(writeId);
         if (locations == null) {
             return List.of();
         }
         for (Location location : locations) {
-            latestToken.remove(location, token);
+            latestWrite.remove(location, writeId);
         }
         return locations;
     }

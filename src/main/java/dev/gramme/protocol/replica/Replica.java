@@ -1,5 +1,6 @@
 package dev.gramme.protocol.replica;
 
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.request.ClientWrite;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.ListCommand;
@@ -47,7 +48,7 @@ import org.jspecify.annotations.Nullable;
  * <i>promised</i> fence, below which it has told the other nodes that it keeps none, and which may be lower. A state
  * made from several sources carries the lowest of their fences.
  *
- * <p>A write returns a <i>token</i>, with which the caller can wait until it is durable. A <i>fallback</i> is a node
+ * <p>A <i>fallback</i> is a node
  * that stores a write as a hint because it does not own the key.
  */
 public final class Replica implements LocalReplica {
@@ -122,7 +123,7 @@ public final class Replica implements LocalReplica {
 
     /** Whether the state that this node holds of the key as an owner is on its disk. */
     public boolean isOwnedStateDurable(Key key) {
-        return stateView.pendingToken(key, null) == null && stateView.isStored(key, null);
+        return stateView.pendingWrite(key, null) == null && stateView.isStored(key, null);
     }
 
     @Override
@@ -277,11 +278,11 @@ public final class Replica implements LocalReplica {
      * not {@linkplain dev.gramme.protocol.core.PurgeFences too old}.
      *
      * @param hintFor null to merge it as an owner
-     * @return the token of the write to wait for; null if the state is durable already
+     * @return the id of the write to wait for; null if the state is durable already
      * @throws StoreBrokenException if the partition's store can't be read
      */
     @Nullable
-    Long merge(int partition, Key key, VersionSet state, @Nullable NodeId hintFor, EventContext event) {
+    WriteId merge(int partition, Key key, VersionSet state, @Nullable NodeId hintFor, EventContext event) {
         ClusterState clusterState = event.cluster();
         Effects out = event.out();
         stateMerger.observe(state, event.now());
@@ -302,7 +303,7 @@ public final class Replica implements LocalReplica {
      *
      * @param pointer a hint for another owner, to write in the same record; null for none
      */
-    private @Nullable Long mergeOwned(
+    private @Nullable WriteId mergeOwned(
             int partition, Key key, VersionSet state, Mutation.@Nullable SetHint pointer, EventContext event) {
         Effects out = event.out();
         VersionSet owned = stateView.owned(partition, key);
@@ -310,7 +311,7 @@ public final class Replica implements LocalReplica {
         // Nothing is new. The caller must still wait if an earlier write of this state is not durable yet.
         if (owned.equals(merged) && pointer == null && stateView.isStored(key, null)) {
             out.count(MetricEvent.REPLICA_WRITE_CHANGED_NOTHING);
-            return stateView.pendingToken(key, null);
+            return stateView.pendingWrite(key, null);
         }
         Mutation change = new Mutation.SetState(partition, key, merged);
         return stateView.write(pointer == null ? List.of(change) : List.of(change, pointer), out);
@@ -333,22 +334,22 @@ public final class Replica implements LocalReplica {
     /**
      * Stores a hint, which points to this node's own state if this node is an owner too.
      *
-     * @return the token of the write; 0 if nothing was written
+     * @return the id of the write; null if nothing was written
      */
     @Override
-    public long keepHint(int partition, Key key, NodeId owner, VersionSet state, long fence, EventContext event) {
+    public @Nullable WriteId keepHint(int partition, Key key, NodeId owner, VersionSet state, long fence, EventContext event) {
         PurgeFences purgeFences = event.cluster().purgeFences();
         if (fence < purgeFences.minimumHintFence(partition)) {
             // This node has lost its disk since and made a new promise, which no older write may break.
             event.out().count(MetricEvent.OUTDATED_REFUSED);
-            return 0;
+            return null;
         }
         try {
             hints.recordFence(partition, key, fence, purgeFences);
             return hints.keep(partition, key, owner, state, event.cluster(), event.out());
         } catch (StoreBrokenException e) {
             // The hint points to a state that can't be read now. It stays, and is delivered when the state can be read.
-            return 0;
+            return null;
         }
     }
 

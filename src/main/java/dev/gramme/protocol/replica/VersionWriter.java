@@ -1,5 +1,6 @@
 package dev.gramme.protocol.replica;
 
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.document.RefusedChangeException;
 import dev.gramme.model.request.Action;
@@ -176,9 +177,9 @@ final class VersionWriter {
 
     private WriteResult.Written written(
             NewState made, int siblings, WriteTarget target, ConflictPolicy policy, long fence, Effects out) {
-        long token = hints.write(target, made.state(), policy, out);
+        WriteId writeId = hints.write(target, made.state(), policy, out);
         return new WriteResult.Written(
-                token, made.state(), made.dot(), made.time(), made.context(), siblings, made.expiresMillis(), fence);
+                writeId, made.state(), made.dot(), made.time(), made.context(), siblings, made.expiresMillis(), fence);
     }
 
     /** The key after a put that is not written yet. The fields are those of {@link WriteResult.Written}. */

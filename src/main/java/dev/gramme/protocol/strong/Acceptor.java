@@ -1,5 +1,6 @@
 package dev.gramme.protocol.strong;
 
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
@@ -50,16 +51,16 @@ public final class Acceptor {
     /**
      * A vote that holds for this node at once, and counts when it is durable.
      *
-     * @param token of the write to wait for; null if the vote is durable already
+     * @param writeId of the write to wait for; null if the vote is durable already
      * @param delta from this node's previous state to the one that it writes; null if there is none
      */
     public record Cast(
-            Vote vote, @Nullable Long token, @Nullable StateDelta delta) {}
+            Vote vote, @Nullable WriteId writeId, @Nullable StateDelta delta) {}
 
     /** A node that waits for a vote, which must be durable first. */
     private record WaitingForVote(NodeId node, Vote vote) implements WriteWaiter {
         @Override
-        public void writeEnded(long token, ReplicaStatus status, EventContext event) {
+        public void writeEnded(WriteId writeId, ReplicaStatus status, EventContext event) {
             event.out().send(node, status == ReplicaStatus.OK ? vote : Vote.abstention(vote.id(), status));
         }
 
@@ -119,18 +120,18 @@ public final class Acceptor {
     /** Votes on the request of another node, and sends the vote once it is durable. */
     public void answer(NodeId from, VoteRequest request, EventContext event) {
         Cast cast = vote(from, request, event);
-        Long token = cast.token();
-        if (token == null) {
+        WriteId writeId = cast.writeId();
+        if (writeId == null) {
             event.out().send(from, cast.vote());
         } else {
             // Lamport 2001, 2.5: an acceptor stores its answer before it sends it.
-            event.out().await(token, new WaitingForVote(from, cast.vote()));
+            event.out().await(writeId, new WaitingForVote(from, cast.vote()));
         }
     }
 
     /**
      * Votes on a request of {@code from}, which may be this node. It starts the write of the new state, but sends
-     * nothing: the caller must wait for {@link Cast#token} before it sends or counts the vote.
+     * nothing: the caller must wait for {@link Cast#writeId} before it sends or counts the vote.
      */
     public Cast vote(NodeId from, VoteRequest request, EventContext event) {
         ClusterState cluster = event.cluster();
@@ -229,11 +230,11 @@ public final class Acceptor {
             VoteRequest request, ReplicaStatus status, int partition, VersionSet held, VersionSet after, Effects out) {
         Key key = request.key();
         checkBallots(Register.of(held), Register.of(after));
-        Long token;
+        WriteId writeId;
         StateDelta delta = null;
         if (after.isEmpty() || (after.equals(held) && stateView.isStored(key, /* hintFor= */ null))) {
             // Nothing to write, but the vote must still wait if an earlier write of this state is not durable yet.
-            token = stateView.pendingToken(key, /* hintFor= */ null);
+            writeId = stateView.pendingWrite(key, /* hintFor= */ null);
         } else if (stateView.isWritable()) {
             // The log may store a delta in place of the state. But an unchanged state gets here only if its earlier
             // write has failed, so the log has no base for a delta.
@@ -242,7 +243,7 @@ public final class Acceptor {
                         ? accept.delta()
                         : StateDeltas.between(held, after);
             }
-            token = stateView.write(List.of(new Mutation.SetState(partition, key, after, delta)), out);
+            writeId = stateView.write(List.of(new Mutation.SetState(partition, key, after, delta)), out);
         } else {
             return abstain(request, ReplicaStatus.STORAGE_FULL);
         }
@@ -256,7 +257,7 @@ public final class Acceptor {
         boolean isWanted = !isKnown && !(request instanceof VoteRequest.Look look && look.knownDigest() != 0);
         return new Cast(
                 new Vote(request.id(), status, true, ballotOf(request), isKnown, isWanted ? after : VersionSet.EMPTY),
-                token,
+                writeId,
                 delta);
     }
 

@@ -1,5 +1,6 @@
 package dev.gramme.protocol.strong;
 
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
@@ -238,7 +239,7 @@ final class Round extends Operation {
         lastBallot = asked.ballot();
         timers.pollOpened(event);
         // A new ballot always changes the state, so there is a write to wait for.
-        event.out().await(Objects.requireNonNull(cast.token()), new OwnVote(lastBallot, vote, event.nanos()));
+        event.out().await(Objects.requireNonNull(cast.writeId()), new OwnVote(lastBallot, vote, event.nanos()));
         return cast;
     }
 
@@ -264,7 +265,7 @@ final class Round extends Operation {
         }
 
         @Override
-        public void writeEnded(long token, ReplicaStatus status, EventContext event) {
+        public void writeEnded(WriteId writeId, ReplicaStatus status, EventContext event) {
             long latencyNanos = proposer.voteLatency().ended(beganNanos, event.nanos());
             if (isAwaited()) {
                 timers.ownVoteEnded(latencyNanos, event);

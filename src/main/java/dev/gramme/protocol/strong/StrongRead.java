@@ -1,5 +1,6 @@
 package dev.gramme.protocol.strong;
 
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.request.Action;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.PutCommand;
@@ -159,12 +160,12 @@ final class StrongRead extends Operation {
         if (((PutCommand) request.write()).action() instanceof Action.Trim trim && !findChanges(trim, event)) {
             return false;
         }
-        Long token = cast.token();
-        if (token == null) {
+        WriteId writeId = cast.writeId();
+        if (writeId == null) {
             agreeing.add(self);
         } else {
             waiting.add(self);
-            event.out().await(token, (ended, status, at) -> {
+            event.out().await(writeId, (ended, status, at) -> {
                 answered(self, status == ReplicaStatus.OK, at);
                 context.operations().stepped(this);
             });

@@ -126,7 +126,7 @@ final class FenceJournal {
         pending.put(write.partition, write);
         out.await(
                 out.persist(record),
-                (token, status, event) -> listener.writeEnded(write, status == ReplicaStatus.OK, event));
+                (writeId, status, event) -> listener.writeEnded(write, status == ReplicaStatus.OK, event));
     }
 
     /** Notes that a record is durable or has failed. */

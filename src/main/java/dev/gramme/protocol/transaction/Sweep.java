@@ -1,5 +1,6 @@
 package dev.gramme.protocol.transaction;
 
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
@@ -135,7 +136,7 @@ public final class Sweep implements OutboxConsumer, ScanTarget {
 
     @Override
     public List<Mutation> entriesFor(
-            Mutation.SetState set, Supplier<VersionSet> before, long token, EventContext event) {
+            Mutation.SetState set, Supplier<VersionSet> before, WriteId writeId, EventContext event) {
         Mutation note = note(set, event);
         return note == null ? List.of() : List.of(note);
     }

@@ -12,6 +12,7 @@ import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.IncompletePartitions;
 import dev.gramme.protocol.core.RequestOrigin;
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.core.pending.PendingRequests;
 import dev.gramme.protocol.core.pending.Requester;
 import dev.gramme.protocol.message.Message;
@@ -265,16 +266,16 @@ public final class IncomingTransfers {
     private void pageArrived(PartitionTransfer transfer, Message.StatesPage page, EventContext event) {
         long bytes = transfer.replied(page, event);
         backgroundBudget.used(bytes + (long) page.entries().size() * BackgroundBudget.KEY_COST_BYTES, event.nanos());
-        for (long token : transfer.pendingWrites()) {
-            event.out().await(token, (ended, status, at) -> writeEnded(transfer, ended, status, at));
+        for (WriteId writeId : transfer.pendingWrites()) {
+            event.out().await(writeId, (ended, status, at) -> writeEnded(transfer, ended, status, at));
         }
         proceed(transfer, event);
     }
 
     /** Goes on with a transfer that waited for this write, unless it was abandoned. */
-    private void writeEnded(PartitionTransfer transfer, long token, ReplicaStatus status, EventContext event) {
+    private void writeEnded(PartitionTransfer transfer, WriteId writeId, ReplicaStatus status, EventContext event) {
         if (!isAbandoned(transfer)) {
-            transfer.writeEnded(token, status == ReplicaStatus.OK, event);
+            transfer.writeEnded(writeId, status == ReplicaStatus.OK, event);
             proceed(transfer, event);
         }
     }

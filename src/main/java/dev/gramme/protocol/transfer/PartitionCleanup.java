@@ -9,6 +9,7 @@ import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.hints.Hints;
 import dev.gramme.protocol.message.ReplicaStatus;
 import java.util.BitSet;
@@ -134,8 +135,8 @@ public final class PartitionCleanup {
     private void drop(int partition, EventContext event) {
         Invariants.check(isDroppable(partition), "a node drops only a partition that it neither owns nor may gain");
         toDrop.clear(partition);
-        long token = event.out().persist(List.of(new Mutation.DropPartition(partition)));
-        event.out().await(token, (ended, status, at) -> dropEnded(partition, status, at));
+        WriteId writeId = event.out().persist(List.of(new Mutation.DropPartition(partition)));
+        event.out().await(writeId, (ended, status, at) -> dropEnded(partition, status, at));
         event.out().count(MetricEvent.PARTITION_DROPPED);
     }
 

@@ -1,5 +1,6 @@
 package dev.gramme.protocol.transfer;
 
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
@@ -86,8 +87,8 @@ final class PartitionTransfer {
     private @Nullable Key pageEnd;
 
     private boolean lastPage;
-    /** The tokens of the writes that must be durable before the next request. */
-    private final Set<Long> pendingWrites = new HashSet<>();
+    /** The ids of the writes that must be durable before the next request. */
+    private final Set<WriteId> pendingWrites = new HashSet<>();
 
     private boolean writeFailed;
 
@@ -215,13 +216,13 @@ final class PartitionTransfer {
         if (!admits(page, event)) {
             return 0;
         }
-        List<Long> pendingTokens = missing.isEmpty() ? accept(page, event) : acceptKeys(page, event);
-        if (pendingTokens == null) {
+        List<WriteId> writeIds = missing.isEmpty() ? accept(page, event) : acceptKeys(page, event);
+        if (writeIds == null) {
             backOff(event);
             return 0;
         }
         sources.answered();
-        pendingWrites.addAll(pendingTokens);
+        pendingWrites.addAll(writeIds);
         if (skipsLeaves) {
             // A skipped leaf may match only because of a write that is not durable yet. The log is ordered, so
             // all such writes have ended when this barrier has.
@@ -285,30 +286,30 @@ final class PartitionTransfer {
     }
 
     /**
-     * Merges a page of states, or compares a page of digests and notes the {@link #missing} keys. Returns the tokens of
+     * Merges a page of states, or compares a page of digests and notes the {@link #missing} keys. Returns the ids of
      * the writes to wait for; null if this node's store can't be read.
      */
-    private @Nullable List<Long> accept(Message.StatesPage page, EventContext event) {
-        List<Long> pendingTokens;
+    private @Nullable List<WriteId> accept(Message.StatesPage page, EventContext event) {
+        List<WriteId> writeIds;
         if (digestsFirst) {
             StateComparison found = transferStore.compare(partition, page.entries());
             if (found == null) {
                 return null;
             }
             missing = found.keys();
-            pendingTokens = found.pendingTokens();
+            writeIds = found.pendingWrites();
         } else {
-            pendingTokens = transferStore.merge(partition, page.entries(), event);
+            writeIds = transferStore.merge(partition, page.entries(), event);
         }
         pageEnd = page.entries().isEmpty() ? after : page.entries().getLast().key();
         lastPage = page.complete();
-        return pendingTokens;
+        return writeIds;
     }
 
     /** Like {@link #accept}, for the answer to a request for the {@link #missing} keys. */
-    private @Nullable List<Long> acceptKeys(Message.StatesPage page, EventContext event) {
-        List<Long> pendingTokens = transferStore.merge(partition, page.entries(), event);
-        if (pendingTokens != null) {
+    private @Nullable List<WriteId> acceptKeys(Message.StatesPage page, EventContext event) {
+        List<WriteId> writeIds = transferStore.merge(partition, page.entries(), event);
+        if (writeIds != null) {
             List<Key> stillMissing = new ArrayList<>(page.complete() ? List.of() : missing);
             if (!stillMissing.isEmpty()) {
                 Set<Key> received = new HashSet<>();
@@ -317,10 +318,10 @@ final class PartitionTransfer {
             }
             missing = stillMissing;
         }
-        return pendingTokens;
+        return writeIds;
     }
 
-    List<Long> pendingWrites() {
+    List<WriteId> pendingWrites() {
         return List.copyOf(pendingWrites);
     }
 
@@ -328,8 +329,8 @@ final class PartitionTransfer {
      * Notes that a write is durable or has failed. It is a write of the current page, or an earlier one that the page
      * depends on.
      */
-    void writeEnded(long token, boolean durable, EventContext event) {
-        pendingWrites.remove(token);
+    void writeEnded(WriteId writeId, boolean durable, EventContext event) {
+        pendingWrites.remove(writeId);
         writeFailed |= !durable;
         continueIfDurable(event);
     }

@@ -1,5 +1,6 @@
 package dev.gramme.runtime.loops;
 
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
@@ -310,7 +311,7 @@ public final class DataLoop implements AutoCloseable {
         switch (effect) {
             case Effect.Send send -> environment.bridge().send(send.to(), send.message(), send.deadlineNanos());
             case Effect.Persist persist -> {
-                storage.persist(persist.mutations(), outcome -> persisted(persist.token(), outcome));
+                storage.persist(persist.mutations(), outcome -> persisted(persist.writeId(), outcome));
                 traffic.stored(persist.mutations());
             }
             case Effect.Read read -> read(read.read());
@@ -355,12 +356,12 @@ public final class DataLoop implements AutoCloseable {
      * Tells the plane whether mutations are durable. The log's thread calls this, or this loop if the log refuses them
      * at once.
      */
-    private void persisted(long token, PersistCallback.Outcome outcome) {
+    private void persisted(WriteId writeId, PersistCallback.Outcome outcome) {
         execute(
                 switch (outcome) {
-                    case DURABLE -> new Event.Persisted(token);
-                    case FULL -> new Event.PersistFailed(token, /* full= */ true);
-                    case BROKEN -> new Event.PersistFailed(token, /* full= */ false);
+                    case DURABLE -> new Event.Persisted(writeId);
+                    case FULL -> new Event.PersistFailed(writeId, /* full= */ true);
+                    case BROKEN -> new Event.PersistFailed(writeId, /* full= */ false);
                 });
     }
 

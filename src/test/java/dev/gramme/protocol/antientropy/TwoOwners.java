@@ -1,5 +1,6 @@
 package dev.gramme.protocol.antientropy;
 
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.Liveness;
@@ -66,7 +67,7 @@ public final class TwoOwners {
         public final List<ExchangeReport> exchanged = new ArrayList<>();
         final List<MetricEvent> metricEvents = new ArrayList<>();
         private final List<Mutation> toApply = new ArrayList<>();
-        private final List<Long> toPersist = new ArrayList<>();
+        private final List<WriteId> toPersist = new ArrayList<>();
         private final WriteWaiters writeWaiters = new WriteWaiters();
         private final PendingRequests requests = new PendingRequests();
         final ExchangeInitiator exchangeInitiator;
@@ -156,7 +157,7 @@ public final class TwoOwners {
         }
 
         @Override
-        public List<Long> merge(int partition, List<Message.KeyState> entries, EventContext event) {
+        public List<WriteId> merge(int partition, List<Message.KeyState> entries, EventContext event) {
             List<Mutation> mutations = new ArrayList<>();
             for (Message.KeyState entry : entries) {
                 VersionSet own = ownState(partition, entry.key());
@@ -187,15 +188,15 @@ public final class TwoOwners {
         }
 
         @Override
-        public long persist(List<Mutation> mutations) {
+        public WriteId persist(List<Mutation> mutations) {
             toApply.addAll(mutations);
-            toPersist.add(++lastId);
-            return lastId;
+            toPersist.add(new WriteId(++lastId));
+            return toPersist.getLast();
         }
 
         @Override
-        public void await(long token, WriteWaiter waiter) {
-            writeWaiters.add(token, waiter);
+        public void await(WriteId writeId, WriteWaiter waiter) {
+            writeWaiters.add(writeId, waiter);
         }
 
         @Override
@@ -219,10 +220,10 @@ public final class TwoOwners {
                 trees.set(set.partition(), set.key(), set.state());
             });
             toApply.clear();
-            List<Long> tokens = List.copyOf(toPersist);
+            List<WriteId> writeIds = List.copyOf(toPersist);
             toPersist.clear();
-            tokens.forEach(token -> {
-                writeWaiters.ended(token, writable ? ReplicaStatus.OK : ReplicaStatus.STORAGE_FULL, event());
+            writeIds.forEach(writeId -> {
+                writeWaiters.ended(writeId, writable ? ReplicaStatus.OK : ReplicaStatus.STORAGE_FULL, event());
                 eventIsOver();
             });
         }

@@ -30,13 +30,13 @@ public interface PartialEffects extends Effects {
     }
 
     @Override
-    default long persist(List<Mutation> mutations) {
+    default WriteId persist(List<Mutation> mutations) {
         throw unexpected("mutations " + mutations);
     }
 
     @Override
-    default void await(long token, WriteWaiter waiter) {
-        throw unexpected("waiter for write " + token);
+    default void await(WriteId writeId, WriteWaiter waiter) {
+        throw unexpected("waiter for write " + writeId);
     }
 
     @Override

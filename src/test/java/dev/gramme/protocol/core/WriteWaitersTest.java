@@ -28,8 +28,8 @@ class WriteWaitersTest {
     private WriteWaiter named(String name, boolean mayWait) {
         return new WriteWaiter() {
             @Override
-            public void writeEnded(long token, ReplicaStatus status, EventContext event) {
-                told.add(name + " " + token + " " + status);
+            public void writeEnded(WriteId writeId, ReplicaStatus status, EventContext event) {
+                told.add(name + " " + writeId + " " + status);
             }
 
             @Override
@@ -42,32 +42,32 @@ class WriteWaitersTest {
     @Test
     void all_who_wait_for_a_write_are_told_once_in_the_order_in_which_they_came() {
         for (String name : List.of("a", "b", "c")) {
-            waiters.add(7, named(name, false));
+            waiters.add(new WriteId(7), named(name, false));
         }
-        waiters.add(8, named("d", false));
-        waiters.ended(7, ReplicaStatus.STORAGE_FULL, EVENT);
-        waiters.ended(7, ReplicaStatus.OK, EVENT);
+        waiters.add(new WriteId(8), named("d", false));
+        waiters.ended(new WriteId(7), ReplicaStatus.STORAGE_FULL, EVENT);
+        waiters.ended(new WriteId(7), ReplicaStatus.OK, EVENT);
         assertEquals(List.of("a 7 STORAGE_FULL", "b 7 STORAGE_FULL", "c 7 STORAGE_FULL"), told);
     }
 
     @Test
     void a_hundred_thousand_may_wait_for_one_write() {
         for (int i = 0; i < 100_000; i++) {
-            waiters.add(7, named("a", false));
+            waiters.add(new WriteId(7), named("a", false));
         }
-        waiters.ended(7, ReplicaStatus.OK, EVENT);
+        waiters.ended(new WriteId(7), ReplicaStatus.OK, EVENT);
         assertEquals(100_000, told.size());
     }
 
     @Test
     void the_end_of_a_write_may_wait_for_the_disk_if_one_of_its_waiters_may() {
-        waiters.add(7, named("a", false));
-        assertFalse(waiters.mayWaitForDisk(7));
-        waiters.add(7, named("b", true));
-        waiters.add(7, named("c", false));
-        assertTrue(waiters.mayWaitForDisk(7));
-        assertFalse(waiters.mayWaitForDisk(8));
-        waiters.ended(7, ReplicaStatus.OK, EVENT);
-        assertFalse(waiters.mayWaitForDisk(7));
+        waiters.add(new WriteId(7), named("a", false));
+        assertFalse(waiters.mayWaitForDisk(new WriteId(7)));
+        waiters.add(new WriteId(7), named("b", true));
+        waiters.add(new WriteId(7), named("c", false));
+        assertTrue(waiters.mayWaitForDisk(new WriteId(7)));
+        assertFalse(waiters.mayWaitForDisk(new WriteId(8)));
+        waiters.ended(new WriteId(7), ReplicaStatus.OK, EVENT);
+        assertFalse(waiters.mayWaitForDisk(new WriteId(7)));
     }
 }

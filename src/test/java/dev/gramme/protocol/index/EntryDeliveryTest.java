@@ -1,5 +1,6 @@
 package dev.gramme.protocol.index;
 
+import dev.gramme.protocol.core.WriteId;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.ring.Key;
@@ -76,7 +77,7 @@ class EntryDeliveryTest {
     private void add(EntryState state) {
         DeliveryQueue.Additions additions = queue.additions();
         additions.add(0, ENTRY, state, null);
-        additions.writeEnded(1, ReplicaStatus.OK, null);
+        additions.writeEnded(new WriteId(1), ReplicaStatus.OK, null);
     }
 
     private void tick(EventContext event) {

@@ -1,5 +1,6 @@
 package dev.gramme.protocol.node;
 
+import dev.gramme.protocol.core.WriteId;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -161,7 +162,7 @@ class ControlPlaneTest {
     @Test
     void an_event_for_a_data_plane_is_rejected() {
         Process first = cluster.start(1);
-        assertThrows(IllegalStateException.class, () -> first.handle(new Event.Persisted(1)));
+        assertThrows(IllegalStateException.class, () -> first.handle(new Event.Persisted(new WriteId(1))));
     }
 
     private void assertAllSeeAllUp() {

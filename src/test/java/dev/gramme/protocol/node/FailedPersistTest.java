@@ -1,5 +1,6 @@
 package dev.gramme.protocol.node;
 
+import dev.gramme.protocol.core.WriteId;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.gramme.model.ring.ClusterView;
@@ -41,7 +42,7 @@ class FailedPersistTest {
 
     @Test
     void a_failed_write_is_acknowledged_only_when_its_repetition_is_durable() {
-        long refused = persistOf(receive(1));
+        WriteId refused = persistOf(receive(1));
         assertEquals(List.of(ReplicaStatus.STORAGE_FULL), repliesOf(handle(new Event.PersistFailed(refused, true))));
 
         List<Effect> again = receive(2);
@@ -53,10 +54,10 @@ class FailedPersistTest {
 
     @Test
     void an_earlier_write_that_becomes_durable_later_does_not_acknowledge_the_failed_one() {
-        long first = persistOf(receive(1));
+        WriteId first = persistOf(receive(1));
         VersionSet newer = STATE.put(
                 STATE.context(), new Version(new Dot(77, 2), 2, Content.value(Bytes.utf8("w"), "text/plain")));
-        long second = persistOf(receive(2, newer));
+        WriteId second = persistOf(receive(2, newer));
         handle(new Event.PersistFailed(second, true));
         handle(new Event.Persisted(first));
         assertEquals(List.of(), repliesOf(receive(3, newer)));
@@ -80,10 +81,10 @@ class FailedPersistTest {
         return effects;
     }
 
-    private static long persistOf(List<Effect> effects) {
+    private static WriteId persistOf(List<Effect> effects) {
         return effects.stream()
                 .filter(Effect.Persist.class::isInstance)
-                .mapToLong(e -> ((Effect.Persist) e).token())
+                .map(e -> ((Effect.Persist) e).writeId())
                 .findFirst()
                 .orElseThrow();
     }

@@ -432,12 +432,12 @@ public final class MiniCluster {
                 MemoryDisk disk = disks.get(at);
                 persist.mutations().forEach(disk::apply);
                 if (refusingDisk.test(at)) {
-                    queue.add(new Delivery(at, new Event.PersistFailed(persist.token(), true)));
+                    queue.add(new Delivery(at, new Event.PersistFailed(persist.writeId(), true)));
                 } else if (!stuckDisk.test(at)) {
                     Collection<Delivery> due = diskMillis == 0
                             ? queue
                             : slowWrites.computeIfAbsent(nanos + diskMillis * 1_000_000, time -> new ArrayList<>());
-                    due.add(new Delivery(at, new Event.Persisted(persist.token())));
+                    due.add(new Delivery(at, new Event.Persisted(persist.writeId())));
                 }
             }
             case Effect.Read read -> {

@@ -1,5 +1,6 @@
 package dev.gramme.protocol.node;
 
+import dev.gramme.protocol.core.WriteId;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -76,9 +77,9 @@ class QuarantinePlannerTest {
         public void send(NodeId to, Message message) {}
 
         @Override
-        public long persist(List<Mutation> mutations) {
+        public WriteId persist(List<Mutation> mutations) {
             mutations.forEach(disk::apply);
-            return ++last;
+            return new WriteId(++last);
         }
 
         @Override

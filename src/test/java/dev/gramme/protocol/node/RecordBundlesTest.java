@@ -1,5 +1,6 @@
 package dev.gramme.protocol.node;
 
+import dev.gramme.protocol.core.WriteId;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -31,9 +32,9 @@ class RecordBundlesTest {
         return Key.of("b", new FullName(Bytes.utf8(key), Bytes.utf8(sort)), 1);
     }
 
-    private static Effect.Persist write(long token, Key... keys) {
+    private static Effect.Persist write(WriteId writeId, Key... keys) {
         return new Effect.Persist(
-                token,
+                writeId,
                 Stream.of(keys)
                         .<Mutation>map(key -> new Mutation.SetState(0, key, VersionSet.EMPTY))
                         .toList());
@@ -48,19 +49,19 @@ class RecordBundlesTest {
     void the_writes_of_one_keys_records_become_one_and_keep_their_order_among_others() {
         Key a1 = record("a", "1");
         Key a2 = record("a", "2");
-        Effect.Persist purge = new Effect.Persist(3, List.of(new Mutation.Purge(0, 1, List.of())));
+        Effect.Persist purge = new Effect.Persist(new WriteId(3), List.of(new Mutation.Purge(0, 1, List.of())));
         assertEquals(
-                List.of(write(2, a1, a2), purge, write(4, a1), write(5, record("b", "1"))),
+                List.of(write(new WriteId(2), a1, a2), purge, write(new WriteId(4), a1), write(new WriteId(5), record("b", "1"))),
                 bundles.bundle(
-                        List.of(write(1, a1), write(2, a2), purge, write(4, a1), write(5, record("b", "1"))), false));
-        assertFalse(bundles.isJoined(4));
-        assertEquals(List.of(1L, 2L), bundles.ended(2));
-        assertFalse(bundles.isJoined(2));
+                        List.of(write(new WriteId(1), a1), write(new WriteId(2), a2), purge, write(new WriteId(4), a1), write(new WriteId(5), record("b", "1"))), false));
+        assertFalse(bundles.isJoined(new WriteId(4)));
+        assertEquals(List.of(new WriteId(1), new WriteId(2)), bundles.ended(new WriteId(2)));
+        assertFalse(bundles.isJoined(new WriteId(2)));
     }
 
     @Test
     void keys_without_a_sort_key_stay_apart() {
-        List<Effect> effects = List.of(write(1, Key.of("b", "a")), write(2, Key.of("b", "c")));
+        List<Effect> effects = List.of(write(new WriteId(1), Key.of("b", "a")), write(new WriteId(2), Key.of("b", "c")));
         assertEquals(effects, bundles.bundle(effects, false));
     }
 

@@ -1,5 +1,6 @@
 package dev.gramme.protocol.outbox;
 
+import dev.gramme.protocol.core.WriteId;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import dev.gramme.model.ring.Key;
@@ -43,7 +44,7 @@ class DeliveryQueueTest {
     private PendingUpdate handOut(EntryState state) {
         DeliveryQueue.Additions additions = queue.additions();
         additions.add(0, ENTRY, state, null);
-        additions.writeEnded(1, ReplicaStatus.OK, null);
+        additions.writeEnded(new WriteId(1), ReplicaStatus.OK, null);
         return Objects.requireNonNull(queue.next());
     }
 }

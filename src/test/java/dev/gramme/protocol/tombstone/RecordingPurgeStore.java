@@ -1,5 +1,6 @@
 package dev.gramme.protocol.tombstone;
 
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.core.EventContext;
@@ -55,9 +56,9 @@ final class RecordingPurgeStore implements PurgeStore, PartialEffects {
     private long purgedFence;
     private long last;
 
-    /** The token of the last record. */
-    long token() {
-        return last;
+    /** The id of the last record. */
+    WriteId writeId() {
+        return new WriteId(last);
     }
 
     @Override
@@ -161,19 +162,19 @@ final class RecordingPurgeStore implements PurgeStore, PartialEffects {
     }
 
     @Override
-    public long persist(List<Mutation> mutations) {
+    public WriteId persist(List<Mutation> mutations) {
         records.add(mutations);
         for (Mutation mutation : mutations) {
             if (mutation instanceof Mutation.Purge purge) {
                 purgedFence = Math.max(purgedFence, purge.purgedFence());
             }
         }
-        return ++last;
+        return new WriteId(++last);
     }
 
     @Override
-    public void await(long token, WriteWaiter waiter) {
-        writeWaiters.add(token, waiter);
+    public void await(WriteId writeId, WriteWaiter waiter) {
+        writeWaiters.add(writeId, waiter);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.gramme.protocol.transaction;
 
+import dev.gramme.protocol.core.WriteId;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.ring.Key;
@@ -36,7 +37,7 @@ class SweepTest {
                 null,
                 Bytes.EMPTY);
         Sweep sweep = new Sweep((partition, key) -> open);
-        sweep.entriesFor(new Mutation.SetState(0, RECORD, open), () -> VersionSet.EMPTY, 1, at(0));
+        sweep.entriesFor(new Mutation.SetState(0, RECORD, open), () -> VersionSet.EMPTY, new WriteId(1), at(0));
         List<Key> overdue = new ArrayList<>();
 
         sweep.tick(at(4_800), (key, lock) -> overdue.add(key));
@@ -61,7 +62,7 @@ class SweepTest {
             reads.incrementAndGet();
             return locked;
         });
-        sweep.entriesFor(new Mutation.SetState(0, key, locked), () -> VersionSet.EMPTY, 1, at(0));
+        sweep.entriesFor(new Mutation.SetState(0, key, locked), () -> VersionSet.EMPTY, new WriteId(1), at(0));
 
         List<Key> overdue = new ArrayList<>();
         for (int second = 2; second < 42; second++) {

@@ -1,5 +1,6 @@
 package dev.gramme.protocol.transfer;
 
+import dev.gramme.protocol.core.WriteId;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -53,8 +54,8 @@ class PartitionCleanupTest {
     @Test
     void a_refused_drop_is_retried_after_a_pause() {
         settleRing(2);
-        long token = tickAndDrop();
-        refuseDrop(token);
+        WriteId writeId = tickAndDrop();
+        refuseDrop(writeId);
         pass(PartitionCleanup.RETRY_MILLIS - 1);
         assertEquals(1, disk.drops);
         pass(1);
@@ -67,11 +68,11 @@ class PartitionCleanupTest {
     @Test
     void a_drop_that_is_refused_after_a_ring_change_is_retried() {
         settleRing(2);
-        long token = tickAndDrop();
+        WriteId writeId = tickAndDrop();
         settleRing(3);
         pass(PartitionCleanup.RETRY_MILLIS);
         assertEquals(1, disk.drops, "the first drop is still pending");
-        refuseDrop(token);
+        refuseDrop(writeId);
         pass(PartitionCleanup.RETRY_MILLIS);
         tickAndDrop();
     }
@@ -88,9 +89,9 @@ class PartitionCleanupTest {
     @Test
     void a_drop_that_is_refused_during_a_ring_change_waits_for_its_end() {
         settleRing(2);
-        long token = tickAndDrop();
+        WriteId writeId = tickAndDrop();
         beginRingChange();
-        refuseDrop(token);
+        refuseDrop(writeId);
         pass(2 * PartitionCleanup.RETRY_MILLIS);
         assertEquals(1, disk.drops);
         settleRing(2);
@@ -100,10 +101,10 @@ class PartitionCleanupTest {
     @Test
     void a_drop_that_is_pending_during_a_ring_change_and_refused_afterwards_is_retried() {
         settleRing(2);
-        long token = tickAndDrop();
+        WriteId writeId = tickAndDrop();
         beginRingChange();
         settleRing(2);
-        refuseDrop(token);
+        refuseDrop(writeId);
         pass(PartitionCleanup.RETRY_MILLIS);
         assertEquals(2, disk.drops);
     }
@@ -111,9 +112,9 @@ class PartitionCleanupTest {
     @Test
     void a_node_that_gains_the_partition_in_the_meantime_keeps_it() {
         settleRing(2);
-        long token = tickAndDrop();
+        WriteId writeId = tickAndDrop();
         cleanup.topologyChanged(Topologies.settled(ring(3, SELF)));
-        refuseDrop(token);
+        refuseDrop(writeId);
         pass(2 * PartitionCleanup.RETRY_MILLIS);
         assertEquals(1, disk.drops);
         assertTrue(disk.holds);
@@ -140,20 +141,20 @@ class PartitionCleanupTest {
         cleanup.tick(new EventContext(CLUSTER, now(), disk));
     }
 
-    /** Returns the token of the drop. */
-    private long tickAndDrop() {
+    /** Returns the id of the drop. */
+    private WriteId tickAndDrop() {
         cleanup.tick(new EventContext(CLUSTER, now(), disk));
         assertFalse(disk.holds);
-        return disk.tokens;
+        return new WriteId(disk.writeIds);
     }
 
-    private void refuseDrop(long token) {
+    private void refuseDrop(WriteId writeId) {
         disk.holds = true;
-        disk.writeWaiters.ended(token, ReplicaStatus.STORAGE_FULL, new EventContext(CLUSTER, now(), disk));
+        disk.writeWaiters.ended(writeId, ReplicaStatus.STORAGE_FULL, new EventContext(CLUSTER, now(), disk));
     }
 
-    private void confirmDrop(long token) {
-        disk.writeWaiters.ended(token, ReplicaStatus.OK, new EventContext(CLUSTER, now(), disk));
+    private void confirmDrop(WriteId writeId) {
+        disk.writeWaiters.ended(writeId, ReplicaStatus.OK, new EventContext(CLUSTER, now(), disk));
     }
 
     private Now now() {
@@ -171,19 +172,19 @@ class PartitionCleanupTest {
         boolean holds = true;
         int drops;
         int actorRenewals;
-        long tokens;
+        long writeIds;
 
         @Override
-        public long persist(List<Mutation> mutations) {
+        public WriteId persist(List<Mutation> mutations) {
             assertEquals(List.of(new Mutation.DropPartition(PARTITION)), mutations);
             holds = false;
             drops++;
-            return ++tokens;
+            return new WriteId(++writeIds);
         }
 
         @Override
-        public void await(long token, WriteWaiter waiter) {
-            writeWaiters.add(token, waiter);
+        public void await(WriteId writeId, WriteWaiter waiter) {
+            writeWaiters.add(writeId, waiter);
         }
 
         @Override
@@ -237,7 +238,7 @@ class PartitionCleanupTest {
         }
 
         @Override
-        public List<Long> merge(int p, List<Message.KeyState> entries, EventContext event) {
+        public List<WriteId> merge(int p, List<Message.KeyState> entries, EventContext event) {
             throw unexpected();
         }
 

@@ -1,5 +1,6 @@
 package dev.gramme.runtime.loops;
 
+import dev.gramme.protocol.core.WriteId;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.bucket.Catalogue;
@@ -84,7 +85,7 @@ class WaitObserverTest {
     @Test
     void a_quick_request_has_waited_for_the_event_that_answers_it() {
         put(owners.getFirst());
-        answerBy(new Event.Persisted(1), 3, 4);
+        answerBy(new Event.Persisted(new WriteId(1)), 3, 4);
 
         assertThat(millis()).isEqualTo(Map.of(Wait.DISK, 3L, Wait.QUEUE, 1L));
     }

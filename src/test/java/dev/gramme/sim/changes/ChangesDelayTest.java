@@ -1,5 +1,6 @@
 package dev.gramme.sim.changes;
 
+import dev.gramme.protocol.core.WriteId;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.bucket.BucketProperties;
@@ -94,7 +95,7 @@ class ChangesDelayTest {
 
     private static boolean isForStream(Effect effect) {
         return effect instanceof Effect.Send(NodeId to, ShardMessage.Changed notices, long deadline)
-                || (effect instanceof Effect.Persist(long token, List<Mutation> record)
+                || (effect instanceof Effect.Persist(WriteId writeId, List<Mutation> record)
                         && record.stream().anyMatch(Mutation.SetPendingUpdate.class::isInstance));
     }
 

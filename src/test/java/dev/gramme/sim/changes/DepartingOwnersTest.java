@@ -1,5 +1,6 @@
 package dev.gramme.sim.changes;
 
+import dev.gramme.protocol.core.WriteId;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.bucket.BucketProperties;
@@ -209,7 +210,7 @@ class DepartingOwnersTest {
         public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
             List<Effect> changed = new ArrayList<>();
             for (Effect effect : effects) {
-                if (effect instanceof Effect.Persist(long token, List<Mutation> record)) {
+                if (effect instanceof Effect.Persist(WriteId writeId, List<Mutation> record)) {
                     boolean omitsNotices = isMutant && isCoveredByRule(cause, record);
                     if (omitsNotices
                             && kind != Case.WRITTEN_DURING_THE_CHANGE
@@ -217,7 +218,7 @@ class DepartingOwnersTest {
                         silenced.add(self);
                     }
                     changed.add(new Effect.Persist(
-                            token,
+                            writeId,
                             record.stream()
                                     .map(each -> stored(each, omitsNotices))
                                     .toList()));

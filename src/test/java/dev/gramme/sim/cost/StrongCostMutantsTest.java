@@ -1,5 +1,6 @@
 package dev.gramme.sim.cost;
 
+import dev.gramme.protocol.core.WriteId;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.ring.NodeId;
@@ -20,9 +21,9 @@ class StrongCostMutantsTest {
         @Override
         public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
             return effects.stream()
-                    .map(effect -> effect instanceof Effect.Persist(long token, List<Mutation> record)
+                    .map(effect -> effect instanceof Effect.Persist(WriteId writeId, List<Mutation> record)
                             ? new Effect.Persist(
-                                    token,
+                                    writeId,
                                     record.stream().map(LogsWholeStates::whole).toList())
                             : effect)
                     .toList();

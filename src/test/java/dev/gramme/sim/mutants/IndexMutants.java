@@ -1,5 +1,6 @@
 package dev.gramme.sim.mutants;
 
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.request.KeyPage;
 import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.ring.NodeId;
@@ -40,9 +41,9 @@ final class IndexMutants {
         @Override
         public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
             return effects.stream()
-                    .map(effect -> effect instanceof Effect.Persist(long token, List<Mutation> record)
+                    .map(effect -> effect instanceof Effect.Persist(WriteId writeId, List<Mutation> record)
                             ? new Effect.Persist(
-                                    token,
+                                    writeId,
                                     record.stream()
                                             .filter(each -> !(each instanceof Mutation.SetPendingUpdate))
                                             .toList())

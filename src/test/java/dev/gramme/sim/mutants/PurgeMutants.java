@@ -69,7 +69,7 @@ final class PurgeMutants {
         private static Effect changed(Effect effect) {
             return effect instanceof Effect.Persist persist && quarantines(persist)
                     ? new Effect.Persist(
-                            persist.token(),
+                            persist.writeId(),
                             persist.mutations().stream()
                                     .filter(mutation -> !(mutation instanceof Mutation.SetState))
                                     .toList())
@@ -96,7 +96,7 @@ final class PurgeMutants {
                     mutations.add(mutation);
                 }
             }
-            return new Effect.Persist(persist.token(), mutations);
+            return new Effect.Persist(persist.writeId(), mutations);
         }
     }
 

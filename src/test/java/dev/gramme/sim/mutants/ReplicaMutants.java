@@ -1,5 +1,6 @@
 package dev.gramme.sim.mutants;
 
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Dot;
@@ -185,10 +186,10 @@ final class ReplicaMutants {
     private static List<Effect> mapStates(List<Effect> effects, Change change) {
         List<Effect> changed = new ArrayList<>();
         for (Effect effect : effects) {
-            if (effect instanceof Effect.Persist(long token, List<Mutation> mutations)) {
+            if (effect instanceof Effect.Persist(WriteId writeId, List<Mutation> mutations)) {
                 List<Mutation> mapped = new ArrayList<>();
                 mutations.forEach(m -> mapped.add(m instanceof Mutation.SetState set ? change.of(set) : m));
-                changed.add(new Effect.Persist(token, mapped));
+                changed.add(new Effect.Persist(writeId, mapped));
             } else {
                 changed.add(effect);
             }

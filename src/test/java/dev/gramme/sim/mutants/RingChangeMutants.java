@@ -1,5 +1,6 @@
 package dev.gramme.sim.mutants;
 
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Phase;
@@ -93,11 +94,11 @@ final class RingChangeMutants {
 
     /** An owner drops a partition as soon as the ring change is committed that gives it away. */
     static final class DropsPartitionsAtCommit implements Tampering {
-        private long tokens;
+        private long writeIds;
 
         @Override
         public Event event(NodeId self, Event event) {
-            return event instanceof Event.Persisted(long token) && token < 0 ? new Event.Tick() : event;
+            return event instanceof Event.Persisted(WriteId writeId) && writeId.value() < 0 ? new Event.Tick() : event;
         }
 
         @Override
@@ -110,7 +111,7 @@ final class RingChangeMutants {
             Ring target = topology.target();
             for (int p = 0; target != null && p < target.partitions(); p++) {
                 if (topology.settled().owns(self, p) && !target.owns(self, p)) {
-                    changed.add(new Effect.Persist(--tokens, List.of(new Mutation.DropPartition(p))));
+                    changed.add(new Effect.Persist(new WriteId(--writeIds), List.of(new Mutation.DropPartition(p))));
                 }
             }
             return changed;
@@ -223,12 +224,12 @@ final class RingChangeMutants {
 
     private static List<Effect> mapMutations(List<Effect> effects, MutationFilter filter) {
         return map(effects, effect -> {
-            if (!(effect instanceof Effect.Persist(long token, List<Mutation> mutations))) {
+            if (!(effect instanceof Effect.Persist(WriteId writeId, List<Mutation> mutations))) {
                 return effect;
             }
             List<Mutation> kept =
                     mutations.stream().filter(m -> filter.keeps(mutations, m)).toList();
-            return new Effect.Persist(token, kept);
+            return new Effect.Persist(writeId, kept);
         });
     }
 

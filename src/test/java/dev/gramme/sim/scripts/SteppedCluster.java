@@ -1,5 +1,6 @@
 package dev.gramme.sim.scripts;
 
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
@@ -42,7 +43,7 @@ final class SteppedCluster implements Tampering {
 
     private record Request(NodeId sender, long id) {}
 
-    private record Write(NodeId node, long token) {}
+    private record Write(NodeId node, WriteId writeId) {}
 
     private final UnaryOperator<Effect> mutant;
     private final SimCluster cluster;
@@ -226,7 +227,7 @@ final class SteppedCluster implements Tampering {
     @Override
     public Event event(NodeId self, Event event) {
         if (event instanceof Event.Persisted persisted) {
-            List<String> stored = pendingWrites.remove(new Write(self, persisted.token()));
+            List<String> stored = pendingWrites.remove(new Write(self, persisted.writeId()));
             if (stored != null) {
                 output.addAll(stored);
             }
@@ -255,7 +256,7 @@ final class SteppedCluster implements Tampering {
 
     private void record(NodeId self, Effect.Persist persist) {
         pendingWrites.put(
-                new Write(self, persist.token()),
+                new Write(self, persist.writeId()),
                 persist.mutations().stream()
                         .map(mutation -> describe(self, mutation))
                         .flatMap(Optional::stream)

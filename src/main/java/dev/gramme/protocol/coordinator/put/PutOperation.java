@@ -1,5 +1,6 @@
 package dev.gramme.protocol.coordinator.put;
 
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.ClusterView;
@@ -157,7 +158,7 @@ final class PutOperation extends Operation implements WriteWaiter {
         if (version.siblings() > 1) {
             event.out().count(MetricEvent.PUT_MADE_SIBLINGS);
         }
-        event.out().await(version.token(), this);
+        event.out().await(version.writeId(), this);
         // If this put changes a document without reading it first, later such changes now queue up behind it.
         context.sharedVersions().written(request);
         context.bundleSizes().written(request.write(), version.state());
@@ -165,7 +166,7 @@ final class PutOperation extends Operation implements WriteWaiter {
         for (WriteAttempt attempt : attempts) {
             if (attempt.node.equals(self)) {
                 // The write in start() has covered this attempt, so writeEnded() settles it.
-                attempt.id = version.token();
+                attempt.writeId = version.writeId();
                 attempt.state = State.WAITING;
             } else {
                 // A node may be asked once for each owner. Only its first request can use this operation's id.
@@ -196,12 +197,12 @@ final class PutOperation extends Operation implements WriteWaiter {
 
     /** Called when a write of this node, the version or a later hint, is durable or has failed. */
     @Override
-    public void writeEnded(long token, ReplicaStatus status, EventContext event) {
-        isStoredHere |= token == version.token() && status == ReplicaStatus.OK;
+    public void writeEnded(WriteId writeId, ReplicaStatus status, EventContext event) {
+        isStoredHere |= writeId.equals(version.writeId()) && status == ReplicaStatus.OK;
         // A hint here may be just a reference to this node's own copy, so it counts only if that copy is stored.
         boolean isDurable = status == ReplicaStatus.OK && isStoredHere;
         for (WriteAttempt attempt : attempts) {
-            if (attempt.id == token && attempt.node.equals(self)) {
+            if (writeId.equals(attempt.writeId)) {
                 attempt.state = isDurable ? State.STORED : State.REFUSED;
             }
         }

@@ -1,5 +1,6 @@
 package dev.gramme.protocol.coordinator.put;
 
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.VersionSet;
@@ -55,10 +56,10 @@ final class VersionSender {
      */
     void ask(WriteAttempt attempt, boolean isFirstAtNode, EventContext event) {
         if (attempt.node.equals(self)) {
-            attempt.id = keepHint(attempt.owner, event);
-            attempt.state = attempt.id == 0 ? State.REFUSED : State.WAITING;
-            if (attempt.id != 0) {
-                event.out().await(attempt.id, put);
+            attempt.writeId = keepHint(attempt.owner, event);
+            attempt.state = attempt.writeId == null ? State.REFUSED : State.WAITING;
+            if (attempt.writeId != null) {
+                event.out().await(attempt.writeId, put);
             }
             return;
         }
@@ -101,9 +102,9 @@ final class VersionSender {
     }
 
     /**
-     * Stores a hint at this node. Returns the token with which to wait until it is durable; 0 if nothing was written.
+     * Stores a hint at this node. Returns the id with which to wait until it is durable; null if nothing was written.
      */
-    long keepHint(NodeId owner, EventContext event) {
+    @Nullable WriteId keepHint(NodeId owner, EventContext event) {
         return context.local().keepHint(put.partition, key, owner, state, put.fence, event);
     }
 

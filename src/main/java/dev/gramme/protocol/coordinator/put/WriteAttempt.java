@@ -1,5 +1,6 @@
 package dev.gramme.protocol.coordinator.put;
 
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.coordinator.Operation;
 import dev.gramme.protocol.core.Backoff;
@@ -45,8 +46,10 @@ final class WriteAttempt {
     final NodeId owner;
     final boolean isHint;
     State state = State.PLANNED;
-    /** The id of the message; at the coordinator itself, the token that identifies the write to its commit log. */
+    /** The id of the message, if the node is not the coordinator itself. */
     long id;
+    /** The write to the commit log, if the node is the coordinator itself. */
+    @Nullable WriteId writeId;
     /** When a node that is waited for becomes late, or when one that could not store the version is asked again. */
     long dueNanos = Operation.NEVER;
 

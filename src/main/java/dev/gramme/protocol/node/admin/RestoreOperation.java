@@ -1,5 +1,6 @@
 package dev.gramme.protocol.node.admin;
 
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.document.DocumentState;
 import dev.gramme.model.request.Action;
 import dev.gramme.model.request.Failure;
@@ -165,14 +166,14 @@ public final class RestoreOperation {
                 enqueue(page, each);
             }
         }
-        Set<Long> tokens;
+        Set<WriteId> writeIds;
         try {
-            tokens = backupRestore.restore(merged, page.options.fence(), context.cluster(), context.now(), page.out);
+            writeIds = backupRestore.restore(merged, page.options.fence(), context.cluster(), context.now(), page.out);
         } catch (StoreBrokenException e) {
             return new RestoreOutcome(Failure.STORAGE_BROKEN, "a store of this node can't be read");
         }
-        page.openParts += tokens.size();
-        tokens.forEach(token -> page.out.await(token, (ended, status, at) -> page.partEnded(outcomeOf(status))));
+        page.openParts += writeIds.size();
+        writeIds.forEach(writeId -> page.out.await(writeId, (ended, status, at) -> page.partEnded(outcomeOf(status))));
         return RestoreOutcome.RESTORED;
     }
 

@@ -1,5 +1,6 @@
 package dev.gramme.protocol.coordinator.put;
 
+import dev.gramme.protocol.core.WriteId;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
@@ -65,9 +66,9 @@ class WriteQuorumCountingTest {
     @Test
     void a_hint_and_the_copy_of_its_owner_count_once_for_w() {
         List<Effect> begun = handle(new Event.Received(requester, new Message.CoordinatePut(5, putAtAll(), 0, 0)));
-        long token = begun.stream()
+        WriteId writeId = begun.stream()
                 .filter(Effect.Persist.class::isInstance)
-                .mapToLong(e -> ((Effect.Persist) e).token())
+                .map(e -> ((Effect.Persist) e).writeId())
                 .findFirst()
                 .orElseThrow();
         long id = begun.stream()
@@ -75,7 +76,7 @@ class WriteQuorumCountingTest {
                 .mapToLong(e -> ((Message.ReplicaPut) ((Effect.Send) e).message()).id())
                 .findFirst()
                 .orElseThrow();
-        List<PutOutcome> answers = new ArrayList<>(answersOf(handle(new Event.Persisted(token))));
+        List<PutOutcome> answers = new ArrayList<>(answersOf(handle(new Event.Persisted(writeId))));
         answers.addAll(answersOf(ok(owners.get(0), id)));
         answers.addAll(answersOf(ok(owners.get(1), id)));
         assertEquals(List.of(), answers, "three acknowledgements, but the hint and the copy of its owner count once");

@@ -1,0 +1,28 @@
+package dev.gramme.protocol.core;
+
+/**
+ * Identifies one write to this node's commit log.
+ *
+ * <p>A write is visible at once and durable later. {@link Effects#persist} starts it and returns its id. Whoever is
+ * going to report the data as stored must first {@linkplain Effects#await await} that id, to learn that the write is
+ * durable or never will be.
+ *
+ * <p>Each data plane numbers its own writes in ascending order. An id means nothing to another plane or after a
+ * restart, so it is never stored or sent.
+ */
+public record WriteId(long value) {
+    /** Whether this write was started before {@code other}. */
+    public boolean isBefore(WriteId other) {
+        return value < other.value;
+    }
+
+    /** Returns the one of two writes that was started later. */
+    public static WriteId max(WriteId a, WriteId b) {
+        return a.isBefore(b) ? b : a;
+    }
+
+    @Override
+    public String toString() {
+        return Long.toString(value);
+    }
+}
