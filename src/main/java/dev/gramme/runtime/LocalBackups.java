@@ -3,6 +3,7 @@ package dev.gramme.runtime;
 import dev.gramme.api.backup.LastBackup;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.node.Event;
 import dev.gramme.protocol.node.admin.BackupReply;
@@ -23,7 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.IntToLongFunction;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -96,12 +97,12 @@ final class LocalBackups implements Backups {
         return fences(storage.store()::restoreFence);
     }
 
-    private SortedMap<Integer, Long> fences(IntToLongFunction ofPartition) {
+    private SortedMap<Integer, Long> fences(IntFunction<PurgeFence> ofPartition) {
         SortedMap<Integer, Long> fences = new TreeMap<>();
         for (int p = 0; p < partitions; p++) {
-            long fence = ofPartition.applyAsLong(p);
-            if (fence > 0) {
-                fences.put(p, fence);
+            PurgeFence fence = ofPartition.apply(p);
+            if (!fence.isNone()) {
+                fences.put(p, fence.value());
             }
         }
         return fences;

@@ -3,6 +3,7 @@ package dev.gramme.storage;
 import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.ring.Ring;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.storage.directory.AtomicFile;
 import dev.gramme.storage.directory.DamagedFileException;
 import dev.gramme.storage.record.RecordFile;
@@ -38,9 +39,9 @@ public record CheckpointMark(
         NeededSegments needed,
         SortedMap<Integer, RecordFile.Extent> extents,
         boolean namesAllFiles,
-        SortedMap<Integer, Long> purgedFences,
-        SortedMap<Integer, Long> promisedFences,
-        SortedMap<Integer, Long> restoreFences) {
+        SortedMap<Integer, PurgeFence> purgedFences,
+        SortedMap<Integer, PurgeFence> promisedFences,
+        SortedMap<Integer, PurgeFence> restoreFences) {
     private static final int FORMAT = 6;
     private static final int LAST_WITHOUT_RESTORE_FENCES = 5;
     /** The last format that has no block offsets, and that may omit valid files. */
@@ -72,10 +73,10 @@ public record CheckpointMark(
                     .varint(entry.getValue().records())
                     .varint(entry.getValue().block());
         }
-        write(out, purgedFences);
-        write(out, promisedFences);
+        writeFences(out, purgedFences);
+        writeFences(out, promisedFences);
         write(out, needed.later());
-        write(out, restoreFences);
+        writeFences(out, restoreFences);
         AtomicFile.write(file, out.toBytes().array());
     }
 
@@ -107,8 +108,8 @@ public record CheckpointMark(
                             in.varint("a size"),
                             format > LAST_WITHOUT_PLACES ? in.varint("a block") : 0));
         }
-        SortedMap<Integer, Long> purgedFences = readNumbers(in, "a fence");
-        SortedMap<Integer, Long> promisedFences = readNumbers(in, "a fence");
+        SortedMap<Integer, PurgeFence> purgedFences = readFences(in);
+        SortedMap<Integer, PurgeFence> promisedFences = readFences(in);
         SortedMap<Integer, Long> later = format == FIRST_RELEASED ? new TreeMap<>() : readNumbers(in, "a segment");
         return new CheckpointMark(
                 new NeededSegments(firstSegment, later),
@@ -116,7 +117,7 @@ public record CheckpointMark(
                 format > LAST_WITHOUT_PLACES,
                 purgedFences,
                 promisedFences,
-                format > LAST_WITHOUT_RESTORE_FENCES ? readNumbers(in, "a fence") : promisedFences);
+                format > LAST_WITHOUT_RESTORE_FENCES ? readFences(in) : promisedFences);
     }
 
     /** Reads a number for each of some files. */
@@ -127,5 +128,16 @@ public record CheckpointMark(
             numbers.put(in.count("a file", Ring.MAX_PARTITIONS), in.varint(what));
         }
         return numbers;
+    }
+
+    private static void writeFences(ByteWriter out, SortedMap<Integer, PurgeFence> fences) {
+        out.count(fences.size());
+        fences.forEach((partition, fence) -> out.count(partition).fence(fence));
+    }
+
+    private static SortedMap<Integer, PurgeFence> readFences(ByteReader in) {
+        SortedMap<Integer, PurgeFence> fences = new TreeMap<>();
+        readNumbers(in, "a fence").forEach((partition, value) -> fences.put(partition, PurgeFence.of(value)));
+        return fences;
     }
 }

@@ -1,5 +1,6 @@
 package dev.gramme.storage;
 
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.storage.log.LogWriter;
 import dev.gramme.storage.partition.MemtableFlusher;
 import dev.gramme.storage.record.RecordFile;
@@ -25,10 +26,10 @@ final class CheckpointMarkWriter {
     /** The segments that the files need, as the mark on the disk says. */
     private NeededSegments needed;
     /** For the next mark: by partition, the fence below which this node has promised to keep no hint. */
-    private SortedMap<Integer, Long> promisedFences;
+    private SortedMap<Integer, PurgeFence> promisedFences;
 
     /** The same, without the promises for internal purges, which remove nothing that a client wrote. */
-    private SortedMap<Integer, Long> restoreFences;
+    private SortedMap<Integer, PurgeFence> restoreFences;
 
     /** @param needed as the mark on the disk says */
     CheckpointMarkWriter(StateAndHintStores stores, NeededSegments needed, LogWriter log) {
@@ -74,7 +75,7 @@ final class CheckpointMarkWriter {
     /** Writes the mark at the end of a checkpoint. */
     synchronized void write(NeededSegments nowNeeded) throws IOException {
         context.directory().requireMounted();
-        SortedMap<Integer, Long> purgedFences = flusher.purgedFences();
+        SortedMap<Integer, PurgeFence> purgedFences = flusher.purgedFences();
         // Read before the directory is fsynced: the mark must not name a file that is created in between, whose name
         // may still be lost.
         SortedMap<Integer, RecordFile.Extent> versions = versions();

@@ -3,10 +3,10 @@ package dev.gramme.storage;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Ballot;
 import dev.gramme.model.version.HybridLogicalClock;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateDeltas;
-import dev.gramme.protocol.core.FenceTimestamps;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.message.StateDelta;
 import dev.gramme.protocol.replica.StoreBrokenException;
@@ -161,9 +161,9 @@ final class LogReplay implements LogRecovery.Replay {
      * instead, the partition is marked incomplete already.
      */
     private boolean isPurged(int partition, Key key, Ballot promised) {
-        long fence = states.purgedFence(partition);
-        return fence != 0
-                && HybridLogicalClock.millis(promised.time()) <= FenceTimestamps.millisOf(fence)
+        PurgeFence fence = states.purgedFence(partition);
+        return !fence.isNone()
+                && HybridLogicalClock.millis(promised.time()) <= fence.millis()
                 && read(partition, key).register() == null;
     }
 }

@@ -1,6 +1,7 @@
 package dev.gramme.storage;
 
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.message.StateDelta;
 import dev.gramme.protocol.replica.StoreBrokenException;
@@ -121,7 +122,7 @@ final class MutationApplier {
         // Backups older than the restore fence are refused, because they could bring deleted values back. An internal
         // purge removes nothing that a client wrote, so it leaves that fence alone: fences only rise, and 0 changes
         // nothing.
-        long restoreFence = promise.isInternal() ? 0 : promise.fence();
+        PurgeFence restoreFence = promise.isInternal() ? PurgeFence.NONE : promise.fence();
         states.restoreFences().promise(promise.partition(), restoreFence);
         states.promisedFences().promise(promise.partition(), promise.fence());
         return outcome -> {

@@ -1,5 +1,6 @@
 package dev.gramme.storage;
 
+import dev.gramme.model.version.PurgeFence;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -21,7 +22,7 @@ public final class PromisedFences {
     private final AtomicLongArray forced;
 
     /** @param saved by partition, as the checkpoint's mark has them */
-    public PromisedFences(int partitions, SortedMap<Integer, Long> saved) {
+    public PromisedFences(int partitions, SortedMap<Integer, PurgeFence> saved) {
         this.highest = new AtomicLongArray(partitions);
         this.forced = new AtomicLongArray(partitions);
         saved.forEach((partition, fence) -> {
@@ -30,25 +31,25 @@ public final class PromisedFences {
         });
     }
 
-    public long of(int partition) {
-        return highest.get(partition);
+    public PurgeFence of(int partition) {
+        return PurgeFence.of(highest.get(partition));
     }
 
-    void promise(int partition, long fence) {
-        highest.accumulateAndGet(partition, fence, Math::max);
+    void promise(int partition, PurgeFence fence) {
+        highest.accumulateAndGet(partition, fence.value(), Math::max);
     }
 
     /** The log has fsynced this promise. */
-    void forced(int partition, long fence) {
-        forced.accumulateAndGet(partition, fence, Math::max);
+    void forced(int partition, PurgeFence fence) {
+        forced.accumulateAndGet(partition, fence.value(), Math::max);
     }
 
     /** The promises that the log has fsynced, by partition, without those that are 0. */
-    SortedMap<Integer, Long> forced() {
-        SortedMap<Integer, Long> all = new TreeMap<>();
+    SortedMap<Integer, PurgeFence> forced() {
+        SortedMap<Integer, PurgeFence> all = new TreeMap<>();
         for (int partition = 0; partition < forced.length(); partition++) {
             if (forced.get(partition) > 0) {
-                all.put(partition, forced.get(partition));
+                all.put(partition, PurgeFence.of(forced.get(partition)));
             }
         }
         return all;

@@ -38,6 +38,7 @@ import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.HybridLogicalClock;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.antientropy.RebuildStatus;
@@ -115,10 +116,10 @@ public class MemoryNode
     /** The number of records on a page of a backup. */
     private static final int PAGE = 2;
     /** The fence of all partitions. The node restores nothing that is older. */
-    public static final long FENCE = 7;
+    public static final PurgeFence FENCE = PurgeFence.of(7);
 
-    public static final long PURGED_FENCE = 6;
-    public static final long CLUSTER_FENCE = 5;
+    public static final PurgeFence PURGED_FENCE = PurgeFence.of(6);
+    public static final PurgeFence CLUSTER_FENCE = PurgeFence.of(5);
     /** Of each partition's Merkle tree, whatever it holds. */
     public static final long ROOT = 0xBEEL;
 
@@ -454,7 +455,7 @@ public class MemoryNode
                                 ? forced
                                 : shown.equals(held)
                                         ? new GetOutcome.Read(held, readAt(), id(), 2)
-                                        : new GetOutcome.Read(shown, readAt(), id(), 2, held, 0));
+                                        : new GetOutcome.Read(shown, readAt(), id(), 2, held, PurgeFence.NONE));
     }
 
     @Override
@@ -550,9 +551,9 @@ public class MemoryNode
                     .item(new BackupReply(
                             ReplicaStatus.NOT_OWNER,
                             new BackupPage(false, List.of(), false),
-                            0,
-                            0,
-                            0,
+                            PurgeFence.NONE,
+                            PurgeFence.NONE,
+                            PurgeFence.NONE,
                             null,
                             List.of()));
         }
@@ -592,14 +593,14 @@ public class MemoryNode
     public SortedMap<Integer, Long> promisedFences() {
         SortedMap<Integer, Long> fences = new TreeMap<>();
         for (int partition = 0; partition < ring.partitions(); partition++) {
-            fences.put(partition, FENCE);
+            fences.put(partition, FENCE.value());
         }
         return fences;
     }
 
     @Override
     public synchronized Uni<RestoreOutcome> restore(RestoreOptions options, List<Message.KeyState> records) {
-        if (options.fence() < FENCE) {
+        if (options.fence().isOlderThan(FENCE)) {
             return Uni.createFrom().item(new RestoreOutcome(null, true, "tombstones were purged since"));
         }
         RestoreOutcome forced = nextRestore;

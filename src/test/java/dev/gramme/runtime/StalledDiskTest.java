@@ -17,6 +17,7 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.message.Message;
@@ -90,10 +91,10 @@ class StalledDiskTest {
         VersionSet state = VersionSet.EMPTY.put(CausalContext.EMPTY, large);
         Key key = Key.of("b", "k");
         PutCommand restore = new PutCommand(
-                key, CausalContext.EMPTY, 0, new Action.Restore(state, 0, false), RequestOptions.DEFAULT);
+                key, CausalContext.EMPTY, 0, new Action.Restore(state, PurgeFence.NONE, false), RequestOptions.DEFAULT);
         return List.of(
-                Named.of("put", new Message.ReplicaPut(1, key, state, null, 0)),
-                Named.of("restore", new Message.CoordinatePut(1, restore, 0, 0)),
+                Named.of("put", new Message.ReplicaPut(1, key, state, null, PurgeFence.NONE)),
+                Named.of("restore", new Message.CoordinatePut(1, restore, PurgeFence.NONE, 0)),
                 Named.of("accept", new VoteRequest.Accept(1, key, 1, state)),
                 Named.of("vote", new Vote(1, ReplicaStatus.OK, true, Ballot.NONE, false, state)),
                 Named.of("strong read", new Message.CoordinatePutReply(1, Decision.found(state, new NodeId("n2"), 2))));

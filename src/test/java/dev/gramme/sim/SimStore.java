@@ -4,6 +4,7 @@ import dev.gramme.model.request.BucketPage;
 import dev.gramme.model.request.KeyPage;
 import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.antientropy.MerkleTrees;
 import dev.gramme.protocol.codec.StateDigest;
@@ -116,17 +117,17 @@ public record SimStore(SimNode node, @Nullable SlowReads slowReads) implements R
     }
 
     @Override
-    public long purgedFence(int partition) {
+    public PurgeFence purgedFence(int partition) {
         return visible().purgedFence(partition);
     }
 
     @Override
-    public long promisedFence(int partition) {
+    public PurgeFence promisedFence(int partition) {
         return visible().promisedFence(partition);
     }
 
     @Override
-    public long restoreFence(int partition) {
+    public PurgeFence restoreFence(int partition) {
         return visible().restoreFence(partition);
     }
 

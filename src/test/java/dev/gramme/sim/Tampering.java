@@ -2,6 +2,7 @@ package dev.gramme.sim;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Now;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.antientropy.MerkleTrees;
 import dev.gramme.protocol.core.IncompletePartitions;
 import dev.gramme.protocol.core.LocalClient;
@@ -164,7 +165,7 @@ public interface Tampering {
     }
 
     /** Changes the snapshot fence of a backup to which all members contributed. */
-    default long backupFence(long fence) {
+    default PurgeFence backupFence(PurgeFence fence) {
         return fence;
     }
 

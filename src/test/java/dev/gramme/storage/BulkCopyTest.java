@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.UnreadableException;
@@ -182,7 +183,8 @@ class BulkCopyTest {
         assertThat(receiver.storage.store().holds(0)).isTrue();
 
         Fixture.persistNow(
-                receiver.storage, isDrop ? new Mutation.DropPartition(0) : new Mutation.Purge(0, 7, List.of()));
+                receiver.storage,
+                isDrop ? new Mutation.DropPartition(0) : new Mutation.Purge(0, PurgeFence.of(7), List.of()));
         receiver.flush();
 
         assertThrows(UnreadableException.class, installation::run);

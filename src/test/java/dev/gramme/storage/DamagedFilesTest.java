@@ -23,6 +23,7 @@ import dev.gramme.model.ring.claim.Claim;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateDigest;
@@ -203,8 +204,10 @@ class DamagedFilesTest {
                     CausalContext.of(new long[] {1}, new long[] {1}), new Version(new Dot(1, 2), 8, Content.delete()));
             persistNow(storage, set(1, deleted));
             assertTrue(storage.checkpoint());
-            persistNow(storage, new Mutation.PromiseFence(1, 5));
-            persistNow(storage, new Mutation.Purge(1, 5, List.of(new KeyDigest(key(1), StateDigest.of(deleted)))));
+            persistNow(storage, new Mutation.PromiseFence(1, PurgeFence.of(5)));
+            persistNow(
+                    storage,
+                    new Mutation.Purge(1, PurgeFence.of(5), List.of(new KeyDigest(key(1), StateDigest.of(deleted)))));
         }
         Files.write(file, before);
     }
@@ -244,7 +247,7 @@ class DamagedFilesTest {
             assertEquals(VersionSet.EMPTY, read(storage, 1));
             assertTrue(storage.status().damage().getFirst().contains("has lost its end"));
             assertTrue(incomplete(storage).contains(1));
-            assertEquals(5, storage.store().purgedFence(1));
+            assertEquals(PurgeFence.of(5), storage.store().purgedFence(1));
         }
     }
 

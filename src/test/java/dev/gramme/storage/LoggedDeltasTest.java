@@ -9,12 +9,12 @@ import dev.gramme.model.version.Ballot;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.HybridLogicalClock;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateDeltas;
 import dev.gramme.protocol.codec.StateDigest;
-import dev.gramme.protocol.core.FenceTimestamps;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.message.KeyDigest;
 import dev.gramme.storage.PersistCallback.Outcome;
@@ -117,7 +117,7 @@ class LoggedDeltasTest {
     @Test
     void a_key_that_the_file_has_purged_since_is_no_loss() {
         Fixture.persistNow(storage, vote(2));
-        long fence = FenceTimestamps.next(0, BALLOT_MILLIS, 0);
+        PurgeFence fence = PurgeFence.NONE.next(BALLOT_MILLIS, 0);
         Fixture.persistNow(
                 storage, new Mutation.Purge(PARTITION, fence, List.of(new KeyDigest(KEY, StateDigest.of(state(2))))));
         storage.checkpoint();

@@ -10,6 +10,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
@@ -96,7 +97,9 @@ final class ModelledStorage implements AutoCloseable {
         VersionSet state = model.remove(key);
         if (state != null) {
             Fixture.persist(
-                    storage, new Mutation.Purge(0, ++counter, List.of(new KeyDigest(key, StateDigest.of(state)))));
+                    storage,
+                    new Mutation.Purge(
+                            0, PurgeFence.of(++counter), List.of(new KeyDigest(key, StateDigest.of(state)))));
         }
     }
 

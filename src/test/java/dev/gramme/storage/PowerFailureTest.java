@@ -15,6 +15,7 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateDigest;
@@ -212,16 +213,19 @@ class PowerFailureTest {
 
         private void purge(int number) {
             int partition = partition(number);
-            long fence = storage.store().purgedFence(partition) + 1;
+            long fence = storage.store().purgedFence(partition).value() + 1;
             KeyDigest purged = new KeyDigest(key(number), StateDigest.of(read(storage, number)));
-            if (write("k" + number, VersionSet.EMPTY, new Mutation.Purge(partition, fence, List.of(purged)))) {
+            if (write(
+                    "k" + number,
+                    VersionSet.EMPTY,
+                    new Mutation.Purge(partition, PurgeFence.of(fence), List.of(purged)))) {
                 purgedFences[partition] = fence;
             }
         }
 
         private void promise(int partition) {
-            long fence = storage.store().promisedFence(partition) + 1;
-            if (persistNow(storage, new Mutation.PromiseFence(partition, fence)) == Outcome.DURABLE) {
+            long fence = storage.store().promisedFence(partition).value() + 1;
+            if (persistNow(storage, new Mutation.PromiseFence(partition, PurgeFence.of(fence))) == Outcome.DURABLE) {
                 promisedFences[partition] = fence;
                 states.forced();
             }
@@ -290,11 +294,11 @@ class PowerFailureTest {
                 wrong.add("incomplete are " + Fixture.incomplete(storage));
             }
             for (int partition = 0; partition < PARTITIONS; partition++) {
-                if (storage.store().purgedFence(partition) < purgedFences[partition]
-                        || storage.store().promisedFence(partition) < promisedFences[partition]) {
+                if (storage.store().purgedFence(partition).value() < purgedFences[partition]
+                        || storage.store().promisedFence(partition).value() < promisedFences[partition]) {
                     wrong.add("partition " + partition + " has forgotten a fence");
                 }
-                purgedFences[partition] = storage.store().purgedFence(partition);
+                purgedFences[partition] = storage.store().purgedFence(partition).value();
             }
         }
 

@@ -7,6 +7,7 @@ import static dev.gramme.storage.Fixture.state;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.core.Mutation;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -19,19 +20,19 @@ class PromisedFencesTest {
     @TempDir
     private Path directory;
 
-    private static void promise(NodeStorage storage, long fence) {
+    private static void promise(NodeStorage storage, PurgeFence fence) {
         persistNow(storage, new Mutation.PromiseFence(PARTITION, fence));
     }
 
     @Test
     void a_promise_survives_a_crash() {
         NodeStorage storage = NodeStorage.open(settings(directory));
-        promise(storage, 7);
+        promise(storage, PurgeFence.of(7));
         storage.crash();
 
         try (NodeStorage again = NodeStorage.open(settings(directory))) {
-            assertEquals(7, again.store().promisedFence(PARTITION));
-            assertEquals(0, again.store().promisedFence(PARTITION + 1));
+            assertEquals(PurgeFence.of(7), again.store().promisedFence(PARTITION));
+            assertEquals(PurgeFence.NONE, again.store().promisedFence(PARTITION + 1));
         }
     }
 
@@ -39,40 +40,40 @@ class PromisedFencesTest {
     void a_promise_survives_when_its_segment_of_the_log_is_dropped() {
         NodeStorage storage = NodeStorage.open(settings(directory));
         persistNow(storage, set(1, state(1, "v")));
-        promise(storage, 7);
+        promise(storage, PurgeFence.of(7));
         assertTrue(storage.checkpoint());
         storage.crash();
 
         NodeStorage again = NodeStorage.open(settings(directory));
-        assertEquals(7, again.store().promisedFence(PARTITION));
+        assertEquals(PurgeFence.of(7), again.store().promisedFence(PARTITION));
         again.close();
         try (NodeStorage third = NodeStorage.open(settings(directory))) {
-            assertEquals(7, third.store().promisedFence(PARTITION));
+            assertEquals(PurgeFence.of(7), third.store().promisedFence(PARTITION));
         }
     }
 
     @Test
     void the_highest_promise_holds() {
         NodeStorage storage = NodeStorage.open(settings(directory));
-        promise(storage, 9);
-        promise(storage, 7);
+        promise(storage, PurgeFence.of(9));
+        promise(storage, PurgeFence.of(7));
         storage.crash();
 
         try (NodeStorage again = NodeStorage.open(settings(directory))) {
-            assertEquals(9, again.store().promisedFence(PARTITION));
+            assertEquals(PurgeFence.of(9), again.store().promisedFence(PARTITION));
         }
     }
 
     @Test
     void a_promise_survives_a_dropped_partition() {
         NodeStorage storage = NodeStorage.open(settings(directory));
-        promise(storage, 7);
+        promise(storage, PurgeFence.of(7));
         persistNow(storage, new Mutation.DropPartition(PARTITION));
         assertTrue(storage.checkpoint());
         storage.crash();
 
         try (NodeStorage again = NodeStorage.open(settings(directory))) {
-            assertEquals(7, again.store().promisedFence(PARTITION));
+            assertEquals(PurgeFence.of(7), again.store().promisedFence(PARTITION));
         }
     }
 
@@ -82,7 +83,7 @@ class PromisedFencesTest {
         persistNow(storage, set(1, state(1, "v")));
         long forces = storage.status().logForces();
 
-        promise(storage, 7);
+        promise(storage, PurgeFence.of(7));
 
         assertEquals(forces + 1, storage.status().logForces());
         storage.crash();
@@ -91,14 +92,14 @@ class PromisedFencesTest {
     @Test
     void the_promise_for_an_internal_purge_leaves_the_restore_fence_in_the_log_and_in_a_checkpoint() {
         NodeStorage storage = NodeStorage.open(settings(directory));
-        promise(storage, 7);
-        persistNow(storage, new Mutation.PromiseFence(PARTITION, 9, true));
+        promise(storage, PurgeFence.of(7));
+        persistNow(storage, new Mutation.PromiseFence(PARTITION, PurgeFence.of(9), true));
         storage.crash();
 
         for (int start = 0; start < 2; start++) {
             try (NodeStorage again = NodeStorage.open(settings(directory))) {
-                assertEquals(9, again.store().promisedFence(PARTITION));
-                assertEquals(7, again.store().restoreFence(PARTITION));
+                assertEquals(PurgeFence.of(9), again.store().promisedFence(PARTITION));
+                assertEquals(PurgeFence.of(7), again.store().restoreFence(PARTITION));
             }
         }
     }

@@ -10,6 +10,7 @@ import static dev.gramme.storage.Fixture.state;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.core.Mutation;
@@ -57,7 +58,7 @@ class PurgeMutationTest {
         return NodeStorage.open(settings(directory));
     }
 
-    private static Mutation purge(int partition, long purgedFence, KeyDigest... keys) {
+    private static Mutation purge(int partition, PurgeFence purgedFence, KeyDigest... keys) {
         return new Mutation.Purge(partition, purgedFence, List.of(keys));
     }
 
@@ -82,7 +83,7 @@ class PurgeMutationTest {
         for (int number = 1; number < 30; number += Fixture.PARTITIONS) {
             keys.add(named(number, state(number, "v" + number)));
         }
-        assertEquals(Outcome.DURABLE, persistNow(storage, new Mutation.Purge(p, 3, keys)));
+        assertEquals(Outcome.DURABLE, persistNow(storage, new Mutation.Purge(p, PurgeFence.of(3), keys)));
         for (Stop next : List.of(Stop.NONE, stop, Stop.CLOSE, Stop.CRASH)) {
             storage = after(next, storage);
             assertEquals(VersionSet.EMPTY, read(storage, 1));
@@ -91,8 +92,8 @@ class PurgeMutationTest {
             assertEquals(
                     Set.of(name(33), name(41), name(49)),
                     Fixture.scan(storage, p, 1).keySet());
-            assertEquals(3, storage.store().purgedFence(p));
-            assertEquals(0, storage.store().purgedFence(p + 1));
+            assertEquals(PurgeFence.of(3), storage.store().purgedFence(p));
+            assertEquals(PurgeFence.NONE, storage.store().purgedFence(p + 1));
         }
         storage.close();
     }
@@ -103,7 +104,9 @@ class PurgeMutationTest {
             persistNow(storage, set(1, state(1, "was")), set(9, state(2, "gone")));
             assertTrue(storage.checkpoint());
             persistNow(storage, set(1, state(3, "is")));
-            persistNow(storage, purge(partition(1), 1, named(1, state(1, "was")), named(9, state(2, "gone"))));
+            persistNow(
+                    storage,
+                    purge(partition(1), PurgeFence.of(1), named(1, state(1, "was")), named(9, state(2, "gone"))));
             assertEquals(state(3, "is"), read(storage, 1));
             assertEquals(VersionSet.EMPTY, read(storage, 9));
         }
@@ -114,7 +117,7 @@ class PurgeMutationTest {
         NodeStorage storage = NodeStorage.open(settings(directory));
         persistNow(storage, set(1, state(1, "first")));
         assertTrue(storage.checkpoint());
-        persistNow(storage, purge(partition(1), 1, named(1, state(1, "first"))));
+        persistNow(storage, purge(partition(1), PurgeFence.of(1), named(1, state(1, "first"))));
         persistNow(storage, set(1, state(2, "again")));
         assertEquals(state(2, "again"), read(storage, 1));
         storage.crash();
@@ -126,19 +129,19 @@ class PurgeMutationTest {
     @Test
     void only_dropping_the_partition_resets_the_fence() {
         NodeStorage storage = NodeStorage.open(settings(directory));
-        persistNow(storage, purge(1, 5));
-        persistNow(storage, purge(1, 4));
-        assertEquals(5, storage.store().purgedFence(1));
+        persistNow(storage, purge(1, PurgeFence.of(5)));
+        persistNow(storage, purge(1, PurgeFence.of(4)));
+        assertEquals(PurgeFence.of(5), storage.store().purgedFence(1));
         assertTrue(storage.checkpoint());
         persistNow(storage, new Mutation.DropPartition(1));
-        assertEquals(0, storage.store().purgedFence(1));
+        assertEquals(PurgeFence.NONE, storage.store().purgedFence(1));
         storage.crash();
         storage = NodeStorage.open(settings(directory));
-        assertEquals(0, storage.store().purgedFence(1));
-        persistNow(storage, purge(1, 2));
+        assertEquals(PurgeFence.NONE, storage.store().purgedFence(1));
+        persistNow(storage, purge(1, PurgeFence.of(2)));
         storage.close();
         try (NodeStorage again = NodeStorage.open(settings(directory))) {
-            assertEquals(2, again.store().purgedFence(1));
+            assertEquals(PurgeFence.of(2), again.store().purgedFence(1));
         }
     }
 }

@@ -17,6 +17,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.antientropy.MerkleTree;
 import dev.gramme.protocol.antientropy.MerkleTrees;
@@ -105,7 +106,7 @@ class StoredMerkleTreesTest {
             case 1, 2, 3, 4, 5, 6 -> {
                 VersionSet removed = of(p).remove(key(number));
                 long digest = removed == null ? 7 : StateDigest.of(removed);
-                persist(storage, new Mutation.Purge(p, 0, List.of(new KeyDigest(key(number), digest))));
+                persist(storage, new Mutation.Purge(p, PurgeFence.NONE, List.of(new KeyDigest(key(number), digest))));
             }
             default -> {
                 VersionSet state = state(++counter, "x".repeat(random.nextInt(20) == 0 ? 5_000 : 20));
@@ -128,7 +129,7 @@ class StoredMerkleTreesTest {
                 assertTreesAreRight(storage, 1 + random.nextInt(3));
             }
             // After this acknowledgement, all changes survive a crash.
-            assertEquals(Outcome.DURABLE, persistNow(storage, new Mutation.Purge(0, 0, List.of())));
+            assertEquals(Outcome.DURABLE, persistNow(storage, new Mutation.Purge(0, PurgeFence.NONE, List.of())));
             switch (random.nextInt(4)) {
                 case 0 -> storage.checkpoint();
                 case 1 -> {

@@ -16,6 +16,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.core.Mutation;
@@ -179,7 +180,7 @@ class UnavailableFileTest {
         VersionSet deleted = state(5, "deleted");
         persistNow(storage, set(1, state(6, "new")), set(9, deleted));
         KeyDigest purged = new KeyDigest(key(9), StateDigest.of(deleted));
-        persistNow(storage, new Mutation.Purge(partition(9), 7, List.of(purged)));
+        persistNow(storage, new Mutation.Purge(partition(9), PurgeFence.of(7), List.of(purged)));
         for (int number = 0; number < 40; number++) {
             persistNow(storage, set(2, state(10L + number, "x".repeat(10_000))));
         }
@@ -191,7 +192,7 @@ class UnavailableFileTest {
         try (NodeStorage again = open()) {
             assertEquals(state(6, "new"), read(again, 1));
             assertEquals(VersionSet.EMPTY, read(again, 9));
-            assertEquals(7, again.store().purgedFence(partition(9)));
+            assertEquals(PurgeFence.of(7), again.store().purgedFence(partition(9)));
             assertEquals(List.of(), again.status().damage());
         }
     }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.message.Message;
@@ -16,7 +17,7 @@ class MessageEncoderTest {
     private final MessageEncoder encoder = new MessageEncoder();
 
     private static Message put(long id) {
-        return new Message.ReplicaPut(id, Key.of("b", "k"), VersionSet.EMPTY, null, 0);
+        return new Message.ReplicaPut(id, Key.of("b", "k"), VersionSet.EMPTY, null, PurgeFence.NONE);
     }
 
     @Test

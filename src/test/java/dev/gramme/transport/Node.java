@@ -8,6 +8,7 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.message.Message;
@@ -112,7 +113,11 @@ final class Node implements AutoCloseable {
         Dot dot = new Dot(7, id + 1);
         Version version = new Version(dot, 1, Content.value(Bytes.of(value), "application/octet-stream"));
         return new Message.ReplicaPut(
-                id, Key.of("bucket", "key"), new VersionSet(CausalContext.of(dot), List.of(version)), null, 0);
+                id,
+                Key.of("bucket", "key"),
+                new VersionSet(CausalContext.of(dot), List.of(version)),
+                null,
+                PurgeFence.NONE);
     }
 
     static <T> T join(Future<T> future) {

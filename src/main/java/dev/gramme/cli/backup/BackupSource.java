@@ -6,6 +6,7 @@ import dev.gramme.cli.ProblemText;
 import dev.gramme.cli.RestClient;
 import dev.gramme.model.encoding.MalformedException;
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.antientropy.MerkleTree;
 import dev.gramme.protocol.codec.BackupPage;
 import dev.gramme.protocol.core.PageFences;
@@ -206,7 +207,10 @@ final class BackupSource {
         if (recent == null) {
             return root(partition, partitions);
         }
-        noteFences(partition, new PageFences(recent.stamp(), recent.epoch(), recent.dated()));
+        noteFences(
+                partition,
+                new PageFences(
+                        PurgeFence.of(recent.stamp()), PurgeFence.of(recent.epoch()), PurgeFence.of(recent.dated())));
         return Long.parseUnsignedLong(recent.root(), 16);
     }
 
@@ -332,9 +336,9 @@ final class BackupSource {
      */
     private static PageFences fencesIn(HttpHeaders answer) {
         return new PageFences(
-                answer.firstValueAsLong("Gramme-Stamp").orElse(0),
-                answer.firstValueAsLong("Gramme-Epoch").orElse(0),
-                answer.firstValueAsLong("Gramme-Dated").orElse(0));
+                PurgeFence.of(answer.firstValueAsLong("Gramme-Stamp").orElse(0)),
+                PurgeFence.of(answer.firstValueAsLong("Gramme-Epoch").orElse(0)),
+                PurgeFence.of(answer.firstValueAsLong("Gramme-Dated").orElse(0)));
     }
 
     private void noteFences(int partition, PageFences ofAnswer) {

@@ -4,7 +4,7 @@ import dev.gramme.cli.KeyArguments;
 import dev.gramme.cli.ProblemText;
 import dev.gramme.cli.RequestFlags;
 import dev.gramme.cli.RestClient;
-import dev.gramme.protocol.core.FenceTimestamps;
+import dev.gramme.model.version.PurgeFence;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Instant;
@@ -85,8 +85,8 @@ final class FirstRestoreMark {
      * Returns the fence to send with data that is restored again: a number derived from the time of the first restore,
      * which nodes compare with their purges of tombstones. See {@link dev.gramme.protocol.core.PurgeFences}.
      */
-    static long fence(Instant first) {
-        return FenceTimestamps.ofBackup(first.toEpochMilli());
+    static PurgeFence fence(Instant first) {
+        return PurgeFence.ofBackup(first.toEpochMilli());
     }
 
     private static Instant time(HttpResponse<byte[]> answer) {

@@ -4,6 +4,7 @@ import dev.gramme.api.backup.BackupManifest;
 import dev.gramme.cli.backup.BackupSource.UnavailableException;
 import dev.gramme.cli.location.Archive;
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.BackupPage;
 import dev.gramme.protocol.core.PageFences;
@@ -123,7 +124,7 @@ final class PartitionBackup {
      * the permanent removals of tombstones. It may be higher, which keeps the backup restorable for longer, if every
      * member delivered all it had.
      */
-    private long fence() {
+    private PurgeFence fence() {
         return fences().fence(allMembers && !hintsMissing && !ownerMissing);
     }
 
@@ -344,7 +345,7 @@ final class PartitionBackup {
                 last.bytes(),
                 last.sha256(),
                 last.root(),
-                fence(),
+                fence().value(),
                 from,
                 changes));
     }

@@ -9,8 +9,8 @@ import dev.gramme.cli.RestClient;
 import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.text.Printable;
 import dev.gramme.model.text.Units;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.codec.BackupPage;
-import dev.gramme.protocol.core.PurgeFences;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.node.admin.RestoreOptions;
 import dev.gramme.protocol.restore.BackupContents;
@@ -38,7 +38,7 @@ final class QuarantineMerge {
     private final ProgressLine line = new ProgressLine();
 
     /** A file does not record which purges it has seen, so it counts as older than all of them. */
-    private final long fence;
+    private final PurgeFence fence;
 
     private final List<QuarantinedFile> files = new ArrayList<>();
     private final SortedSet<String> partlyUnreadable = new TreeSet<>();
@@ -50,7 +50,7 @@ final class QuarantineMerge {
         this.settings = settings;
         this.kept = kept;
         this.contents = new BackupContents(target.buckets().values());
-        this.fence = settings.returnDeleted() ? PurgeFences.HIGHEST : 0;
+        this.fence = settings.returnDeleted() ? PurgeFence.HIGHEST : PurgeFence.NONE;
     }
 
     /** Merges the files, prints the outcome, and returns the exit status. */

@@ -2,6 +2,7 @@ package dev.gramme.cli.backup;
 
 import dev.gramme.api.backup.BackupOverview;
 import dev.gramme.cli.RestClient;
+import dev.gramme.model.version.PurgeFence;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -77,9 +78,10 @@ final class Receivers {
      *
      * @param partitions the number of partitions in the backup; this cluster may have another one
      */
-    Optional<RestClient> accepting(long fence, int partition, int partitions) {
+    Optional<RestClient> accepting(PurgeFence fence, int partition, int partitions) {
         List<String> urls = newest.entrySet().stream()
-                .filter(member -> fence >= minimumFence(member.getValue(), partition, partitions))
+                .filter(member ->
+                        fence.isAtLeast(PurgeFence.of(minimumFence(member.getValue(), partition, partitions))))
                 .map(Map.Entry::getKey)
                 .toList();
         return urls.isEmpty() ? Optional.empty() : Optional.of(client(urls));

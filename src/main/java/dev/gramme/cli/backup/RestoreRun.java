@@ -11,6 +11,7 @@ import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.text.Printable;
 import dev.gramme.model.text.Units;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.core.PurgeFences;
 import dev.gramme.protocol.node.admin.RestoreOptions;
 import dev.gramme.protocol.restore.BackupContents;
@@ -20,7 +21,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.ToLongFunction;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -102,7 +103,7 @@ final class RestoreRun {
         RestoreProgress progress = loadProgress();
         // Also null if this is the first restore, which the call then records.
         Instant firstRestore = isInPlace ? null : mark.findOrRecord();
-        ToLongFunction<BackupManifest.File> fences = fences(firstRestore);
+        Function<BackupManifest.File, PurgeFence> fences = fences(firstRestore);
         ParallelRestore writes = new ParallelRestore(
                 backup,
                 target,
@@ -110,7 +111,7 @@ final class RestoreRun {
                 progress,
                 kept,
                 settings.giveUp(),
-                file -> new RestoreOptions(fences.applyAsLong(file), !isInPlace, /* isCheck= */ false));
+                file -> new RestoreOptions(fences.apply(file), !isInPlace, /* isCheck= */ false));
         // Step 2: the partitions whose files are older than a purge of tombstones.
         List<Integer> outdated = writes.outdated();
         if (!outdated.isEmpty()) {
@@ -178,7 +179,7 @@ final class RestoreRun {
      * Lets the nodes read the records back. Then it plans again, to check that each bucket would still go where it was
      * sent: a table gets another bucket each time that it is created. Returns the error message, or null.
      */
-    private @Nullable String readBack(ToLongFunction<BackupManifest.File> fences) throws InterruptedException {
+    private @Nullable String readBack(Function<BackupManifest.File, PurgeFence> fences) throws InterruptedException {
         String failure = null;
         if (target.receivers().canReadBack()) {
             ParallelRestore reads = new ParallelRestore(
@@ -188,7 +189,7 @@ final class RestoreRun {
                     /* progress= */ null,
                     kept,
                     settings.giveUp(),
-                    file -> new RestoreOptions(fences.applyAsLong(file), !isInPlace, /* isCheck= */ true));
+                    file -> new RestoreOptions(fences.apply(file), !isInPlace, /* isCheck= */ true));
             failure = reads.run(settings.concurrency(), () -> line.show("reading back: " + reads.progress()));
             line.end("reading back: " + reads.progress());
         }
@@ -296,16 +297,16 @@ final class RestoreRun {
      *
      * @param firstRestore when the target first received a backup of the same cluster; null if never
      */
-    private ToLongFunction<BackupManifest.File> fences(@Nullable Instant firstRestore) {
+    private Function<BackupManifest.File, PurgeFence> fences(@Nullable Instant firstRestore) {
         if (settings.returnDeleted()) {
-            return file -> PurgeFences.HIGHEST;
+            return file -> PurgeFence.HIGHEST;
         }
         if (isInPlace) {
-            return BackupManifest.File::stamp;
+            return file -> PurgeFence.of(file.stamp());
         }
         // Deletes in the backup's own cluster do not matter here. But this cluster may have deleted values that an
         // earlier restore brought in.
-        long fence = firstRestore == null ? PurgeFences.HIGHEST : FirstRestoreMark.fence(firstRestore);
+        PurgeFence fence = firstRestore == null ? PurgeFence.HIGHEST : FirstRestoreMark.fence(firstRestore);
         return file -> fence;
     }
 

@@ -18,7 +18,7 @@ import dev.gramme.model.bucket.BucketProperty;
 import dev.gramme.model.bucket.TableDefinition;
 import dev.gramme.model.text.Units;
 import dev.gramme.model.version.Bytes;
-import dev.gramme.protocol.core.PurgeFences;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.node.admin.RestoreOptions;
 import dev.gramme.protocol.restore.RestorePlan;
 import java.io.IOException;
@@ -253,7 +253,7 @@ final class RestoreTarget implements RestorePlan.Target {
      * refuses the page if its fence, a measure of its age, is older than the last purge of tombstones.
      */
     Answer send(RestClient to, byte[] page, RestoreOptions options, Duration giveUp) throws InterruptedException {
-        String path = "/v1/restore?stamp=" + (options.fence() == PurgeFences.HIGHEST ? "any" : options.fence())
+        String path = "/v1/restore?stamp=" + (options.fence().equals(PurgeFence.HIGHEST) ? "any" : options.fence())
                 + (options.isForeign() && receivers.canReadBack() ? "&foreign=true" : "")
                 + (options.isCheck() ? "&check=true" : "");
         return sendWithRetries(to, "POST", path, "application/octet-stream", page, giveUp);

@@ -1,6 +1,7 @@
 package dev.gramme.model.encoding;
 
 import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.PurgeFence;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -95,6 +96,10 @@ public final class ByteReader {
             }
         }
         throw malformed(what + " is a number without an end");
+    }
+
+    public PurgeFence fence(String what) {
+        return PurgeFence.of(varint(what));
     }
 
     /** Reads a number from 0 to {@code max}. */

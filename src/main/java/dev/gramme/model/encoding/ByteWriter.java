@@ -1,6 +1,7 @@
 package dev.gramme.model.encoding;
 
 import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.PurgeFence;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -71,6 +72,11 @@ public final class ByteWriter {
             throw new IllegalArgumentException("a count can't be negative: " + value);
         }
         return varint(value);
+    }
+
+    /** Writes the fence as a {@link #varint}. */
+    public ByteWriter fence(PurgeFence fence) {
+        return varint(fence.value());
     }
 
     /** Writes the length and the bytes. */

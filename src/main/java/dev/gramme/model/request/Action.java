@@ -4,6 +4,7 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Hashes;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import java.util.SortedMap;
 import java.util.zip.CRC32C;
@@ -119,7 +120,7 @@ public sealed interface Action {
      * @param isForeign whether the backup is known to be of another cluster, so that its Paxos ballots say nothing
      *     about this key's
      */
-    record Restore(VersionSet state, long fence, boolean isForeign) implements Repeatable {}
+    record Restore(VersionSet state, PurgeFence fence, boolean isForeign) implements Repeatable {}
 
     /**
      * Reads a strong key through its proposer, as a write that changes nothing. A get falls back to this if the

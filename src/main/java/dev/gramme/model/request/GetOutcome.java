@@ -2,6 +2,7 @@ package dev.gramme.model.request;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
@@ -33,11 +34,11 @@ public sealed interface GetOutcome {
             @Nullable NodeId fastest,
             int replies,
             VersionSet replicaState,
-            long fence)
+            PurgeFence fence)
             implements GetOutcome {
         /** The result for replicas that hold exactly what the reader sees. */
         public Read(VersionSet versions, long atMillis, @Nullable NodeId fastest, int replies) {
-            this(versions, atMillis, fastest, replies, versions, 0);
+            this(versions, atMillis, fastest, replies, versions, PurgeFence.NONE);
         }
 
         /**

@@ -1,6 +1,7 @@
 package dev.gramme.model.request;
 
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 
 /**
@@ -14,7 +15,8 @@ import dev.gramme.model.version.VersionSet;
  *     renewal, which could bring back a deleted value ({@link dev.gramme.protocol.core.PurgeFences})
  * @param options their time to live is the new one of the values
  */
-public record Renewal(Key key, VersionSet replicaState, long fence, RequestOptions options) implements ClientWrite {
+public record Renewal(Key key, VersionSet replicaState, PurgeFence fence, RequestOptions options)
+        implements ClientWrite {
     /** Returns a command that stores the result of a read at W nodes, and changes no expiry. */
     public static Renewal replicateOnly(Key key, GetOutcome.Read read, RequestOptions options) {
         return new Renewal(key, read.replicaState(), read.fence(), options.withTtlSeconds(TimeToLive.UNLIMITED));

@@ -1,5 +1,6 @@
 package dev.gramme.model.request;
 
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 
 /**
@@ -21,5 +22,5 @@ public sealed interface WriteMode permits WriteMode.Direct, WriteMode.AfterRead,
      * @param fence dates the read relative to the purges of tombstones. A node that has purged since refuses the state,
      *     which could bring back a deleted value ({@link dev.gramme.protocol.core.PurgeFences})
      */
-    record AfterRead(VersionSet state, long fence) implements WriteMode {}
+    record AfterRead(VersionSet state, PurgeFence fence) implements WriteMode {}
 }

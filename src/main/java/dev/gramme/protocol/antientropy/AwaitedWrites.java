@@ -1,7 +1,7 @@
 package dev.gramme.protocol.antientropy;
 
-import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.core.Effects;
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.core.WriteWaiter;
 import java.util.HashSet;
 import java.util.List;

@@ -1,6 +1,7 @@
 package dev.gramme.protocol.antientropy;
 
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.message.Message;
@@ -91,7 +92,7 @@ final class DifferenceSearch {
             // The first question carries our root hash, so that an equal peer can end the search at once. All carry the
             // number of our last purge of tombstones, so that the peer notices if it has missed one.
             long known = treeDiff.level() == 0 ? merkleTrees.root(partition) : 0;
-            long purgedFence = event.cluster().purgeFences().purgedFence(partition);
+            PurgeFence purgedFence = event.cluster().purgeFences().purgedFence(partition);
             return new RepairRequest.TreeNodes(
                     id, partition, ring, treeDiff.level(), treeDiff.next(), known, purgedFence);
         }

@@ -1,7 +1,7 @@
 package dev.gramme.protocol.antientropy;
 
-import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.EventContext;
@@ -11,6 +11,7 @@ import dev.gramme.protocol.core.IncompletePartitions;
 import dev.gramme.protocol.core.OwnedStates;
 import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.core.UnreadableException;
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.core.WriteWaiter;
 import dev.gramme.protocol.core.pending.PendingRequests;
 import dev.gramme.protocol.core.pending.Requester;
@@ -281,7 +282,7 @@ public final class Exchange {
         bytes += MessageCodec.sizeHint(reply);
         if (reply instanceof TreeReply.TreeHashes hashes) {
             // Learns of the peer's last purge of tombstones, which this node may have missed. 0: present fence unknown.
-            event.cluster().purgeFences().observe(partitionPeer.partition(), 0, hashes.purgedFence());
+            event.cluster().purgeFences().observe(partitionPeer.partition(), PurgeFence.NONE, hashes.purgedFence());
         }
         if (reply.status() != ReplicaStatus.OK && !isIncompleteAndNeeded(reply)) {
             end(ExchangeStatus.of(reply.status()));

@@ -1,6 +1,5 @@
 package dev.gramme.protocol.antientropy;
 
-import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.NodeId;
@@ -14,6 +13,7 @@ import dev.gramme.protocol.core.ExchangeStatus;
 import dev.gramme.protocol.core.IncompletePartitions;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.OwnedStates;
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.core.pending.PendingRequests;
 import dev.gramme.protocol.core.pending.Requester;
 import dev.gramme.protocol.message.Message;

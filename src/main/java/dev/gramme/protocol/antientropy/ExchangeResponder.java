@@ -3,6 +3,7 @@ package dev.gramme.protocol.antientropy;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.EventContext;
@@ -91,7 +92,7 @@ public final class ExchangeResponder {
     private void answer(NodeId from, RepairRequest request, EventContext event) {
         ReplicaStatus status = statusFor(from, request, event.cluster().view().topology());
         if (request instanceof RepairRequest.TreeNodes nodes) {
-            event.cluster().purgeFences().observe(nodes.partition(), 0, nodes.purgedFence());
+            event.cluster().purgeFences().observe(nodes.partition(), PurgeFence.NONE, nodes.purgedFence());
         }
         if (status != ReplicaStatus.OK) {
             send(from, refused(request, status), event);
@@ -102,7 +103,7 @@ public final class ExchangeResponder {
         int maxBytes = backgroundBudget.sliceBytes(MAX_PAGE_BYTES);
         PurgeFences fences = event.cluster().purgeFences();
         // Taken before the read: a page must not claim to be newer than a purge that happens while it is read.
-        long fence = fences.fence(partition);
+        PurgeFence fence = fences.fence(partition);
         Function<OwnedStates.Page, Message> withFences = page -> page.answering(request, fence, fences);
         switch (request) {
             case RepairRequest.TreeNodes m ->
@@ -178,7 +179,7 @@ public final class ExchangeResponder {
         };
     }
 
-    private Message hashes(NodeId from, RepairRequest.TreeNodes m, long purgedFence) {
+    private Message hashes(NodeId from, RepairRequest.TreeNodes m, PurgeFence purgedFence) {
         // LACKING tells the peer that this node is going to fetch the differences itself, in its own rebuild.
         ReplicaStatus status =
                 exchangeInitiator.willFetch(m.partition(), from) ? ReplicaStatus.LACKING : ReplicaStatus.OK;

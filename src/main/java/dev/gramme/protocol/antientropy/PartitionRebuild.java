@@ -1,6 +1,5 @@
 package dev.gramme.protocol.antientropy;
 
-import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.NodeId;
@@ -14,6 +13,7 @@ import dev.gramme.protocol.core.IncompletePartitions;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.OwnedStates;
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.message.ReplicaStatus;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -76,7 +76,8 @@ final class PartitionRebuild {
          * The barrier in flight; null if there is none. A barrier is an empty write to the log that follows
          * all that the exchanges have brought, so these are durable when it is.
          */
-        @Nullable WriteId barrierWrite;
+        @Nullable
+        WriteId barrierWrite;
 
         Rebuild(long loss, Topology topology) {
             this.loss = loss;

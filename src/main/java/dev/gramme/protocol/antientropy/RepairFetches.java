@@ -1,7 +1,7 @@
 package dev.gramme.protocol.antientropy;
 
-import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.core.EventContext;
@@ -9,6 +9,7 @@ import dev.gramme.protocol.core.ExchangeStatus;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.OwnedStates;
 import dev.gramme.protocol.core.PurgeFences;
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import java.util.HashSet;
@@ -90,8 +91,8 @@ final class RepairFetches {
         PurgeFences purgeFences = event.cluster().purgeFences();
         // A fence is the number of a purge of tombstones. This learns of the peer's last purge; the 0 stands for
         // "present fence unknown".
-        purgeFences.observe(partition, 0, page.purgedFence());
-        if (page.fence() < purgeFences.purgedFence(partition)) {
+        purgeFences.observe(partition, PurgeFence.NONE, page.purgedFence());
+        if (page.fence().isOlderThan(purgeFences.purgedFence(partition))) {
             // The peer has missed a purge, so its states could bring deleted values back. The next exchange tells it.
             event.out().count(MetricEvent.OUTDATED_REFUSED);
             return ExchangeStatus.REFUSED;

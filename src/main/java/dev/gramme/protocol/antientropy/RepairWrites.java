@@ -1,6 +1,7 @@
 package dev.gramme.protocol.antientropy;
 
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.codec.StateDigest;
@@ -123,7 +124,7 @@ final class RepairWrites {
                 sent.put(id, write);
                 bytes += StateCodec.sizeHint(state) + write.key().sizeBytes();
                 // The fence lets the peer refuse a state that is older than its last purge of tombstones.
-                long fence = event.cluster().purgeFences().fence(partitionPeer.partition());
+                PurgeFence fence = event.cluster().purgeFences().fence(partitionPeer.partition());
                 Message put = new Message.ReplicaPut(id, write.key(), state, /* hintFor= */ null, fence);
                 requests.send(partitionPeer.peer(), id, put, Exchange.TIMEOUT_MILLIS, requester, event);
             }

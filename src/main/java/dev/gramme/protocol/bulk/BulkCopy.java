@@ -4,6 +4,7 @@ import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.Backoff;
@@ -83,7 +84,7 @@ final class BulkCopy implements Requester {
     /** Where the next piece begins, in the source's encoding; empty before the first piece and after the last. */
     private Bytes position = Bytes.EMPTY;
     /** The purge fence that the source had when it opened the file. */
-    private long fence;
+    private PurgeFence fence = PurgeFence.NONE;
 
     /** How often the copy has started over. */
     private int failedCopies;
@@ -194,11 +195,11 @@ final class BulkCopy implements Requester {
     private void write(BulkPiece piece, EventContext event) {
         PurgeFences fences = event.cluster().purgeFences();
         // The source has carried out a purge that this node never agreed to, so this node has missed it.
-        if (piece.purgedFence() > fences.promisedFence(partition)) {
+        if (piece.purgedFence().isNewerThan(fences.promisedFence(partition))) {
             copies.purgeWasMissed(event);
         }
-        fences.observe(partition, /* fence= */ 0, piece.purgedFence());
-        if (piece.fence() < Math.max(piece.purgedFence(), fences.purgedFence(partition))) {
+        fences.observe(partition, /* fence= */ PurgeFence.NONE, piece.purgedFence());
+        if (piece.fence().isOlderThan(PurgeFence.max(piece.purgedFence(), fences.purgedFence(partition)))) {
             startOver(event);
             return;
         }
@@ -235,7 +236,7 @@ final class BulkCopy implements Requester {
     /** @param isAtEnd whether the whole file has been checked; empty if it could not be read */
     private void checked(Optional<Boolean> isAtEnd, EventContext event) {
         patienceEndsNanos = event.nanosIn(PATIENCE_MILLIS);
-        if (isAtEnd.isEmpty() || fence < event.cluster().purgeFences().minimumMergeFence(partition)) {
+        if (isAtEnd.isEmpty() || fence.isOlderThan(event.cluster().purgeFences().minimumMergeFence(partition))) {
             startOver(event);
         } else if (isAtEnd.get() && isWanted(event) && receiver.isWritable()) {
 

@@ -2,6 +2,7 @@ package dev.gramme.protocol.bulk;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.IncompletePartitions;
@@ -44,11 +45,11 @@ public final class BulkSource {
          * The number (<i>fence</i>) of the latest purge of tombstones that this node knew of when it opened the file.
          * After a later purge the file could bring deleted values back, so the receiver refuses it.
          */
-        final long fence;
+        final PurgeFence fence;
         /** When the file is closed unless another request comes. */
         long idleNanos;
 
-        Session(BulkStore.Outgoing file, int generation, long fence) {
+        Session(BulkStore.Outgoing file, int generation, PurgeFence fence) {
             this.file = file;
             this.generation = generation;
             this.fence = fence;
@@ -160,7 +161,7 @@ public final class BulkSource {
 
     private long open(int partition, EventContext event) {
         long copy = event.out().nextId(RequestOrigin.BACKGROUND);
-        long fence = event.cluster().purgeFences().fence(partition);
+        PurgeFence fence = event.cluster().purgeFences().fence(partition);
         sessions.put(copy, new Session(store.bulk().send(partition), store.generation(partition), fence));
         return copy;
     }
@@ -171,7 +172,7 @@ public final class BulkSource {
             // The file may have been one that this node no longer trusts.
             return refusal(request, ReplicaStatus.OUTDATED, event);
         }
-        long purgedFence = event.cluster().purgeFences().purgedFence(request.partition());
+        PurgeFence purgedFence = event.cluster().purgeFences().purgedFence(request.partition());
         return new BulkPiece(
                 request.id(), ReplicaStatus.OK, copy, piece.parts(), piece.next(), session.fence, purgedFence);
     }
@@ -180,6 +181,8 @@ public final class BulkSource {
     private static BulkPiece refusal(BulkRequest request, ReplicaStatus status, EventContext event) {
         boolean exists = request.partition() < event.cluster().view().ring().partitions();
         return BulkPiece.refusal(
-                request, status, exists ? event.cluster().purgeFences().purgedFence(request.partition()) : 0);
+                request,
+                status,
+                exists ? event.cluster().purgeFences().purgedFence(request.partition()) : PurgeFence.NONE);
     }
 }

@@ -3,6 +3,7 @@ package dev.gramme.protocol.bulk;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.RequestOrigin;
@@ -72,7 +73,7 @@ final class FenceSurvey implements Requester {
     @Override
     public void replied(Message.KeyReply reply, EventContext event) {
         if (reply instanceof BulkPiece piece) {
-            event.cluster().purgeFences().observe(asked, /* fence= */ 0, piece.purgedFence());
+            event.cluster().purgeFences().observe(asked, /* fence= */ PurgeFence.NONE, piece.purgedFence());
         }
         askNext(event);
     }

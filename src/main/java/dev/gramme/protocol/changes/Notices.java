@@ -1,6 +1,5 @@
 package dev.gramme.protocol.changes;
 
-import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.bucket.ChangeStream;
@@ -15,6 +14,7 @@ import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.core.UnsentChanges;
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.core.pending.PendingRequests;
 import dev.gramme.protocol.core.pending.Requester;
 import dev.gramme.protocol.message.Message;

@@ -17,6 +17,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.PurgeFence;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -113,7 +114,7 @@ public final class CommandCodec {
         switch (command.mode()) {
             case WriteMode.Direct direct -> out.flag(false).flag(false);
             case WriteMode.AfterRead read -> {
-                StateCodec.write(out.flag(true).varint(read.fence()), read.state());
+                StateCodec.write(out.flag(true).fence(read.fence()), read.state());
                 out.flag(false);
             }
             case Terms terms -> writeStrongCommand(out.flag(false).flag(true), terms, command.action());
@@ -134,7 +135,7 @@ public final class CommandCodec {
         StrongCodec.writeTags(out.count(kind), terms.match());
         StrongCodec.writeTags(out, terms.noneMatch());
         if (action instanceof Action.Restore restore) {
-            StateCodec.write(out.int64(restore.fence()).flag(restore.isForeign()), restore.state());
+            StateCodec.write(out.int64(restore.fence().value()).flag(restore.isForeign()), restore.state());
         } else if (action instanceof Action.Lock lock) {
             writeDot(out.flag(terms.isShown()).bytes(lock.transaction()), lock.attempt())
                     .flag(lock.waits());
@@ -175,7 +176,7 @@ public final class CommandCodec {
         long requestTime = dots ? in.int64("the time of the request") : 0;
         WriteMode mode = WriteMode.DIRECT;
         if (format >= Formats.RANGES && in.flag("whether a read came before")) {
-            long fence = in.varint("the fence of a read");
+            PurgeFence fence = in.fence("the fence of a read");
             mode = new WriteMode.AfterRead(StateCodec.read(in), fence);
         }
         if (format >= Formats.STRONG_BUCKETS && in.flag("whether the bucket is strong")) {
@@ -196,7 +197,7 @@ public final class CommandCodec {
             case READ -> new Action.Read();
             case CHANGE_ITEM -> new Action.ItemChange(content.value(), content.idempotencyKey());
             case RESTORE -> {
-                long fence = in.int64("the fence of a backup");
+                PurgeFence fence = PurgeFence.of(in.int64("the fence of a backup"));
                 boolean isForeign = in.flag("whether the backup is of another cluster");
                 yield new Action.Restore(StateCodec.read(in), fence, isForeign);
             }

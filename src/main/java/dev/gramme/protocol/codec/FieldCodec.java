@@ -6,6 +6,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.message.KeyDigest;
 import dev.gramme.protocol.message.ReplicaStatus;
 import java.util.List;
@@ -126,9 +127,9 @@ public final class FieldCodec {
         return in.varint("request id");
     }
 
-    static void writeFence(ByteWriter out, int format, long fence) {
+    static void writeFence(ByteWriter out, int format, PurgeFence fence) {
         if (format >= Formats.FENCES) {
-            out.varint(fence);
+            out.fence(fence);
         }
     }
 
@@ -136,7 +137,7 @@ public final class FieldCodec {
      * Reads a fence, the number that tells how recent data is compared with the purges of tombstones. Messages in older
      * revisions of the wire format have none, which counts as 0.
      */
-    static long readFence(ByteReader in, int format) {
-        return format >= Formats.FENCES ? in.varint("a fence") : 0;
+    static PurgeFence readFence(ByteReader in, int format) {
+        return format >= Formats.FENCES ? in.fence("a fence") : PurgeFence.NONE;
     }
 }

@@ -57,7 +57,7 @@ final class IndexCodec {
         for (IndexRequest.Item item : request.items()) {
             FieldCodec.writeKey(out.count(item.number()).count(item.partition()), item.entry());
             StateCodec.write(out, item.state());
-            out.varint(item.fence());
+            out.fence(item.fence());
         }
     }
 
@@ -70,11 +70,7 @@ final class IndexCodec {
     private static IndexRequest.Item readItem(ByteReader in) {
         int number = in.count("a number", Integer.MAX_VALUE);
         return new IndexRequest.Item(
-                number,
-                FieldCodec.readPartition(in),
-                FieldCodec.readKey(in),
-                StateCodec.read(in),
-                in.varint("a fence"));
+                number, FieldCodec.readPartition(in), FieldCodec.readKey(in), StateCodec.read(in), in.fence("a fence"));
     }
 
     static int sizeHint(IndexRequest request) {
@@ -86,7 +82,7 @@ final class IndexCodec {
     static void writeReply(ByteWriter out, IndexReply reply) {
         out.varint(reply.id()).list(reply.answers(), answer -> {
             out.count(answer.number()).flag(answer.isDone());
-            out.varint(answer.contradictedAt()).varint(answer.fence());
+            out.varint(answer.contradictedAt()).fence(answer.fence());
         });
     }
 
@@ -98,7 +94,7 @@ final class IndexCodec {
                     in.count("a number", Integer.MAX_VALUE),
                     in.flag("done"),
                     in.varint("a time"),
-                    in.varint("a fence")));
+                    in.fence("a fence")));
         }
         return new IndexReply(id, answers);
     }

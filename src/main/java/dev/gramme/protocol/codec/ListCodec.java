@@ -8,6 +8,7 @@ import dev.gramme.model.request.KeyPage;
 import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.ring.FullName;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.message.ListReply;
 import dev.gramme.protocol.message.ListRequest;
@@ -114,7 +115,7 @@ public final class ListCodec {
         }
         writeNameOrNone(out, m.page().last(), hasRecords);
         if (hasRecords) {
-            out.varint(m.fence());
+            out.fence(m.fence());
         }
     }
 
@@ -142,7 +143,7 @@ public final class ListCodec {
             keys.add(new KeyPage.ListedKey(name, certain, digest, state));
         }
         KeyPage page = new KeyPage(keys, readNameOrNone(in, hasRecords));
-        return new ListReply.Keys(id, status, page, hasRecords ? in.varint("a fence") : 0);
+        return new ListReply.Keys(id, status, page, hasRecords ? in.fence("a fence") : PurgeFence.NONE);
     }
 
     static void writeBucketPage(ByteWriter out, ListReply.Buckets m) {

@@ -1,5 +1,6 @@
 package dev.gramme.protocol.codec;
 
+import dev.gramme.model.version.PurgeFence;
 import static dev.gramme.protocol.codec.Formats.FIRST;
 
 import dev.gramme.model.access.AccessKeyTable;
@@ -43,7 +44,7 @@ final class MessageFormats {
     private MessageFormats() {}
 
     static int of(Message.ReplicaPut m) {
-        return max(ofKey(m.key()), ofState(m.state()), ofRing(m.ring()), ofFences(m.fence()));
+        return max(ofKey(m.key()), ofState(m.state()), ofRing(m.ring()), ofFence(m.fence()));
     }
 
     static int of(Message.ReplicaGet m) {
@@ -51,11 +52,11 @@ final class MessageFormats {
     }
 
     static int of(Message.ReplicaGetReply m) {
-        return max(ofState(m.state()), ofStatus(m.status()), ofFences(m.fence() | m.purgedFence()));
+        return max(ofState(m.state()), ofStatus(m.status()), ofFence(m.fence()), ofFence(m.purgedFence()));
     }
 
     static int of(Message.CoordinatePut m) {
-        return max(ofPut(m.command()), when(m.runId() != 0, Formats.RUN_IDS), ofFences(m.fence()));
+        return max(ofPut(m.command()), when(m.runId() != 0, Formats.RUN_IDS), ofFence(m.fence()));
     }
 
     static int of(VoteRequest m) {
@@ -83,19 +84,19 @@ final class MessageFormats {
     }
 
     static int of(Message.PullPartition m) {
-        return m.knownLeaves().isEmpty() ? ofFences(m.purgedFence()) : Formats.BULK_COPIES;
+        return m.knownLeaves().isEmpty() ? ofFence(m.purgedFence()) : Formats.BULK_COPIES;
     }
 
     static int of(Message.StatesPage m) {
-        return max(ofStates(m.entries()), ofStatus(m.status()), ofFences(m.fence() | m.purgedFence()));
+        return max(ofStates(m.entries()), ofStatus(m.status()), ofFence(m.fence()), ofFence(m.purgedFence()));
     }
 
     static int of(RepairRequest.TreeNodes m) {
-        return ofFences(m.purgedFence());
+        return ofFence(m.purgedFence());
     }
 
     static int of(TreeReply.TreeHashes m) {
-        return max(ofStatus(m.status()), ofFences(m.purgedFence()));
+        return max(ofStatus(m.status()), ofFence(m.purgedFence()));
     }
 
     static int of(PurgeRequest.Raise m) {
@@ -107,7 +108,7 @@ final class MessageFormats {
     }
 
     static int of(ListReply.Keys m) {
-        return max(ofStatus(m.status()), when(m.fence() != 0 || m.page().hasRecords(), Formats.RECORDS));
+        return max(ofStatus(m.status()), when(!m.fence().isNone() || m.page().hasRecords(), Formats.RECORDS));
     }
 
     private static int when(boolean isNeeded, int format) {
@@ -157,8 +158,8 @@ final class MessageFormats {
      * @param fences a fence (the number of a purge of tombstones), or several combined with a bitwise or. Only fences
      *     of 0 can be left out
      */
-    private static int ofFences(long fences) {
-        return when(fences != 0, Formats.FENCES);
+    private static int ofFence(PurgeFence fence) {
+        return when(!fence.isNone(), Formats.FENCES);
     }
 
     static int ofStatus(ReplicaStatus status) {

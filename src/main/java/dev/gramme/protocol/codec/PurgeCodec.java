@@ -33,12 +33,12 @@ final class PurgeCodec {
     }
 
     static void writeOutdated(ByteWriter out, Message.Outdated m) {
-        out.varint(m.id()).count(m.partition()).varint(m.fence()).varint(m.purgedFence());
+        out.varint(m.id()).count(m.partition()).fence(m.fence()).fence(m.purgedFence());
     }
 
     static Message.Outdated readOutdated(ByteReader in) {
         return new Message.Outdated(
-                FieldCodec.readId(in), FieldCodec.readPartition(in), in.varint("a fence"), in.varint("a purged fence"));
+                FieldCodec.readId(in), FieldCodec.readPartition(in), in.fence("a fence"), in.fence("a purged fence"));
     }
 
     static void writeAsk(ByteWriter out, PurgeRequest.Ask m) {
@@ -53,8 +53,8 @@ final class PurgeCodec {
     static void writeKeys(ByteWriter out, PurgeReply.Keys m) {
         out.varint(m.id())
                 .u8(m.status().ordinal())
-                .varint(m.fence())
-                .varint(m.purgedFence())
+                .fence(m.fence())
+                .fence(m.purgedFence())
                 .int64(m.runId());
         out.list(m.keys(), out::count);
     }
@@ -63,8 +63,8 @@ final class PurgeCodec {
         return new PurgeReply.Keys(
                 FieldCodec.readId(in),
                 FieldCodec.readStatus(in),
-                in.varint("a fence"),
-                in.varint("a purged fence"),
+                in.fence("a fence"),
+                in.fence("a purged fence"),
                 in.int64("a run id"),
                 RepairCodec.readNumbers(in));
     }
@@ -73,8 +73,8 @@ final class PurgeCodec {
         out.varint(m.id())
                 .count(m.partition())
                 .int64(m.ring())
-                .varint(m.fence())
-                .varint(m.purgedFence())
+                .fence(m.fence())
+                .fence(m.purgedFence())
                 .int64(m.runId());
         if (format >= Formats.INTERNAL_PURGES) {
             out.flag(m.isInternal());
@@ -86,15 +86,15 @@ final class PurgeCodec {
                 FieldCodec.readId(in),
                 FieldCodec.readPartition(in),
                 in.int64("hash of the ring"),
-                in.varint("a fence"),
-                in.varint("a purged fence"),
+                in.fence("a fence"),
+                in.fence("a purged fence"),
                 in.int64("a run id"),
                 format >= Formats.INTERNAL_PURGES && in.flag("an internal purge"));
     }
 
     static void writeCommit(ByteWriter out, PurgeRequest.Commit m) {
         FieldCodec.writeDigests(
-                out.varint(m.id()).count(m.partition()).int64(m.ring()).varint(m.fence()), m.keys());
+                out.varint(m.id()).count(m.partition()).int64(m.ring()).fence(m.fence()), m.keys());
     }
 
     static PurgeRequest.Commit readCommit(ByteReader in) {
@@ -102,25 +102,25 @@ final class PurgeCodec {
                 FieldCodec.readId(in),
                 FieldCodec.readPartition(in),
                 in.int64("hash of the ring"),
-                in.varint("a fence"),
+                in.fence("a fence"),
                 readDigests(in));
     }
 
     static void writeDone(ByteWriter out, PurgeReply.Done m) {
-        out.varint(m.id()).u8(m.status().ordinal()).varint(m.fence()).flag(m.committed());
+        out.varint(m.id()).u8(m.status().ordinal()).fence(m.fence()).flag(m.committed());
     }
 
     static PurgeReply.Done readDone(ByteReader in) {
         return new PurgeReply.Done(
-                FieldCodec.readId(in), FieldCodec.readStatus(in), in.varint("a fence"), in.flag("committed"));
+                FieldCodec.readId(in), FieldCodec.readStatus(in), in.fence("a fence"), in.flag("committed"));
     }
 
     static void writeInquiry(ByteWriter out, PurgeRequest.Inquiry m) {
-        out.varint(m.id()).count(m.partition()).varint(m.fence());
+        out.varint(m.id()).count(m.partition()).fence(m.fence());
     }
 
     static PurgeRequest.Inquiry readInquiry(ByteReader in) {
-        return new PurgeRequest.Inquiry(FieldCodec.readId(in), FieldCodec.readPartition(in), in.varint("a fence"));
+        return new PurgeRequest.Inquiry(FieldCodec.readId(in), FieldCodec.readPartition(in), in.fence("a fence"));
     }
 
     static void writeTestimony(ByteWriter out, PurgeReply.Testimony m) {

@@ -79,7 +79,7 @@ final class TransferCodec {
 
     static void writeBulkPiece(ByteWriter out, BulkPiece m) {
         out.varint(m.id()).u8(m.status().ordinal()).int64(m.copy()).list(m.parts(), out::bytes);
-        out.bytes(m.next()).varint(m.fence()).varint(m.purgedFence());
+        out.bytes(m.next()).fence(m.fence()).fence(m.purgedFence());
     }
 
     static BulkPiece readBulkPiece(ByteReader in) {
@@ -89,8 +89,8 @@ final class TransferCodec {
                 in.int64("a copy"),
                 in.list("parts", 1, () -> in.bytes("a part")),
                 in.bytes("a position"),
-                in.varint("a fence"),
-                in.varint("a fence"));
+                in.fence("a fence"),
+                in.fence("a fence"));
     }
 
     static void writePullKeys(ByteWriter out, Message.PullKeys m) {

@@ -45,7 +45,7 @@
  *       dev.gramme.protocol.core.IncompletePartitions}).
  *   <li><b>Format 4</b> adds fences ({@link dev.gramme.protocol.core.PurgeFences}) and the messages of purge rounds.
  *   <li><b>Format 5</b> adds the run of the receiver for which a forwarded put is meant. Members that understand it
- *       begin their fences with a time ({@link dev.gramme.protocol.core.FenceTimestamps}).
+ *       begin their fences with a time ({@link dev.gramme.model.version.PurgeFence}).
  *   <li><b>Format 6</b> adds the ring by which a strict quorum counts. Nodes that use another ring do not answer.
  *       Members that understand it also know that an expiry may be renewed.
  *   <li><b>Format 7</b> adds single versions in a context beyond its vector, digests of replaced values, the time at

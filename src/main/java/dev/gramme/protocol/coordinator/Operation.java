@@ -2,6 +2,7 @@ package dev.gramme.protocol.coordinator;
 
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.message.Message;
@@ -33,7 +34,7 @@ public abstract class Operation {
      * The partition's <i>fence</i>, a number that grows with each purge of tombstones, when the request began. No state
      * that it reads or writes is older, and the next purge waits until it has ended.
      */
-    public final long fence;
+    public final PurgeFence fence;
 
     /** For {@link OperationTable}: the earliest time at which {@link Deadlines} will wake this operation. */
     long armedNanos = NEVER;
@@ -52,7 +53,7 @@ public abstract class Operation {
                 event.cluster().purgeFences().fence(partition));
     }
 
-    public Operation(long id, int partition, long fence) {
+    public Operation(long id, int partition, PurgeFence fence) {
         this.id = id;
         this.partition = partition;
         this.fence = fence;

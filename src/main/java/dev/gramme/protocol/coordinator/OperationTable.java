@@ -1,6 +1,7 @@
 package dev.gramme.protocol.coordinator;
 
 import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.RequestOrigin;
 import java.util.HashMap;
@@ -150,8 +151,8 @@ public final class OperationTable {
      * Whether a request on {@code partition} is in progress that began under an older fence, the number that grows with
      * each purge of tombstones. The next purge must wait for such requests.
      */
-    public boolean isAnyOlderThan(int partition, long fence) {
-        return byId.values().stream().anyMatch(each -> each.partition == partition && each.fence < fence);
+    public boolean isAnyOlderThan(int partition, PurgeFence fence) {
+        return byId.values().stream().anyMatch(each -> each.partition == partition && each.fence.isOlderThan(fence));
     }
 
     /**

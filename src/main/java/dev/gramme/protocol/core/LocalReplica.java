@@ -5,6 +5,7 @@ import dev.gramme.model.request.ListCommand;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.message.ListReply;
 import dev.gramme.protocol.message.ListRequest;
@@ -61,8 +62,9 @@ public interface LocalReplica {
      *
      * @return the id of the write; null if nothing was written
      */
-    @Nullable WriteId keepHint(int partition, Key key, NodeId owner, VersionSet state, long fence, EventContext event);
+    @Nullable
+    WriteId keepHint(int partition, Key key, NodeId owner, VersionSet state, PurgeFence fence, EventContext event);
 
     /** Merges what a read has found into this node's own state. It is no older than {@code fence}. */
-    void repair(int partition, Key key, VersionSet state, long fence, EventContext event);
+    void repair(int partition, Key key, VersionSet state, PurgeFence fence, EventContext event);
 }

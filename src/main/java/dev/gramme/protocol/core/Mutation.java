@@ -2,6 +2,7 @@ package dev.gramme.protocol.core;
 
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.message.KeyDigest;
 import dev.gramme.protocol.message.StateDelta;
@@ -68,10 +69,10 @@ public sealed interface Mutation {
      * partition is marked incomplete ({@link IncompletePartitions}) before this is written. In the same atomic step the
      * purged fence of the partition rises to {@code purgedFence}, if it was lower.
      */
-    record QuarantinePartition(int partition, long purgedFence) implements Mutation {
+    record QuarantinePartition(int partition, PurgeFence purgedFence) implements Mutation {
         /** Leaves the purged fence as it is. */
         public QuarantinePartition(int partition) {
-            this(partition, 0);
+            this(partition, PurgeFence.NONE);
         }
     }
 
@@ -82,7 +83,7 @@ public sealed interface Mutation {
      * Removes those of {@code keys} whose state still has the given digest when this is carried out. In the same atomic
      * step the purged fence of the partition rises to {@code purgedFence}, if it was lower.
      */
-    record Purge(int partition, long purgedFence, List<KeyDigest> keys) implements Mutation {}
+    record Purge(int partition, PurgeFence purgedFence, List<KeyDigest> keys) implements Mutation {}
 
     /**
      * Promises that this node keeps no hint of the partition that is older than {@code fence}. The highest promise
@@ -91,8 +92,8 @@ public sealed interface Mutation {
      * @param isInternal whether the purge under this fence is known to remove nothing that a client wrote. Then the
      *     {@linkplain PurgeFences#restoreFence restore fence} stays as it is
      */
-    record PromiseFence(int partition, long fence, boolean isInternal) implements Mutation {
-        public PromiseFence(int partition, long fence) {
+    record PromiseFence(int partition, PurgeFence fence, boolean isInternal) implements Mutation {
+        public PromiseFence(int partition, PurgeFence fence) {
             this(partition, fence, false);
         }
     }

@@ -1,6 +1,7 @@
 package dev.gramme.protocol.core;
 
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.codec.StateDigest;
@@ -25,8 +26,8 @@ public interface OwnedStates {
          * @param fence this node's fence, a number that grows with each purge of tombstones, when it began to read the
          *     page. It tells the receiver how recent the page is
          */
-        public Message.StatesPage answering(Message.PartitionRequest request, long fence, PurgeFences fences) {
-            long purgedFence = fences.purgedFence(request.partition());
+        public Message.StatesPage answering(Message.PartitionRequest request, PurgeFence fence, PurgeFences fences) {
+            PurgeFence purgedFence = fences.purgedFence(request.partition());
             return new Message.StatesPage(request.id(), ReplicaStatus.OK, entries, complete, fence, purgedFence);
         }
     }

@@ -1,5 +1,7 @@
 package dev.gramme.protocol.core;
 
+import dev.gramme.model.version.PurgeFence;
+
 /**
  * Works out how recent a backup is, from what the nodes report with its pages (batches of keys). The measure is the
  * <i>fence</i>, a number that grows with each purge of a partition's tombstones and begins with a time. A restore
@@ -9,17 +11,17 @@ package dev.gramme.protocol.core;
  * @param fence the lowest fence under which a page was read
  * @param purgedFence the fence of the latest purge that any of the nodes had carried out
  * @param dateFence the fence that follows from the date of the pages; it holds only if all members delivered all they
- *     had ({@link FenceTimestamps#ofBackup})
+ *     had ({@link PurgeFence#ofBackup})
  */
-public record PageFences(long fence, long purgedFence, long dateFence) {
+public record PageFences(PurgeFence fence, PurgeFence purgedFence, PurgeFence dateFence) {
     /** The fences of no pages at all. */
-    public static final PageFences NONE = new PageFences(Long.MAX_VALUE, 0, Long.MAX_VALUE);
+    public static final PageFences NONE = new PageFences(PurgeFence.HIGHEST, PurgeFence.NONE, PurgeFence.HIGHEST);
 
     public PageFences with(PageFences other) {
         return new PageFences(
-                Math.min(fence, other.fence),
-                Math.max(purgedFence, other.purgedFence),
-                Math.min(dateFence, other.dateFence));
+                PurgeFence.min(fence, other.fence),
+                PurgeFence.max(purgedFence, other.purgedFence),
+                PurgeFence.min(dateFence, other.dateFence));
     }
 
     /**
@@ -27,7 +29,7 @@ public record PageFences(long fence, long purgedFence, long dateFence) {
      * runs on an older copy of its disk.
      */
     public boolean isTorn() {
-        return fence < purgedFence;
+        return fence.isOlderThan(purgedFence);
     }
 
     /**
@@ -35,7 +37,7 @@ public record PageFences(long fence, long purgedFence, long dateFence) {
      *
      * @param complete whether all members delivered all they had
      */
-    public long fence(boolean complete) {
-        return complete && !isTorn() ? Math.max(fence, dateFence) : fence;
+    public PurgeFence fence(boolean complete) {
+        return complete && !isTorn() ? PurgeFence.max(fence, dateFence) : fence;
     }
 }

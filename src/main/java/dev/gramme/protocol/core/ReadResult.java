@@ -1,5 +1,6 @@
 package dev.gramme.protocol.core;
 
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.message.ReplicaStatus;
 
@@ -11,7 +12,7 @@ import dev.gramme.protocol.message.ReplicaStatus;
  * @param fence how recent the state is, by a number that grows with each purge of tombstones. A state from before a
  *     purge may hold a value that was deleted
  */
-public record ReadResult(VersionSet state, boolean hinted, ReplicaStatus status, long fence) {
+public record ReadResult(VersionSet state, boolean hinted, ReplicaStatus status, PurgeFence fence) {
     /** Whether the node may have lost versions of the key, so that the answer does not count towards R. */
     public boolean incomplete() {
         return status != ReplicaStatus.OK;

@@ -3,6 +3,7 @@ package dev.gramme.protocol.core;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 
 /** The result of a client's write at the coordinator's own replica. */
@@ -29,6 +30,6 @@ public sealed interface WriteResult {
             CausalContext context,
             int siblings,
             long expiresMillis,
-            long fence)
+            PurgeFence fence)
             implements WriteResult {}
 }

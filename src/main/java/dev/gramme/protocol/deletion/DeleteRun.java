@@ -43,7 +43,7 @@ final class DeleteRun {
 
     /**
      * The oldest date of a tombstone. Backups rely on dates that are accurate to the hour, clocks included ({@link
-     * dev.gramme.protocol.core.FenceTimestamps}).
+     * dev.gramme.model.version.PurgeFence}).
      */
     private static final long MAX_AGE_MILLIS = TimeUnit.MINUTES.toMillis(30);
 

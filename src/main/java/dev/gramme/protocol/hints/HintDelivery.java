@@ -4,6 +4,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.codec.StateDigest;
@@ -245,7 +246,7 @@ public final class HintDelivery {
         long messageId = event.out().nextId(RequestOrigin.BACKGROUND);
         // A fence is a number that grows with each purge of tombstones, and owners refuse writes from before a purge.
         // This node has promised that none of its hints is older than this fence, so the owner can accept it.
-        long promised = event.cluster().purgeFences().promisedFence(hint.partition());
+        PurgeFence promised = event.cluster().purgeFences().promisedFence(hint.partition());
         Message put = new Message.ReplicaPut(messageId, hint.key(), state, hintFor, promised);
         owner.requests.send(id, messageId, put, timeoutMillis, new SentHint(hint, StateDigest.of(state)), event);
     }

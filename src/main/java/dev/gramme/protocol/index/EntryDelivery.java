@@ -92,8 +92,8 @@ final class EntryDelivery {
         public void answered(NodeId node, IndexReply.Answer answer, EventContext event) {
             // The fence is the number of the owner's last purge of tombstones. A refusal names it only if that purge
             // was the reason.
-            hasFailed |= !answer.isDone() && answer.fence() == 0;
-            hasMissedPurge |= !answer.isDone() && answer.fence() != 0;
+            hasFailed |= !answer.isDone() && answer.fence().isNone();
+            hasMissedPurge |= !answer.isDone() && !answer.fence().isNone();
             contradictedAt = Math.max(contradictedAt, answer.contradictedAt());
             if (--waiting == 0) {
                 inFlight--;

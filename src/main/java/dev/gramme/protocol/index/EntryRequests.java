@@ -4,6 +4,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Topology;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
@@ -34,7 +35,7 @@ final class EntryRequests {
     private static final int MAX_BYTES_IN_FLIGHT = 4 << 20;
     private static final int TIMEOUT_MILLIS = 2_000;
     /** The answer that an item gets if its batch has had no reply: not done. */
-    private static final IndexReply.Answer LOST = new IndexReply.Answer(0, false, 0, 0);
+    private static final IndexReply.Answer LOST = new IndexReply.Answer(0, false, 0, PurgeFence.NONE);
 
     /** Takes the answer of one node, exactly once. */
     interface Asker {
@@ -73,7 +74,7 @@ final class EntryRequests {
         private void answered(IndexReply.Answer answer, EventContext event) {
             Asker asker = askers.remove(answer.number());
             if (asker != null) {
-                if (answer.fence() != 0) {
+                if (!answer.fence().isNone()) {
                     fences.put(new Copy(node, items.get(answer.number()).partition()), answer.fence());
                 }
                 asker.answered(node, answer, event);
@@ -93,7 +94,7 @@ final class EntryRequests {
      * refuses an update from before that purge, which might bring back a removed entry, unless the item repeats the
      * fence and so proves that it is no delayed message.
      */
-    private final Map<Copy, Long> fences = new HashMap<>();
+    private final Map<Copy, PurgeFence> fences = new HashMap<>();
 
     private final SortedMap<NodeId, Batch> unsent = new TreeMap<>();
 
@@ -121,7 +122,7 @@ final class EntryRequests {
     void add(NodeId node, int partition, Key entry, VersionSet state, Asker asker, EventContext event) {
         Batch batch = unsent.computeIfAbsent(node, Batch::new);
         batch.askers.put(batch.items.size(), asker);
-        long fence = fences.getOrDefault(new Copy(node, partition), 0L);
+        PurgeFence fence = fences.getOrDefault(new Copy(node, partition), PurgeFence.NONE);
         batch.items.add(new IndexRequest.Item(batch.items.size(), partition, entry, state, fence));
         batch.sizeBytes += entry.sizeBytes();
         if (batch.items.size() == MAX_ITEMS || batch.sizeBytes >= MAX_BATCH_BYTES) {

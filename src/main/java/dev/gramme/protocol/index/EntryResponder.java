@@ -1,16 +1,15 @@
 package dev.gramme.protocol.index;
 
-import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.bucket.Index;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.HybridLogicalClock;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
-import dev.gramme.protocol.core.FenceTimestamps;
-import dev.gramme.protocol.core.PurgeFences;
 import dev.gramme.protocol.core.UnreadableException;
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.core.WriteWaiter;
 import dev.gramme.protocol.message.IndexReply;
 import dev.gramme.protocol.message.IndexRequest;
@@ -57,7 +56,8 @@ final class EntryResponder implements WriteWaiter {
                 boolean isOwner = store.isWritable() && responder.accepts(item, self, event.cluster());
                 // The fence identifies the partition's last purge of tombstones, and includes its time. A refusal
                 // without one tells the sender that the purge was not the reason.
-                long fence = isOwner ? event.cluster().purgeFences().minimumMergeFence(item.partition()) : 0;
+                PurgeFence fence =
+                        isOwner ? event.cluster().purgeFences().minimumMergeFence(item.partition()) : PurgeFence.NONE;
                 boolean isDone = isOwner && !mayUndoPurge(item, fence);
                 long contradictedAt = 0;
                 if (isDone && item.state().isEmpty()) {
@@ -93,18 +93,18 @@ final class EntryResponder implements WriteWaiter {
         // HIGHEST means that this node is a new owner, and has yet to learn of the last purge.
         return cluster.partitionOf(owned) == item.partition()
                 && cluster.owns(self, item.partition())
-                && cluster.purgeFences().minimumMergeFence(item.partition()) < PurgeFences.HIGHEST;
+                && cluster.purgeFences().minimumMergeFence(item.partition()).isOlderThan(PurgeFence.HIGHEST);
     }
 
     /**
      * Whether the item may be a late copy of a message that would bring back an entry whose removal was purged. Its
      * sender learns the fence from the answer, and sends it again if it is still pending.
      */
-    private static boolean mayUndoPurge(IndexRequest.Item item, long fence) {
+    private static boolean mayUndoPurge(IndexRequest.Item item, PurgeFence fence) {
         EntryState state = EntryState.of(item.state());
         return state.isPresent()
-                && item.fence() != fence
-                && HybridLogicalClock.millis(state.time()) < FenceTimestamps.millisOf(fence);
+                && !item.fence().equals(fence)
+                && HybridLogicalClock.millis(state.time()) < fence.millis();
     }
 
     /** Returns the time of the held state if it wins and says the opposite; otherwise 0. */
@@ -143,7 +143,7 @@ final class EntryResponder implements WriteWaiter {
         if (writes == 0) {
             List<IndexReply.Answer> all = hasFailed
                     ? request.items().stream()
-                            .map(item -> new IndexReply.Answer(item.number(), false, 0, 0))
+                            .map(item -> new IndexReply.Answer(item.number(), false, 0, PurgeFence.NONE))
                             .toList()
                     : answers;
             event.out().send(from, new IndexReply(request.id(), all));

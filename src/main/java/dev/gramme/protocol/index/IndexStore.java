@@ -1,6 +1,5 @@
 package dev.gramme.protocol.index;
 
-import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.request.BucketPage;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
@@ -10,6 +9,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.UnreadableException;
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.message.Message;
 import java.util.List;
 import java.util.function.Consumer;

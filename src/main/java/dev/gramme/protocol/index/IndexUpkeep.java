@@ -1,6 +1,5 @@
 package dev.gramme.protocol.index;
 
-import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.bucket.Index;
@@ -12,6 +11,7 @@ import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.core.pending.PendingRequests;
 import dev.gramme.protocol.message.IndexRequest;
 import dev.gramme.protocol.outbox.DeliveryQueue;

@@ -1,6 +1,7 @@
 package dev.gramme.protocol.message;
 
 import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.PurgeFence;
 import java.util.List;
 
 /**
@@ -19,14 +20,21 @@ import java.util.List;
  * @param purgedFence the fence of the last purge of the answering node
  */
 public record BulkPiece(
-        long id, ReplicaStatus status, long copy, List<Bytes> parts, Bytes next, long fence, long purgedFence)
+        long id,
+        ReplicaStatus status,
+        long copy,
+        List<Bytes> parts,
+        Bytes next,
+        PurgeFence fence,
+        PurgeFence purgedFence)
         implements Message.KeyReply {
     public BulkPiece {
         parts = List.copyOf(parts);
     }
 
-    public static BulkPiece refusal(BulkRequest request, ReplicaStatus status, long purgedFence) {
-        return new BulkPiece(request.id(), status, request.copy(), List.of(), Bytes.EMPTY, 0, purgedFence);
+    public static BulkPiece refusal(BulkRequest request, ReplicaStatus status, PurgeFence purgedFence) {
+        return new BulkPiece(
+                request.id(), status, request.copy(), List.of(), Bytes.EMPTY, PurgeFence.NONE, purgedFence);
     }
 
     public int sizeBytes() {

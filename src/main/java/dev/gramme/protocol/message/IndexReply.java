@@ -1,5 +1,6 @@
 package dev.gramme.protocol.message;
 
+import dev.gramme.model.version.PurgeFence;
 import java.util.List;
 
 /**
@@ -16,5 +17,5 @@ public record IndexReply(long id, List<Answer> answers) implements Message.KeyRe
      * @param fence the number of the last purge of tombstones in the item's partition. An item from before that purge
      *     is accepted only when it is sent again with this number
      */
-    public record Answer(int number, boolean isDone, long contradictedAt, long fence) {}
+    public record Answer(int number, boolean isDone, long contradictedAt, PurgeFence fence) {}
 }

@@ -1,6 +1,7 @@
 package dev.gramme.protocol.message;
 
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +29,7 @@ public record IndexRequest(long id, long rings, List<Item> items) implements Mes
      * @param fence the number of the last purge of tombstones in this partition, as the receiver has last named it; 0
      *     if it has not. It shows that the item is no delayed copy from before that purge
      */
-    public record Item(int number, int partition, Key entry, VersionSet state, long fence) {}
+    public record Item(int number, int partition, Key entry, VersionSet state, PurgeFence fence) {}
 
     /** Returns the part of the request for each loop, by the number of the loop. */
     public SortedMap<Integer, IndexRequest> byLoop(IntUnaryOperator loopOfPartition) {

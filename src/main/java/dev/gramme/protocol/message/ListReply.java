@@ -3,6 +3,7 @@ package dev.gramme.protocol.message;
 import dev.gramme.model.request.BucketPage;
 import dev.gramme.model.request.KeyPage;
 import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.PurgeFence;
 
 /**
  * One node's answer to a {@link ListRequest}: a page of its keys or buckets in one partition, or the ids of its latest
@@ -22,7 +23,7 @@ public sealed interface ListReply extends Message.KeyReply {
      *     tombstones, so it reveals states that are older than a purge and could bring a deleted value back. It is 0 in
      *     a refusal, and if the request did not ask for records, because such a page has no states
      */
-    record Keys(long id, ReplicaStatus status, KeyPage page, long fence) implements ListReply {}
+    record Keys(long id, ReplicaStatus status, KeyPage page, PurgeFence fence) implements ListReply {}
 
     record Buckets(long id, ReplicaStatus status, BucketPage page) implements ListReply {}
 

@@ -4,6 +4,7 @@ import dev.gramme.model.request.BucketPage;
 import dev.gramme.model.request.KeyPage;
 import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.PurgeFence;
 
 /**
  * Asks an owner of a partition for a page of a listing, or a member for its <i>last dots</i>, the ids of its latest
@@ -31,7 +32,7 @@ public sealed interface ListRequest extends Message.PartitionRequest {
             implements ListRequest {
         @Override
         public ListReply refusal(ReplicaStatus status) {
-            return new ListReply.Keys(id, status, KeyPage.EMPTY, 0);
+            return new ListReply.Keys(id, status, KeyPage.EMPTY, PurgeFence.NONE);
         }
     }
 

@@ -8,6 +8,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateDigest;
 import java.util.List;
@@ -195,7 +196,7 @@ public sealed interface Message
      *     sender does not know it. A node that has restarted since does not carry the put out, because it can't know
      *     whether it has already done so
      */
-    record CoordinatePut(long id, PutCommand command, long fence, long runId) implements KeyRequest {
+    record CoordinatePut(long id, PutCommand command, PurgeFence fence, long runId) implements KeyRequest {
         @Override
         public Key key() {
             return command.key();
@@ -218,9 +219,10 @@ public sealed interface Message
      * @param ring for a strict quorum, the version of the newest ring whose owners the sender counts; otherwise 0
      */
     record ReplicaPut(
-            long id, Key key, VersionSet state, @Nullable NodeId hintFor, long fence, long ring) implements KeyRequest {
+            long id, Key key, VersionSet state, @Nullable NodeId hintFor, PurgeFence fence, long ring)
+            implements KeyRequest {
         /** A request of a sloppy quorum. */
-        public ReplicaPut(long id, Key key, VersionSet state, @Nullable NodeId hintFor, long fence) {
+        public ReplicaPut(long id, Key key, VersionSet state, @Nullable NodeId hintFor, PurgeFence fence) {
             this(id, key, state, hintFor, fence, 0);
         }
     }
@@ -234,7 +236,7 @@ public sealed interface Message
      * @param fence the current fence of the answering node
      * @param purgedFence the fence of the last purge that it has carried out
      */
-    record Outdated(long id, int partition, long fence, long purgedFence) implements KeyReply {}
+    record Outdated(long id, int partition, PurgeFence fence, PurgeFence purgedFence) implements KeyReply {}
 
     /**
      * Asks a node for its state of a key, hints included.
@@ -263,12 +265,12 @@ public sealed interface Message
             boolean unchanged,
             boolean hinted,
             VersionSet state,
-            long fence,
-            long purgedFence)
+            PurgeFence fence,
+            PurgeFence purgedFence)
             implements KeyReply {
         /** A message from before any purge. */
         public ReplicaGetReply(long id, ReplicaStatus status, boolean unchanged, boolean hinted, VersionSet state) {
-            this(id, status, unchanged, hinted, state, 0, 0);
+            this(id, status, unchanged, hinted, state, PurgeFence.NONE, PurgeFence.NONE);
         }
     }
 
@@ -291,7 +293,7 @@ public sealed interface Message
             @Nullable Key after,
             boolean digestsOnly,
             int maxBytes,
-            long purgedFence,
+            PurgeFence purgedFence,
             List<Long> knownLeaves)
             implements TransferRequest {
         public PullPartition {
@@ -316,7 +318,12 @@ public sealed interface Message
      * @param purgedFence the fence of the last purge of the answering node
      */
     record StatesPage(
-            long id, ReplicaStatus status, List<KeyState> entries, boolean complete, long fence, long purgedFence)
+            long id,
+            ReplicaStatus status,
+            List<KeyState> entries,
+            boolean complete,
+            PurgeFence fence,
+            PurgeFence purgedFence)
             implements KeyReply {
         public StatesPage {
             entries = List.copyOf(entries);
@@ -324,7 +331,7 @@ public sealed interface Message
 
         /** A message from before any purge. */
         public StatesPage(long id, ReplicaStatus status, List<KeyState> entries, boolean complete) {
-            this(id, status, entries, complete, 0, 0);
+            this(id, status, entries, complete, PurgeFence.NONE, PurgeFence.NONE);
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.gramme.protocol.message;
 
+import dev.gramme.model.version.PurgeFence;
 import java.util.List;
 
 /**
@@ -17,7 +18,7 @@ public sealed interface PurgeReply extends Message.KeyReply {
      * @param runId of the answering process; no two runs of a node have the same
      * @param keys those that could be purged, by their index in the request
      */
-    record Keys(long id, ReplicaStatus status, long fence, long purgedFence, long runId, List<Integer> keys)
+    record Keys(long id, ReplicaStatus status, PurgeFence fence, PurgeFence purgedFence, long runId, List<Integer> keys)
             implements PurgeReply {
         public Keys {
             keys = List.copyOf(keys);
@@ -32,7 +33,7 @@ public sealed interface PurgeReply extends Message.KeyReply {
      * @param committed whether this answers a {@link PurgeRequest.Commit}; otherwise it answers a {@link
      *     PurgeRequest.Raise}
      */
-    record Done(long id, ReplicaStatus status, long fence, boolean committed) implements PurgeReply {}
+    record Done(long id, ReplicaStatus status, PurgeFence fence, boolean committed) implements PurgeReply {}
 
     /** Answers a {@link PurgeRequest.Inquiry}. */
     record Testimony(long id, Knowledge knowledge) implements PurgeReply {}

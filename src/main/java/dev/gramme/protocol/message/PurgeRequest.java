@@ -1,5 +1,6 @@
 package dev.gramme.protocol.message;
 
+import dev.gramme.model.version.PurgeFence;
 import java.util.List;
 
 /**
@@ -37,9 +38,10 @@ public sealed interface PurgeRequest extends Message.PartitionRequest {
      * @param isInternal whether the round purges nothing that a client wrote, so that older backups can still be
      *     restored
      */
-    record Raise(long id, int partition, long ring, long fence, long purgedFence, long runId, boolean isInternal)
+    record Raise(
+            long id, int partition, long ring, PurgeFence fence, PurgeFence purgedFence, long runId, boolean isInternal)
             implements PurgeRequest {
-        public Raise(long id, int partition, long ring, long fence, long purgedFence, long runId) {
+        public Raise(long id, int partition, long ring, PurgeFence fence, PurgeFence purgedFence, long runId) {
             this(id, partition, ring, fence, purgedFence, runId, false);
         }
     }
@@ -48,12 +50,12 @@ public sealed interface PurgeRequest extends Message.PartitionRequest {
      * The third step, sent to every owner: purge those keys that have not changed since they were confirmed. The
      * receiver answers with {@link PurgeReply.Done} once that is durable.
      */
-    record Commit(long id, int partition, long ring, long fence, List<KeyDigest> keys) implements PurgeRequest {
+    record Commit(long id, int partition, long ring, PurgeFence fence, List<KeyDigest> keys) implements PurgeRequest {
         public Commit {
             keys = List.copyOf(keys);
         }
     }
 
     /** Outside any round, asks an owner about a purge that the sender has missed. See {@link PurgeReply.Testimony}. */
-    record Inquiry(long id, int partition, long fence) implements PurgeRequest {}
+    record Inquiry(long id, int partition, PurgeFence fence) implements PurgeRequest {}
 }

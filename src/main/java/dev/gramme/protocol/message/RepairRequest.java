@@ -1,6 +1,7 @@
 package dev.gramme.protocol.message;
 
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.PurgeFence;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +26,7 @@ public sealed interface RepairRequest extends Message.PartitionRequest {
      *     the two has missed a purge
      */
     record TreeNodes(
-            long id, int partition, long ring, int level, List<Integer> nodes, long knownRoot, long purgedFence)
+            long id, int partition, long ring, int level, List<Integer> nodes, long knownRoot, PurgeFence purgedFence)
             implements RepairRequest {
         public TreeNodes {
             nodes = List.copyOf(nodes);

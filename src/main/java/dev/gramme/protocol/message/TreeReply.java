@@ -1,5 +1,6 @@
 package dev.gramme.protocol.message;
 
+import dev.gramme.model.version.PurgeFence;
 import java.util.List;
 
 /**
@@ -17,7 +18,7 @@ public sealed interface TreeReply extends Message.KeyReply {
      * @param purgedFence the number of the answering node's last purge of tombstones, by which the other one notices if
      *     it has missed a purge
      */
-    record TreeHashes(long id, ReplicaStatus status, boolean unchanged, List<Long> hashes, long purgedFence)
+    record TreeHashes(long id, ReplicaStatus status, boolean unchanged, List<Long> hashes, PurgeFence purgedFence)
             implements TreeReply {
         public TreeHashes {
             hashes = List.copyOf(hashes);
@@ -25,7 +26,7 @@ public sealed interface TreeReply extends Message.KeyReply {
 
         /** A message from before any purge. */
         public TreeHashes(long id, ReplicaStatus status, boolean unchanged, List<Long> hashes) {
-            this(id, status, unchanged, hashes, 0);
+            this(id, status, unchanged, hashes, PurgeFence.NONE);
         }
     }
 

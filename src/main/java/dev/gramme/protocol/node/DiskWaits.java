@@ -110,6 +110,6 @@ final class DiskWaits {
      * than this node has agreed to. This node then moves the partition's data to quarantine, which needs the disk.
      */
     private static boolean tellsOfPurge(Message.ReplicaGetReply reply, Key key, ClusterState clusterState) {
-        return reply.purgedFence() > clusterState.purgeFences().promisedFence(clusterState.partitionOf(key));
+        return reply.purgedFence().isNewerThan(clusterState.purgeFences().promisedFence(clusterState.partitionOf(key)));
     }
 }

@@ -1,6 +1,5 @@
 package dev.gramme.protocol.node;
 
-import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.access.AccessKeyTable;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Catalogue;
@@ -16,6 +15,7 @@ import dev.gramme.protocol.core.ExchangeReport;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.PurgeReport;
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.node.admin.BackupReply;
 import dev.gramme.protocol.node.admin.ClusterCommandOutcome;

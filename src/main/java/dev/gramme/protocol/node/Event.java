@@ -1,6 +1,5 @@
 package dev.gramme.protocol.node;
 
-import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.access.AccessKeyChange;
 import dev.gramme.model.access.AccessKeyTable;
 import dev.gramme.model.bucket.BucketProperties;
@@ -16,6 +15,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Proposal;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.node.admin.BackupRequest;

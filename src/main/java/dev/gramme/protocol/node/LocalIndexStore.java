@@ -1,6 +1,5 @@
 package dev.gramme.protocol.node;
 
-import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.request.BucketPage;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
@@ -11,6 +10,7 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.coordinator.dispatch.Coordinator;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.IncompletePartitions;
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.index.IndexStore;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.replica.Replica;

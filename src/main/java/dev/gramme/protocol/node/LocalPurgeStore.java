@@ -3,6 +3,7 @@ package dev.gramme.protocol.node;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Ballot;
 import dev.gramme.model.version.HybridLogicalClock;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
@@ -81,22 +82,22 @@ final class LocalPurgeStore implements PurgeStore {
     }
 
     @Override
-    public long purgedFence(int partition) {
+    public PurgeFence purgedFence(int partition) {
         return store.purgedFence(partition);
     }
 
     @Override
-    public long promisedFence(int partition) {
+    public PurgeFence promisedFence(int partition) {
         return store.promisedFence(partition);
     }
 
     @Override
-    public long restoreFence(int partition) {
+    public PurgeFence restoreFence(int partition) {
         return store.restoreFence(partition);
     }
 
     @Override
-    public boolean hasOlderRequests(int partition, long fence) {
+    public boolean hasOlderRequests(int partition, PurgeFence fence) {
         return coordinator.hasOlderRequests(partition, fence);
     }
 
@@ -282,7 +283,7 @@ final class LocalPurgeStore implements PurgeStore {
     }
 
     @Override
-    public HintDrops hintDrops(int partition, long fence, boolean minted) {
+    public HintDrops hintDrops(int partition, PurgeFence fence, boolean minted) {
         HintDrops drops = quarantine.withoutHints(partition, fence, minted);
         if (!drops.mutations().isEmpty()) {
             dots.renewHintActor();

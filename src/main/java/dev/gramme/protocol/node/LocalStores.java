@@ -1,14 +1,15 @@
 package dev.gramme.protocol.node;
 
-import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.bulk.BulkCopies;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.IncompletePartitions;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.StateComparison;
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.hints.HintDelivery;
 import dev.gramme.protocol.hints.Hints;
 import dev.gramme.protocol.message.Message;
@@ -150,7 +151,7 @@ final class LocalStores implements TransferStore, HintDelivery.Holder, BulkCopie
     }
 
     @Override
-    public boolean storeHints(List<Message.KeyState> entries, long fence, EventContext event) {
+    public boolean storeHints(List<Message.KeyState> entries, PurgeFence fence, EventContext event) {
         try {
             replica.backupRestore().restore(entries, fence, event.cluster(), event.now(), event.out());
             return true;

@@ -1,6 +1,5 @@
 package dev.gramme.protocol.node;
 
-import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.ListOutcome;
 import dev.gramme.model.request.PutOutcome;
@@ -13,6 +12,7 @@ import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.PurgeReport;
 import dev.gramme.protocol.core.RequestOrigin;
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.core.WriteWaiter;
 import dev.gramme.protocol.core.WriteWaiters;
 import dev.gramme.protocol.core.reads.DiskReads;

@@ -2,6 +2,7 @@ package dev.gramme.protocol.node;
 
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.core.Mutation;
@@ -117,7 +118,7 @@ final class QuarantinePlanner {
      * @param fence a hint with a state of its own stays if it is known to be no older than this fence
      * @param keepsMinted whether older hints keep the versions that this process has minted
      */
-    PurgeStore.HintDrops withoutHints(int partition, long fence, boolean keepsMinted) {
+    PurgeStore.HintDrops withoutHints(int partition, PurgeFence fence, boolean keepsMinted) {
         BoundedMutations drops = new BoundedMutations();
         boolean all = !hints.mayReappear(partition);
         for (NodeId owner : hints.counts().keySet()) {
@@ -134,7 +135,8 @@ final class QuarantinePlanner {
     }
 
     /** Returns whether there was room for all hints of this owner. */
-    private boolean dropHints(NodeId owner, int partition, long fence, boolean keepsMinted, BoundedMutations drops) {
+    private boolean dropHints(
+            NodeId owner, int partition, PurgeFence fence, boolean keepsMinted, BoundedMutations drops) {
         int seen = 0;
         // A read of hints can't continue where the last one ended, so it begins again with a higher limit.
         for (int limit = FIRST_HINTS; ; limit *= 2) {

@@ -1,11 +1,11 @@
 package dev.gramme.protocol.node;
 
-import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.message.Message;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -128,7 +128,8 @@ final class RecordBundles {
     private void join(List<Effect.Persist> writes, List<Effect> effects) {
         if (writes.size() > 1) {
             WriteId writeId = writes.getLast().writeId();
-            joinedWrites.put(writeId, writes.stream().map(Effect.Persist::writeId).toList());
+            joinedWrites.put(
+                    writeId, writes.stream().map(Effect.Persist::writeId).toList());
             effects.add(new Effect.Persist(
                     writeId,
                     writes.stream().flatMap(write -> write.mutations().stream()).toList()));

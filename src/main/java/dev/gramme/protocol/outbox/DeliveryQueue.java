@@ -1,6 +1,5 @@
 package dev.gramme.protocol.outbox;
 
-import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.Invariants;
@@ -9,6 +8,7 @@ import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.UnreadableException;
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.core.WriteWaiter;
 import dev.gramme.protocol.message.ReplicaStatus;
 import java.util.ArrayDeque;

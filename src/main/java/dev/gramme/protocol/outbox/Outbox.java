@@ -1,6 +1,5 @@
 package dev.gramme.protocol.outbox;
 
-import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.version.VersionSet;
@@ -8,6 +7,7 @@ import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.UnreadableException;
+import dev.gramme.protocol.core.WriteId;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,10 +1,10 @@
 package dev.gramme.protocol.outbox;
 
-import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.core.WriteId;
 import java.util.List;
 import java.util.function.Supplier;
 

@@ -1,13 +1,14 @@
 package dev.gramme.protocol.replica;
 
-import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Now;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.PurgeFences;
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.message.Message;
 import java.util.List;
 import java.util.Set;
@@ -40,18 +41,18 @@ public final class BackupRestore {
     /** Whether this node joins the ring and does not know yet how old the data that it accepts may be. */
     public boolean isWaitingForFences(List<Message.KeyState> records, ClusterState clusterState) {
         // Such a node has HIGHEST as its minimum, the only one that refuses even this fence.
-        return firstOutdatedPartition(records, PurgeFences.HIGHEST - 1, clusterState) >= 0;
+        return firstOutdatedPartition(records, PurgeFence.of(PurgeFence.HIGHEST.value() - 1), clusterState) >= 0;
     }
 
     /** Returns the first partition for which this node accepts nothing as old as {@code fence}; -1 if there is none. */
-    public int firstOutdatedPartition(List<Message.KeyState> records, long fence, ClusterState clusterState) {
+    public int firstOutdatedPartition(List<Message.KeyState> records, PurgeFence fence, ClusterState clusterState) {
         PurgeFences purgeFences = clusterState.purgeFences();
         for (Message.KeyState entry : records) {
             int partition = clusterState.partitionOf(entry.key());
             boolean own = clusterState.owns(self, partition);
-            long restored = purgeFences.fenceOfRestored(partition, fence);
-            if (restored < purgeFences.minimumHintFence(partition)
-                    || (own && restored < purgeFences.minimumMergeFence(partition))) {
+            PurgeFence restored = purgeFences.fenceOfRestored(partition, fence);
+            if (restored.isOlderThan(purgeFences.minimumHintFence(partition))
+                    || (own && restored.isOlderThan(purgeFences.minimumMergeFence(partition)))) {
                 return partition;
             }
         }
@@ -66,7 +67,7 @@ public final class BackupRestore {
      * @throws StoreBrokenException if a partition's store is needed and can't be read; then nothing was done
      */
     public Set<WriteId> restore(
-            List<Message.KeyState> records, long fence, ClusterState clusterState, Now now, Effects out) {
+            List<Message.KeyState> records, PurgeFence fence, ClusterState clusterState, Now now, Effects out) {
         PartitionWriter.Batch batch = writer.new Batch();
         for (Message.KeyState entry : records) {
             Key key = entry.key();

@@ -1,6 +1,7 @@
 package dev.gramme.protocol.replica;
 
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.PurgeFence;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.BiPredicate;
@@ -30,7 +31,7 @@ final class HintFences {
     /** Hints beyond this number count like those found on the disk. */
     static final int MAX_ENTRIES = 65_536;
 
-    private record HintFence(int partition, long fence) {}
+    private record HintFence(int partition, PurgeFence fence) {}
 
     /** The next entry to check comes first. */
     private final LinkedHashMap<Key, HintFence> hints = new LinkedHashMap<>();
@@ -41,7 +42,7 @@ final class HintFences {
      * @param first whether there was no hint for the key before; an earlier one may be older
      * @param isKept whether there is any hint for a partition's key
      */
-    void note(int partition, Key key, boolean first, long fence, BiPredicate<Integer, Key> isKept) {
+    void note(int partition, Key key, boolean first, PurgeFence fence, BiPredicate<Integer, Key> isKept) {
         for (int i = 0; i < CHECKS_PER_HINT && hints.size() > UNCHECKED_ENTRIES; i++) {
             checkNext(isKept);
         }
@@ -51,7 +52,7 @@ final class HintFences {
                 hints.put(key, new HintFence(partition, fence));
             }
         } else {
-            hints.computeIfPresent(key, (k, before) -> new HintFence(partition, Math.min(before.fence, fence)));
+            hints.computeIfPresent(key, (k, before) -> new HintFence(partition, PurgeFence.min(before.fence, fence)));
         }
     }
 
@@ -63,9 +64,9 @@ final class HintFences {
     }
 
     /** Whether the hint for the key was taken in this run, under this fence or higher ones. */
-    boolean isAtLeast(Key key, long fence) {
+    boolean isAtLeast(Key key, PurgeFence fence) {
         HintFence known = hints.get(key);
-        return known != null && known.fence >= fence;
+        return known != null && known.fence.isAtLeast(fence);
     }
 
     void clear() {

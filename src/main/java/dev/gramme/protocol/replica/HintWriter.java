@@ -1,9 +1,9 @@
 package dev.gramme.protocol.replica;
 
-import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.Effects;
@@ -11,6 +11,7 @@ import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.PurgeFences;
+import dev.gramme.protocol.core.WriteId;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -147,8 +148,8 @@ final class HintWriter {
      * tombstones, is at least {@code fence}. If this node later learns that it has missed a purge of tombstones, it
      * keeps the hints that are known to be newer.
      */
-    void recordFence(int partition, Key key, long fence, PurgeFences purgeFences) {
-        if (purgeFences.promisedFence(partition) == 0) {
+    void recordFence(int partition, Key key, PurgeFence fence, PurgeFences purgeFences) {
+        if (purgeFences.promisedFence(partition).isNone()) {
             // This node knows of no purge.
             return;
         }

@@ -8,6 +8,7 @@ import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Now;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.Effects;
@@ -55,9 +56,9 @@ final class ListResponder {
                 // Only pages of records (values with a sort key) carry states, so only they need a fence, which tells
                 // how recent they are compared with the purges of tombstones. Take it before the read, which may
                 // overlap with a purge.
-                long fence = keys.range().hasRecords()
+                PurgeFence fence = keys.range().hasRecords()
                         ? event.cluster().purgeFences().fence(partition)
-                        : 0;
+                        : PurgeFence.NONE;
                 read(
                         request,
                         () -> store.list(partition, keys.range(), keys.maxKeys(), keys.withStates(), wallMillis),

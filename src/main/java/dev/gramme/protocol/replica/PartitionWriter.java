@@ -1,6 +1,5 @@
 package dev.gramme.protocol.replica;
 
-import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Now;
@@ -11,6 +10,7 @@ import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.StateComparison;
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.message.Message;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

@@ -1,7 +1,7 @@
 package dev.gramme.protocol.replica;
 
-import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.Effects;
@@ -9,6 +9,7 @@ import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.PurgeFences;
 import dev.gramme.protocol.core.ReadResult;
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.core.WriteWaiter;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
@@ -114,7 +115,7 @@ public final class PeerRequestHandler {
             out.send(from, new Message.ReplicaPutReply(message.id(), ReplicaStatus.NOT_OWNER));
             return;
         }
-        clusterState.purgeFences().observe(partition, message.fence(), /* purgedFence= */ 0);
+        clusterState.purgeFences().observe(partition, message.fence(), /* purgedFence= */ PurgeFence.NONE);
         if (isOutdated(partition, hintFor, message.fence(), clusterState.purgeFences())) {
             out.count(MetricEvent.OUTDATED_REFUSED);
             PurgeFences purgeFences = clusterState.purgeFences();
@@ -140,11 +141,11 @@ public final class PeerRequestHandler {
      * Whether a write is too old to accept. An owner refuses what is older than its last purge. A fallback also refuses
      * what is older than the fence that it has promised, because it has told the owners that it keeps no such hint.
      */
-    private boolean isOutdated(int partition, @Nullable NodeId hintFor, long fence, PurgeFences purgeFences) {
+    private boolean isOutdated(int partition, @Nullable NodeId hintFor, PurgeFence fence, PurgeFences purgeFences) {
         boolean own = hintFor == null || hintFor.equals(self);
-        return fence
-                < (own
+        return fence.isOlderThan(
+                own
                         ? purgeFences.minimumMergeFence(partition)
-                        : Math.max(purgeFences.purgedFence(partition), purgeFences.minimumHintFence(partition)));
+                        : PurgeFence.max(purgeFences.purgedFence(partition), purgeFences.minimumHintFence(partition)));
     }
 }

@@ -1,12 +1,12 @@
 package dev.gramme.protocol.replica;
 
-import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.HintedStates;
 import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.core.WriteId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,6 +1,5 @@
 package dev.gramme.protocol.replica;
 
-import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.request.ClientWrite;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.ListCommand;
@@ -11,6 +10,7 @@ import dev.gramme.model.request.WriteMode;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.HybridLogicalClock;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.Effects;
@@ -22,6 +22,7 @@ import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.PurgeFences;
 import dev.gramme.protocol.core.ReadResult;
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.core.WriteResult;
 import dev.gramme.protocol.message.ListReply;
 import dev.gramme.protocol.message.ListRequest;
@@ -146,7 +147,7 @@ public final class Replica implements LocalReplica {
             VersionSet hinted = stateView.hinted(partition, key);
             boolean isHinted = !hinted.isEmpty();
             PurgeFences purgeFences = clusterState.purgeFences();
-            long fence = isHinted ? purgeFences.promisedFence(partition) : purgeFences.fence(partition);
+            PurgeFence fence = isHinted ? purgeFences.promisedFence(partition) : purgeFences.fence(partition);
             if (!clusterState.owns(self, partition)) {
                 return new ReadResult(hinted, isHinted, ReplicaStatus.OK, fence);
             }
@@ -195,29 +196,30 @@ public final class Replica implements LocalReplica {
         if (isOutdated(found.fence(), target, event)) {
             return OUTDATED;
         }
-        long fence = Math.min(fenceOfPut(target, event), fenceOfRead(found.fence(), target, event));
+        PurgeFence fence = PurgeFence.min(fenceOfPut(target, event), fenceOfRead(found.fence(), target, event));
         return versionWriter.put(put, target, fence, event);
     }
 
     /** Whether a read under this fence is too old for this node to store its result. */
-    private static boolean isOutdated(long found, WriteTarget target, EventContext event) {
+    private static boolean isOutdated(PurgeFence found, WriteTarget target, EventContext event) {
         PurgeFences fences = event.cluster().purgeFences();
         int partition = target.partition();
-        return found < (target.isOwned() ? fences.minimumMergeFence(partition) : fences.minimumHintFence(partition));
+        return found.isOlderThan(
+                target.isOwned() ? fences.minimumMergeFence(partition) : fences.minimumHintFence(partition));
     }
 
     /**
      * Returns the fence of a version that this node is about to create, as an owner or as a fallback. For a fallback it
      * also records the fence of the hint, so call it before the hint is written.
      */
-    private long fenceOfPut(WriteTarget target, EventContext event) {
+    private PurgeFence fenceOfPut(WriteTarget target, EventContext event) {
         PurgeFences fences = event.cluster().purgeFences();
         int partition = target.partition();
         if (target.isOwned()) {
             return fences.fence(partition);
         }
         // A client's write is new, whatever fence this node has heard of.
-        hints.recordFence(partition, target.key(), PurgeFences.HIGHEST, fences);
+        hints.recordFence(partition, target.key(), PurgeFence.HIGHEST, fences);
         return stateView.hinted(partition, target.key()).isEmpty()
                 ? fences.fence(partition)
                 : fences.promisedFence(partition);
@@ -227,17 +229,17 @@ public final class Replica implements LocalReplica {
      * Returns the fence of a state that includes the result of a read, which was made under the fence {@code found}.
      * Like {@link #fenceOfPut}, it also records the fence of a fallback's hint.
      */
-    private long fenceOfRead(long found, WriteTarget target, EventContext event) {
+    private PurgeFence fenceOfRead(PurgeFence found, WriteTarget target, EventContext event) {
         PurgeFences fences = event.cluster().purgeFences();
         if (target.isOwned()) {
-            return Math.min(found, fences.fence(target.partition()));
+            return PurgeFence.min(found, fences.fence(target.partition()));
         }
         hints.recordFence(target.partition(), target.key(), found, fences);
-        return Math.min(found, fences.promisedFence(target.partition()));
+        return PurgeFence.min(found, fences.promisedFence(target.partition()));
     }
 
     /** Whether the hints for the key were taken in this run, under this fence or higher ones. */
-    public boolean isHintFenceAtLeast(Key key, long fence) {
+    public boolean isHintFenceAtLeast(Key key, PurgeFence fence) {
         return hintFences.isAtLeast(key, fence);
     }
 
@@ -319,8 +321,8 @@ public final class Replica implements LocalReplica {
 
     /** Merges what a read has found, unless tombstones were purged meanwhile. The client has its answer already. */
     @Override
-    public void repair(int partition, Key key, VersionSet state, long fence, EventContext event) {
-        if (!isWritable() || fence < event.cluster().purgeFences().minimumMergeFence(partition)) {
+    public void repair(int partition, Key key, VersionSet state, PurgeFence fence, EventContext event) {
+        if (!isWritable() || fence.isOlderThan(event.cluster().purgeFences().minimumMergeFence(partition))) {
             return;
         }
         try {
@@ -337,9 +339,10 @@ public final class Replica implements LocalReplica {
      * @return the id of the write; null if nothing was written
      */
     @Override
-    public @Nullable WriteId keepHint(int partition, Key key, NodeId owner, VersionSet state, long fence, EventContext event) {
+    public @Nullable WriteId keepHint(
+            int partition, Key key, NodeId owner, VersionSet state, PurgeFence fence, EventContext event) {
         PurgeFences purgeFences = event.cluster().purgeFences();
-        if (fence < purgeFences.minimumHintFence(partition)) {
+        if (fence.isOlderThan(purgeFences.minimumHintFence(partition))) {
             // This node has lost its disk since and made a new promise, which no older write may break.
             event.out().count(MetricEvent.OUTDATED_REFUSED);
             return null;

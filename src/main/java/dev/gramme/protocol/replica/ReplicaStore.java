@@ -5,6 +5,7 @@ import dev.gramme.model.request.BucketPage;
 import dev.gramme.model.request.KeyPage;
 import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.core.OwnedStates;
@@ -186,19 +187,19 @@ public interface ReplicaStore {
      * The fence of the last visible {@link dev.gramme.protocol.core.Mutation.Purge} of {@code partition}; 0 if there is
      * none, or none since the partition was dropped. Never waits for the disk.
      */
-    long purgedFence(int partition);
+    PurgeFence purgedFence(int partition);
 
     /**
      * The highest fence of a visible {@link dev.gramme.protocol.core.Mutation.PromiseFence}; 0 if there is none. It
      * stays when the partition is dropped. Never waits for the disk.
      */
-    long promisedFence(int partition);
+    PurgeFence promisedFence(int partition);
 
     /**
      * The highest promised fence, apart from those of internal purges, which remove nothing that a client wrote. A
      * backup from before it is too old to restore.
      */
-    long restoreFence(int partition);
+    PurgeFence restoreFence(int partition);
 
     default UnreadableFiles unreadableFiles() {
         return UnreadableFiles.NONE;

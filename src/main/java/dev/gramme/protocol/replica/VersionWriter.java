@@ -1,6 +1,5 @@
 package dev.gramme.protocol.replica;
 
-import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.document.RefusedChangeException;
 import dev.gramme.model.request.Action;
@@ -16,12 +15,14 @@ import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Now;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.ReplacedWrite;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.core.WriteResult;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -64,7 +65,7 @@ final class VersionWriter {
      * @param fence the purge fence that the result carries; this class only passes it on
      * @throws StoreBrokenException if the partition's store can't be read
      */
-    WriteResult put(PutCommand command, WriteTarget target, long fence, EventContext event) {
+    WriteResult put(PutCommand command, WriteTarget target, PurgeFence fence, EventContext event) {
         boolean isMerged = event.cluster().policy(command.key()) == ConflictPolicy.MERGE;
         return switch (command.action()) {
             case Action.Put(Content content)
@@ -77,7 +78,7 @@ final class VersionWriter {
     }
 
     private WriteResult putValue(
-            PutCommand command, Content content, WriteTarget target, long fence, EventContext event) {
+            PutCommand command, Content content, WriteTarget target, PurgeFence fence, EventContext event) {
         Key key = command.key();
         Effects out = event.out();
         BucketProperties bucket = event.cluster().bucket(key.bucket());
@@ -115,7 +116,7 @@ final class VersionWriter {
      *
      * @param commands changes of one key
      */
-    WriteResult change(List<PutCommand> commands, WriteTarget target, long fence, EventContext event) {
+    WriteResult change(List<PutCommand> commands, WriteTarget target, PurgeFence fence, EventContext event) {
         PutCommand first = commands.getFirst();
         BucketProperties bucket = event.cluster().bucket(first.key().bucket());
         VersionSet before = first.mode() instanceof WriteMode.AfterRead found
@@ -133,7 +134,7 @@ final class VersionWriter {
      * Gives the values that the client has read a later expiry, and merges them into what this node holds. That mints
      * no dot: see {@link VersionSet#renewed}. The parameters are those of {@link #put}.
      */
-    WriteResult renew(Renewal renewal, WriteTarget target, long fence, EventContext event) {
+    WriteResult renew(Renewal renewal, WriteTarget target, PurgeFence fence, EventContext event) {
         Key key = renewal.key();
         Now now = event.now();
         ConflictPolicy policy = event.cluster().policy(key);
@@ -176,7 +177,7 @@ final class VersionWriter {
     }
 
     private WriteResult.Written written(
-            NewState made, int siblings, WriteTarget target, ConflictPolicy policy, long fence, Effects out) {
+            NewState made, int siblings, WriteTarget target, ConflictPolicy policy, PurgeFence fence, Effects out) {
         WriteId writeId = hints.write(target, made.state(), policy, out);
         return new WriteResult.Written(
                 writeId, made.state(), made.dot(), made.time(), made.context(), siblings, made.expiresMillis(), fence);

@@ -1,6 +1,5 @@
 package dev.gramme.protocol.strong;
 
-import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
@@ -8,6 +7,7 @@ import dev.gramme.model.version.Ballot;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.Invariants;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateDeltas;
@@ -15,11 +15,10 @@ import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.EventContext;
-import dev.gramme.protocol.core.FenceTimestamps;
 import dev.gramme.protocol.core.IncompletePartitions;
 import dev.gramme.protocol.core.Mutation;
-import dev.gramme.protocol.core.PurgeFences;
 import dev.gramme.protocol.core.UnsentChanges;
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.core.WriteWaiter;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.message.StateDelta;
@@ -191,7 +190,7 @@ public final class Acceptor {
                 && cluster.owns(from, partition)
                 && request.ring() >= cluster.view().topology().latest().version()
                 // HIGHEST means that this node is joining, and has yet to learn the time of the last purge.
-                && cluster.purgeFences().minimumMergeFence(partition) != PurgeFences.HIGHEST;
+                && !cluster.purgeFences().minimumMergeFence(partition).equals(PurgeFence.HIGHEST);
     }
 
     /**
@@ -212,7 +211,7 @@ public final class Acceptor {
      * which includes its time.
      */
     private static Ballot floor(int partition, ClusterState cluster) {
-        long purgedMillis = FenceTimestamps.millisOf(cluster.purgeFences().minimumMergeFence(partition));
+        long purgedMillis = cluster.purgeFences().minimumMergeFence(partition).millis();
         return new Ballot(HybridLogicalClock.firstOf(purgedMillis), 0, 0);
     }
 

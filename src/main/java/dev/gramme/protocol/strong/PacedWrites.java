@@ -4,6 +4,7 @@ import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.coordinator.CoordinatorContext;
 import dev.gramme.protocol.coordinator.Operation;
 import dev.gramme.protocol.core.EventContext;
@@ -137,7 +138,7 @@ final class PacedWrites {
         private boolean isOpen;
 
         Gate(Shard shard, EventContext event, CoordinatorContext context) {
-            super(event.out().nextId(RequestOrigin.COORDINATOR), NO_PARTITION, 0);
+            super(event.out().nextId(RequestOrigin.COORDINATOR), NO_PARTITION, PurgeFence.NONE);
             this.shard = shard;
             this.context = context;
         }

@@ -1,6 +1,5 @@
 package dev.gramme.protocol.strong;
 
-import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
@@ -15,6 +14,7 @@ import dev.gramme.protocol.coordinator.Operation;
 import dev.gramme.protocol.coordinator.Wait;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.core.WriteWaiter;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;

@@ -1,6 +1,5 @@
 package dev.gramme.protocol.strong;
 
-import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.request.Action;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.PutCommand;
@@ -24,6 +23,7 @@ import dev.gramme.protocol.coordinator.dispatch.Coordinator;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.UnsentChanges;
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.message.Vote;

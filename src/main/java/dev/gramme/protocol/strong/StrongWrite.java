@@ -151,7 +151,7 @@ final class StrongWrite extends Operation {
         // A fence is a number that rises with each purge of tombstones, and a restore carries the one from when it
         // began. If there has been a purge since, the restore could bring back a value whose tombstone is gone.
         if (command.action() instanceof Action.Restore restore
-                && restore.fence() < event.cluster().purgeFences().minimumMergeFence(partition)) {
+                && restore.fence().isOlderThan(event.cluster().purgeFences().minimumMergeFence(partition))) {
             return new PutOutcome.Failed(Failure.UNAVAILABLE, "tombstones were purged since the restore began");
         }
         // The partition may have been lost while the command was parked.

@@ -5,6 +5,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Phase;
 import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Topology;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.RequestOrigin;
@@ -94,10 +95,10 @@ final class FenceDiscovery {
      * The partitions whose fences this node must learn before it is prepared, each with the highest purged fence
      * reported so far. An entry is removed when all owners have answered and the result is on the disk.
      */
-    private final SortedMap<Integer, Long> purgedFences = new TreeMap<>();
+    private final SortedMap<Integer, PurgeFence> purgedFences = new TreeMap<>();
 
     /** By partition, the first fence reported, where a joining node accepts nothing yet. */
-    private final TreeMap<Integer, Long> firstFences = new TreeMap<>();
+    private final TreeMap<Integer, PurgeFence> firstFences = new TreeMap<>();
     /** The partition that was tried last by {@link #promiseNextPartition}. */
     private int lastPromised = -1;
 
@@ -188,11 +189,11 @@ final class FenceDiscovery {
         }
         for (int p : loopPartitions.among(topology.settled().partitions())) {
             if (joiningNode || gains(p)) {
-                purgedFences.put(p, 0L);
+                purgedFences.put(p, PurgeFence.NONE);
                 fences.restrict(p, joiningNode);
                 if (!ask(p)) {
                     // There is no other owner that could have purged anything, so any fence is acceptable.
-                    fences.accept(p, 0);
+                    fences.accept(p, PurgeFence.NONE);
                 }
             }
         }
@@ -232,8 +233,8 @@ final class FenceDiscovery {
      */
     private void promiseNextPartition(Effects out) {
         for (int i = 0; i < firstFences.size(); i++) {
-            Map.Entry<Integer, Long> after = firstFences.higherEntry(lastPromised);
-            Map.Entry<Integer, Long> next = after == null ? firstFences.firstEntry() : after;
+            Map.Entry<Integer, PurgeFence> after = firstFences.higherEntry(lastPromised);
+            Map.Entry<Integer, PurgeFence> next = after == null ? firstFences.firstEntry() : after;
             lastPromised = next.getKey();
             if (promiseFirst(lastPromised, next.getValue(), out)) {
                 return;
@@ -248,12 +249,12 @@ final class FenceDiscovery {
      *
      * @return whether the node's data was read, which is enough work for one event
      */
-    private boolean promiseFirst(int partition, long fence, Effects out) {
+    private boolean promiseFirst(int partition, PurgeFence fence, Effects out) {
         if (journal.keepsAnything(partition)) {
             if (isAnyUnanswered(partition)) {
                 return false;
             }
-            if (!fences.isUnpromised(partition, purgedFences.getOrDefault(partition, 0L))) {
+            if (!fences.isUnpromised(partition, purgedFences.getOrDefault(partition, PurgeFence.NONE))) {
                 fences.accept(partition, fences.promisedFence(partition));
                 return false;
             }
@@ -296,7 +297,7 @@ final class FenceDiscovery {
     }
 
     /** Whether all owners have answered and the result is on the disk. */
-    private boolean hasLearned(int partition, long purgedFence, EventContext event) {
+    private boolean hasLearned(int partition, PurgeFence purgedFence, EventContext event) {
         if (isAnyUnanswered(partition)) {
             return false;
         }
@@ -314,7 +315,7 @@ final class FenceDiscovery {
             askedById.remove(reply.id());
             unanswered.remove(question);
             int p = question.partition();
-            purgedFences.computeIfPresent(p, (q, purgedFence) -> Math.max(purgedFence, reply.purgedFence()));
+            purgedFences.computeIfPresent(p, (q, purgedFence) -> PurgeFence.max(purgedFence, reply.purgedFence()));
             // If this owner has lost data, its fence may be lower than the purges of other owners. The fences remember
             // those purges until the first promise is durable.
             fences.observe(p, reply.fence(), reply.purgedFence());

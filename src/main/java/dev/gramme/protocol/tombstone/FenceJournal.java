@@ -2,11 +2,11 @@ package dev.gramme.protocol.tombstone;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.Mutation;
-import dev.gramme.protocol.core.PurgeFences;
 import dev.gramme.protocol.message.KeyDigest;
 import dev.gramme.protocol.message.PurgeRequest;
 import dev.gramme.protocol.message.ReplicaStatus;
@@ -57,7 +57,7 @@ final class FenceJournal {
      * @param requester the node that waits for it; null if none does
      * @param id of the requester's request; 0 if there is none
      */
-    record PendingWrite(Kind kind, @Nullable NodeId requester, long id, int partition, long fence) {}
+    record PendingWrite(Kind kind, @Nullable NodeId requester, long id, int partition, PurgeFence fence) {}
 
     /** Is told when a record is durable or has failed, and then calls {@link #writeEnded}. */
     interface Listener {
@@ -70,7 +70,7 @@ final class FenceJournal {
      * @param purgedFence the fence of the purge
      * @param retryNanos the earliest time for the next attempt
      */
-    private record Retry(long purgedFence, long retryNanos) {}
+    private record Retry(PurgeFence purgedFence, long retryNanos) {}
 
     /** A partition that could not be set aside is tried again after this time. */
     private static final int RETRY_MILLIS = 1_000;
@@ -83,7 +83,7 @@ final class FenceJournal {
     /** By partition. */
     private final Map<Integer, PendingWrite> pending = new HashMap<>();
     /** The purged fences on the disk, of partitions that this node gains. */
-    private final Map<Integer, Long> storedPurgedFences = new HashMap<>();
+    private final Map<Integer, PurgeFence> storedPurgedFences = new HashMap<>();
     /** By partition, missed purges that this node can't react to yet. */
     private final SortedMap<Integer, Retry> retries = new TreeMap<>();
     /** The partition that was set aside, or tried, last. */
@@ -114,7 +114,7 @@ final class FenceJournal {
     }
 
     /** Writes a purge for which {@code requester} waits. */
-    void purge(NodeId requester, long id, int partition, long fence, List<KeyDigest> keys, Effects out) {
+    void purge(NodeId requester, long id, int partition, PurgeFence fence, List<KeyDigest> keys, Effects out) {
         witnesses.carriedOut(partition, fence);
         write(
                 List.of(new Mutation.Purge(partition, fence, keys)),
@@ -158,7 +158,7 @@ final class FenceJournal {
             }
             case PURGED_FENCE -> {
                 if (durable) {
-                    storedPurgedFences.merge(p, write.fence, Math::max);
+                    storedPurgedFences.merge(p, write.fence, PurgeFence::max);
                 }
             }
             case PURGE, DROP_HINTS -> {}
@@ -188,16 +188,17 @@ final class FenceJournal {
      * to.
      */
     void quarantineOutdatedData(EventContext event) {
-        SortedMap<Integer, Long> missed = fences.takeMissedPurges();
+        SortedMap<Integer, PurgeFence> missed = fences.takeMissedPurges();
         if (missed.isEmpty()) {
             return;
         }
         // A purge whose fence this node has promised in the meantime was not missed after all.
         missed.entrySet().removeIf(each -> !fences.isUnpromised(each.getKey(), each.getValue()));
         missed.entrySet().removeIf(each -> !isWitnessed(each.getKey(), each.getValue(), event));
-        Map.Entry<Integer, Long> next = isQuarantining() || purgeStore.hasUnappliedWrites() || !purgeStore.isWritable()
-                ? null
-                : choosePartition(missed, event);
+        Map.Entry<Integer, PurgeFence> next =
+                isQuarantining() || purgeStore.hasUnappliedWrites() || !purgeStore.isWritable()
+                        ? null
+                        : choosePartition(missed, event);
         if (next != null) {
             lastPartition = next.getKey();
             if (quarantine(lastPartition, next.getValue(), event)) {
@@ -215,7 +216,7 @@ final class FenceJournal {
     }
 
     /** Returns whether the partition is to be set aside. Otherwise it is judged again until the fence is promised. */
-    private boolean isWitnessed(int p, long purgedFence, EventContext event) {
+    private boolean isWitnessed(int p, PurgeFence purgedFence, EventContext event) {
         PurgeWitnesses.Verdict verdict = witnesses.judge(p, purgedFence, event);
         if (verdict == PurgeWitnesses.Verdict.QUARANTINE) {
             return true;
@@ -240,9 +241,10 @@ final class FenceJournal {
     }
 
     /** Chooses the one partition to handle in this event, in turn, because that may read all of its data. */
-    private Map.@Nullable Entry<Integer, Long> choosePartition(SortedMap<Integer, Long> missed, EventContext event) {
-        Map.Entry<Integer, Long> first = null;
-        for (Map.Entry<Integer, Long> each : missed.entrySet()) {
+    private Map.@Nullable Entry<Integer, PurgeFence> choosePartition(
+            SortedMap<Integer, PurgeFence> missed, EventContext event) {
+        Map.Entry<Integer, PurgeFence> first = null;
+        for (Map.Entry<Integer, PurgeFence> each : missed.entrySet()) {
             int p = each.getKey();
             Retry retry = retries.get(p);
             boolean paused = retry != null && event.nanos() - retry.retryNanos < 0;
@@ -257,12 +259,12 @@ final class FenceJournal {
     }
 
     /** Schedules another reaction to a missed purge. Of two for one partition, the higher fence and later time win. */
-    private void remember(int p, long purgedFence, long retryNanos) {
+    private void remember(int p, PurgeFence purgedFence, long retryNanos) {
         retries.merge(
                 p,
                 new Retry(purgedFence, retryNanos),
                 (a, b) -> new Retry(
-                        Math.max(a.purgedFence, b.purgedFence),
+                        PurgeFence.max(a.purgedFence, b.purgedFence),
                         a.retryNanos - b.retryNanos > 0 ? a.retryNanos : b.retryNanos));
     }
 
@@ -273,7 +275,7 @@ final class FenceJournal {
         retries.entrySet().removeIf(each -> {
             boolean due = event.nanos() - each.getValue().retryNanos >= 0;
             if (due) {
-                fences.observe(each.getKey(), /* fence= */ 0, each.getValue().purgedFence);
+                fences.observe(each.getKey(), /* fence= */ PurgeFence.NONE, each.getValue().purgedFence);
             }
             return due;
         });
@@ -283,7 +285,7 @@ final class FenceJournal {
      * Starts the record that sets the partition aside. Returns false if that must be tried again later: some hints have
      * to be dropped first, or the store can't be read or marked incomplete.
      */
-    private boolean quarantine(int p, long purgedFence, EventContext event) {
+    private boolean quarantine(int p, PurgeFence purgedFence, EventContext event) {
         Topology topology = event.cluster().view().topology();
         PurgeStore.HintDrops hints = purgeStore.hintDrops(p, purgedFence, /* keepOwnVersions= */ true);
         if (!hints.complete()) {
@@ -302,7 +304,7 @@ final class FenceJournal {
         record.add(new Mutation.PromiseFence(p, purgedFence));
         if (holds) {
             // Only an owner takes over the purged fence; 0 leaves it as it is.
-            record.add(new Mutation.QuarantinePartition(p, owns ? purgedFence : 0));
+            record.add(new Mutation.QuarantinePartition(p, owns ? purgedFence : PurgeFence.NONE));
             record.addAll(minted);
         } else if (owns) {
             // A purge without keys only raises the purged fence.
@@ -319,7 +321,7 @@ final class FenceJournal {
      */
     private void dropHintsFirst(int p, PurgeStore.HintDrops hints, Effects out) {
         if (!hints.mutations().isEmpty()) {
-            write(hints.mutations(), new PendingWrite(Kind.DROP_HINTS, null, 0, p, 0), out);
+            write(hints.mutations(), new PendingWrite(Kind.DROP_HINTS, null, 0, p, PurgeFence.NONE), out);
         }
     }
 
@@ -335,7 +337,7 @@ final class FenceJournal {
      *
      * @return whether the node's data was read, which is enough work for one event
      */
-    boolean promiseFirst(int p, long fence, Effects out) {
+    boolean promiseFirst(int p, PurgeFence fence, Effects out) {
         if (!fences.acceptsNothing(p) || isWriting(p)) {
             return false;
         }
@@ -346,7 +348,7 @@ final class FenceJournal {
         if (!purgeStore.isWritable()) {
             return false;
         }
-        PurgeStore.HintDrops hints = purgeStore.hintDrops(p, PurgeFences.HIGHEST, /* keepOwnVersions= */ false);
+        PurgeStore.HintDrops hints = purgeStore.hintDrops(p, PurgeFence.HIGHEST, /* keepOwnVersions= */ false);
         if (!hints.complete()) {
             dropHintsFirst(p, hints, out);
             return true;
@@ -370,12 +372,12 @@ final class FenceJournal {
      *
      * @param gains whether this node gains the partition, so that the fence becomes its own purged fence
      */
-    boolean isStored(int partition, long purgedFence, boolean gains, Effects out) {
+    boolean isStored(int partition, PurgeFence purgedFence, boolean gains, Effects out) {
         if (fences.isUnpromised(partition, purgedFence)) {
             // This node has heard of it and is writing the promise.
             return false;
         }
-        if (!gains || purgedFence <= storedPurgedFences.getOrDefault(partition, 0L)) {
+        if (!gains || purgedFence.isAtMost(storedPurgedFences.getOrDefault(partition, PurgeFence.NONE))) {
             return true;
         }
         if (!isWriting(partition) && purgeStore.isWritable()) {

@@ -2,6 +2,7 @@ package dev.gramme.protocol.tombstone;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.core.PurgeFences;
 import java.util.Arrays;
 import java.util.SortedMap;
@@ -29,33 +30,33 @@ public final class PartitionFences implements PurgeFences {
     /** The promises of this node for one partition, and the limits of what it accepts there. */
     private static final class State {
         /** A current fence that is not promised yet. */
-        long adopted;
+        PurgeFence adopted = PurgeFence.NONE;
         /** The promised fence, on the disk or on its way there. */
-        long promised;
+        PurgeFence promised;
         /** The promised fence on the disk. */
-        long stored;
+        PurgeFence stored;
 
         /** The highest promise for a purge that may remove clients' data. Older backups are refused. */
-        long restore;
+        PurgeFence restore;
 
         /** The fence below which data is being set aside, by a record that also promises it; 0 if there is none. */
-        long quarantining;
+        PurgeFence quarantining = PurgeFence.NONE;
         /**
          * While this node is still asking the owners for their fences, the lowest fence of a state that it merges;
          * otherwise 0. The purged fence is a lower limit in any case.
          */
-        long mergeFloor;
+        PurgeFence mergeFloor = PurgeFence.NONE;
         /** The same for hints. */
-        long hintFloor;
+        PurgeFence hintFloor = PurgeFence.NONE;
 
-        State(long promised, long restore) {
+        State(PurgeFence promised, PurgeFence restore) {
             this.restore = restore;
             this.promised = promised;
             this.stored = promised;
         }
 
-        long promisedFence() {
-            return Math.max(promised, quarantining);
+        PurgeFence promisedFence() {
+            return PurgeFence.max(promised, quarantining);
         }
     }
 
@@ -64,7 +65,7 @@ public final class PartitionFences implements PurgeFences {
     /** By partition. */
     private final State[] states;
     /** By partition, purges that this node has heard of and never promised. */
-    private SortedMap<Integer, Long> missed = new TreeMap<>();
+    private SortedMap<Integer, PurgeFence> missed = new TreeMap<>();
 
     private Topology topology;
 
@@ -87,42 +88,42 @@ public final class PartitionFences implements PurgeFences {
             boolean ownedThroughout =
                     topology.settled().owns(self, partition) && next.settled().owns(self, partition);
             if (!ownedThroughout && next.owns(self, partition)) {
-                states[partition].adopted = 0;
+                states[partition].adopted = PurgeFence.NONE;
             }
         }
         topology = next;
     }
 
     @Override
-    public long fence(int partition) {
+    public PurgeFence fence(int partition) {
         State state = states[partition];
-        return Math.max(state.adopted, state.promised);
+        return PurgeFence.max(state.adopted, state.promised);
     }
 
     @Override
-    public long promisedFence(int partition) {
+    public PurgeFence promisedFence(int partition) {
         return states[partition].promisedFence();
     }
 
     @Override
-    public long restoreFence(int partition) {
-        return Math.max(states[partition].restore, states[partition].quarantining);
+    public PurgeFence restoreFence(int partition) {
+        return PurgeFence.max(states[partition].restore, states[partition].quarantining);
     }
 
     @Override
-    public long minimumHintFence(int partition) {
+    public PurgeFence minimumHintFence(int partition) {
         State state = states[partition];
-        return Math.max(state.promisedFence(), state.hintFloor);
+        return PurgeFence.max(state.promisedFence(), state.hintFloor);
     }
 
     @Override
-    public long purgedFence(int partition) {
+    public PurgeFence purgedFence(int partition) {
         return purgeStore.purgedFence(partition);
     }
 
     @Override
-    public long minimumMergeFence(int partition) {
-        return Math.max(purgeStore.purgedFence(partition), states[partition].mergeFloor);
+    public PurgeFence minimumMergeFence(int partition) {
+        return PurgeFence.max(purgeStore.purgedFence(partition), states[partition].mergeFloor);
     }
 
     /**
@@ -134,22 +135,22 @@ public final class PartitionFences implements PurgeFences {
      * have lost what it confirmed.
      */
     @Override
-    public void observe(int partition, long fence, long purgedFence) {
+    public void observe(int partition, PurgeFence fence, PurgeFence purgedFence) {
         if (partition >= states.length) {
             return;
         }
         State state = states[partition];
-        if (purgedFence > state.stored && purgedFence > state.quarantining) {
-            missed.merge(partition, purgedFence, Math::max);
+        if (purgedFence.isNewerThan(state.stored) && purgedFence.isNewerThan(state.quarantining)) {
+            missed.merge(partition, purgedFence, PurgeFence::max);
         }
-        if (fence > state.adopted && !topology.owns(self, partition)) {
+        if (fence.isNewerThan(state.adopted) && !topology.owns(self, partition)) {
             state.adopted = fence;
         }
     }
 
     /** Whether this node's disk has no promise of this fence or a higher one. */
-    boolean isUnpromised(int partition, long purgedFence) {
-        return purgedFence > states[partition].stored;
+    boolean isUnpromised(int partition, PurgeFence purgedFence) {
+        return purgedFence.isNewerThan(states[partition].stored);
     }
 
     boolean hasMissedPurges() {
@@ -157,8 +158,8 @@ public final class PartitionFences implements PurgeFences {
     }
 
     /** Returns the missed purges that this node has heard of since the last call. */
-    SortedMap<Integer, Long> takeMissedPurges() {
-        SortedMap<Integer, Long> taken = missed;
+    SortedMap<Integer, PurgeFence> takeMissedPurges() {
+        SortedMap<Integer, PurgeFence> taken = missed;
         if (!taken.isEmpty()) {
             missed = new TreeMap<>();
         }
@@ -166,28 +167,28 @@ public final class PartitionFences implements PurgeFences {
     }
 
     /** Raises the current fence, without promising it yet. */
-    void adopt(int partition, long fence) {
+    void adopt(int partition, PurgeFence fence) {
         State state = states[partition];
-        state.adopted = Math.max(state.adopted, fence);
+        state.adopted = PurgeFence.max(state.adopted, fence);
     }
 
     /** Notes that a promise is about to be written. It must already hold. */
-    void promiseStarted(int partition, long fence, boolean isInternal) {
+    void promiseStarted(int partition, PurgeFence fence, boolean isInternal) {
         State state = states[partition];
-        state.promised = Math.max(state.promised, fence);
+        state.promised = PurgeFence.max(state.promised, fence);
         if (!isInternal) {
-            state.restore = Math.max(state.restore, fence);
+            state.restore = PurgeFence.max(state.restore, fence);
         }
     }
 
     /** Notes that a promise that was started is on the disk. */
-    void promiseStored(int partition, long fence) {
+    void promiseStored(int partition, PurgeFence fence) {
         State state = states[partition];
-        state.stored = Math.max(state.stored, fence);
+        state.stored = PurgeFence.max(state.stored, fence);
     }
 
     /** Notes that data below this fence is being set aside. It may come back until the record is durable. */
-    void quarantining(int partition, long fence) {
+    void quarantining(int partition, PurgeFence fence) {
         states[partition].quarantining = fence;
     }
 
@@ -196,8 +197,8 @@ public final class PartitionFences implements PurgeFences {
      *
      * @param durable if false, nothing has changed
      */
-    void quarantineFinished(int partition, long fence, boolean durable) {
-        states[partition].quarantining = 0;
+    void quarantineFinished(int partition, PurgeFence fence, boolean durable) {
+        states[partition].quarantining = PurgeFence.NONE;
         if (durable) {
             promiseStarted(partition, fence, /* isInternal= */ false);
             promiseStored(partition, fence);
@@ -212,26 +213,26 @@ public final class PartitionFences implements PurgeFences {
      */
     void restrict(int partition, boolean joiningNode) {
         State state = states[partition];
-        state.mergeFloor = joiningNode ? HIGHEST : state.promisedFence();
-        state.hintFloor = joiningNode ? HIGHEST : 0;
+        state.mergeFloor = joiningNode ? PurgeFence.HIGHEST : state.promisedFence();
+        state.hintFloor = joiningNode ? PurgeFence.HIGHEST : PurgeFence.NONE;
     }
 
     /** Accepts data with this fence or a higher one: no earlier purge has a higher fence. */
-    void accept(int partition, long fence) {
+    void accept(int partition, PurgeFence fence) {
         State state = states[partition];
-        state.mergeFloor = Math.min(state.mergeFloor, fence);
-        state.hintFloor = Math.min(state.hintFloor, fence);
+        state.mergeFloor = PurgeFence.min(state.mergeFloor, fence);
+        state.hintFloor = PurgeFence.min(state.hintFloor, fence);
     }
 
     /** Whether this node joins and has not made its first promise for the partition. */
     boolean acceptsNothing(int partition) {
-        return states[partition].hintFloor == HIGHEST;
+        return states[partition].hintFloor.equals(PurgeFence.HIGHEST);
     }
 
     /** Ends {@link #restrict}: this node knows the fences of all owners. */
     void unrestrict(int partition) {
         State state = states[partition];
-        state.mergeFloor = 0;
-        state.hintFloor = 0;
+        state.mergeFloor = PurgeFence.NONE;
+        state.hintFloor = PurgeFence.NONE;
     }
 }

@@ -2,6 +2,7 @@ package dev.gramme.protocol.tombstone;
 
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.message.KeyDigest;
@@ -75,7 +76,7 @@ final class PartitionPurge {
     }
 
     /** @param highestFence the highest number of a purge that the leader has heard of; this round gets a higher one */
-    void startRound(long highestFence, PurgeRound.RequestSender sender, EventContext event) {
+    void startRound(PurgeFence highestFence, PurgeRound.RequestSender sender, EventContext event) {
         ClusterView view = event.cluster().view();
         round = new PurgeRound(
                 event.out().nextId(RequestOrigin.BACKGROUND),

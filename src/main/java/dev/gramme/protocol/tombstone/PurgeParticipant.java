@@ -3,6 +3,7 @@ package dev.gramme.protocol.tombstone;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
@@ -139,7 +140,7 @@ final class PurgeParticipant {
     }
 
     private static PurgeReply.Keys refusal(PurgeRequest.Ask ask, ReplicaStatus status) {
-        return new PurgeReply.Keys(ask.id(), status, 0, 0, 0, List.of());
+        return new PurgeReply.Keys(ask.id(), status, PurgeFence.NONE, PurgeFence.NONE, 0, List.of());
     }
 
     private void raise(Awaited asked, long runId, EventContext event) {
@@ -148,17 +149,17 @@ final class PurgeParticipant {
         int partition = raise.partition();
         ClusterView view = event.cluster().view();
         if (!takesPart(from, partition, raise.ring(), view)) {
-            sender.send(from, promiseReply(raise, ReplicaStatus.NOT_OWNER, 0));
+            sender.send(from, promiseReply(raise, ReplicaStatus.NOT_OWNER, PurgeFence.NONE));
             return;
         }
-        fences.observe(partition, /* fence= */ 0, raise.purgedFence());
+        fences.observe(partition, /* fence= */ PurgeFence.NONE, raise.purgedFence());
         boolean owner = view.topology().settled().owns(self, partition);
         if (fences.isUnpromised(partition, raise.purgedFence())
                 || (owner && (raise.runId() != runId || purgeStore.isIncomplete(partition)))) {
             // This node has missed an earlier purge. Or it is an owner that has restarted or lost data since it
             // confirmed the keys, and may no longer hold them.
-            sender.send(from, promiseReply(raise, ReplicaStatus.NOT_OWNER, 0));
-        } else if (raise.fence() < fences.fence(partition)) {
+            sender.send(from, promiseReply(raise, ReplicaStatus.NOT_OWNER, PurgeFence.NONE));
+        } else if (raise.fence().isOlderThan(fences.fence(partition))) {
             // This node already uses a higher fence. Naming it makes the leader give up the round.
             sender.send(from, promiseReply(raise, ReplicaStatus.OK, fences.fence(partition)));
         } else {
@@ -167,7 +168,7 @@ final class PurgeParticipant {
         }
     }
 
-    private static PurgeReply.Done promiseReply(PurgeRequest.Raise raise, ReplicaStatus status, long fence) {
+    private static PurgeReply.Done promiseReply(PurgeRequest.Raise raise, ReplicaStatus status, PurgeFence fence) {
         return new PurgeReply.Done(raise.id(), status, fence, /* committed= */ false);
     }
 
@@ -218,11 +219,11 @@ final class PurgeParticipant {
         }
         participantHashes.put(partition, commit.ring());
         // If this node never promised the fence, it has missed a purge. It then sets its data aside instead of purging.
-        fences.observe(partition, 0, commit.fence());
+        fences.observe(partition, PurgeFence.NONE, commit.fence());
         if (journal.isWriting(partition) || fences.isUnpromised(partition, commit.fence())) {
             return;
         }
-        if (commit.fence() <= fences.purgedFence(partition)) {
+        if (commit.fence().isAtMost(fences.purgedFence(partition))) {
             sender.send(from, new PurgeReply.Done(commit.id(), ReplicaStatus.OK, commit.fence(), true));
         } else if (purgeStore.isWritable()) {
             Effects out = event.out();

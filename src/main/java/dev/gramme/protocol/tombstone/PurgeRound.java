@@ -3,8 +3,8 @@ package dev.gramme.protocol.tombstone;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Hashes;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.codec.Formats;
-import dev.gramme.protocol.core.FenceTimestamps;
 import dev.gramme.protocol.message.KeyDigest;
 import dev.gramme.protocol.message.PurgeReply;
 import dev.gramme.protocol.message.PurgeRequest;
@@ -91,13 +91,13 @@ final class PurgeRound {
     private Step step = Step.CONFIRMING;
 
     /** The highest fence that any node has named. The new one must exceed it. */
-    private long highestFence;
+    private PurgeFence highestFence;
 
     /** The highest fence of an earlier purge at any owner. It lets a member notice that it has missed one. */
-    private long purgedFence;
+    private PurgeFence purgedFence = PurgeFence.NONE;
 
     /** The fence of this round; 0 until the keys are confirmed. */
-    private long fence;
+    private PurgeFence fence = PurgeFence.NONE;
 
     /**
      * @param id a number that no other request of this node has
@@ -112,7 +112,7 @@ final class PurgeRound {
             List<KeyDigest> keys,
             long latestMillis,
             boolean isInternal,
-            long highestFence) {
+            PurgeFence highestFence) {
         this.id = id;
         this.partition = partition;
         this.participantsHash = PurgeRoundNodes.hash(view);
@@ -137,7 +137,7 @@ final class PurgeRound {
         return keys.size();
     }
 
-    long highestFence() {
+    PurgeFence highestFence() {
         return highestFence;
     }
 
@@ -224,8 +224,8 @@ final class PurgeRound {
         }
         finished.add(from);
         confirmed.putIfAbsent(from, keys);
-        highestFence = Math.max(highestFence, keys.fence());
-        purgedFence = Math.max(purgedFence, keys.purgedFence());
+        highestFence = PurgeFence.max(highestFence, keys.fence());
+        purgedFence = PurgeFence.max(purgedFence, keys.purgedFence());
         return chooseFenceIfConfirmed();
     }
 
@@ -246,7 +246,7 @@ final class PurgeRound {
             giveUp();
             return false;
         }
-        fence = FenceTimestamps.next(highestFence, latestMillis, uniqueBits());
+        fence = highestFence.next(latestMillis, uniqueBits());
         highestFence = fence;
         step = Step.OWNERS_PROMISING;
         finished.clear();
@@ -267,9 +267,9 @@ final class PurgeRound {
             // A late reply to an earlier step.
             return false;
         }
-        highestFence = Math.max(highestFence, done.fence());
+        highestFence = PurgeFence.max(highestFence, done.fence());
         // A member that names another fence already uses a higher one, from another round.
-        if (done.status() != ReplicaStatus.OK || done.fence() != fence) {
+        if (done.status() != ReplicaStatus.OK || !done.fence().equals(fence)) {
             giveUp();
             return false;
         }

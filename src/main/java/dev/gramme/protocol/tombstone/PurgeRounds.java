@@ -3,6 +3,7 @@ package dev.gramme.protocol.tombstone;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.PurgeReport;
@@ -50,7 +51,7 @@ final class PurgeRounds {
      * adds at least one. A single number for all partitions would therefore run ahead of the clock, and restores, which
      * compare that time with a backup's, would refuse recent backups. Used only for lookups.
      */
-    private final Map<Integer, Long> highestFences = new HashMap<>();
+    private final Map<Integer, PurgeFence> highestFences = new HashMap<>();
 
     /** The members that have purges disabled, and about which a warning was logged. */
     private final SortedSet<NodeId> notPurging = new TreeSet<>();
@@ -146,7 +147,8 @@ final class PurgeRounds {
     /** Adds a page of keys, and starts a round once there are enough keys or the partition ends. */
     void add(PurgeStore.@Nullable Page page, PartitionPurge purge, EventContext event) {
         if (purge.add(page)) {
-            long highestFence = highestFences.merge(purge.partition, fences.fence(purge.partition), Math::max);
+            PurgeFence highestFence =
+                    highestFences.merge(purge.partition, fences.fence(purge.partition), PurgeFence::max);
             purge.startRound(highestFence, sender, event);
             endIfOver(purge, event);
         } else if (purge.isRead()) {
@@ -177,7 +179,7 @@ final class PurgeRounds {
             return;
         }
         boolean committed = round.step() == PurgeRound.Step.COMMITTED;
-        highestFences.merge(purge.partition, round.highestFence(), Math::max);
+        highestFences.merge(purge.partition, round.highestFence(), PurgeFence::max);
         if (round.keys() > 0) {
             event.out().count(committed ? MetricEvent.COLLECTION_COMMITTED : MetricEvent.COLLECTION_GIVEN_UP);
             event.out()

@@ -1,6 +1,7 @@
 package dev.gramme.protocol.tombstone;
 
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.message.KeyDigest;
@@ -49,19 +50,19 @@ public interface PurgeStore {
     record HintDrops(List<Mutation> mutations, boolean complete) {}
 
     /** The fence of the last purge that this node carried out as an owner. It may not be on the disk yet. */
-    long purgedFence(int partition);
+    PurgeFence purgedFence(int partition);
 
     /** The highest fence that this node has promised. It may not be on the disk yet. */
-    long promisedFence(int partition);
+    PurgeFence promisedFence(int partition);
 
     /**
      * The highest promised fence, apart from those of purges that removed nothing that a client wrote. Backups with a
      * lower fence are refused.
      */
-    long restoreFence(int partition);
+    PurgeFence restoreFence(int partition);
 
     /** Whether a request is still running that began under a lower fence. */
-    boolean hasOlderRequests(int partition, long fence);
+    boolean hasOlderRequests(int partition, PurgeFence fence);
 
     /** Whether this node keeps any hint of the partition. */
     boolean keepsHints(int partition);
@@ -148,5 +149,5 @@ public interface PurgeStore {
      * @param fence hints stay if they were taken in this run under this fence or a higher one
      * @param keepOwnVersions whether versions that this node created in this run stay in the other hints
      */
-    HintDrops hintDrops(int partition, long fence, boolean keepOwnVersions);
+    HintDrops hintDrops(int partition, PurgeFence fence, boolean keepOwnVersions);
 }

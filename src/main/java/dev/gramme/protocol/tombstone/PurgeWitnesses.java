@@ -3,6 +3,7 @@ package dev.gramme.protocol.tombstone;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.RequestOrigin;
@@ -46,7 +47,7 @@ final class PurgeWitnesses {
     }
 
     /** The fences above {@code promised}, up to {@code fence}, which this node has promised without taking part. */
-    private record Overruled(long promised, long fence) {}
+    private record Overruled(PurgeFence promised, PurgeFence fence) {}
 
     private final NodeId self;
     private final PurgeStore store;
@@ -55,7 +56,7 @@ final class PurgeWitnesses {
     /** By partition, like the other maps. */
     private final SortedMap<Integer, Inquiry> inquiries = new TreeMap<>();
 
-    private final SortedMap<Integer, Long> carriedOut = new TreeMap<>();
+    private final SortedMap<Integer, PurgeFence> carriedOut = new TreeMap<>();
     private final SortedMap<Integer, Overruled> overruled = new TreeMap<>();
 
     /** The partitions of which this node had nothing when it started. */
@@ -71,12 +72,12 @@ final class PurgeWitnesses {
         startedEmpty.set(partition, !store.holds(partition) && !store.keepsHints(partition));
     }
 
-    void carriedOut(int partition, long fence) {
-        carriedOut.merge(partition, fence, Math::max);
+    void carriedOut(int partition, PurgeFence fence) {
+        carriedOut.merge(partition, fence, PurgeFence::max);
     }
 
     /** Call this before the promise of {@link Verdict#KEEP}, which must not count as a witness against others. */
-    void overruled(int partition, long fence) {
+    void overruled(int partition, PurgeFence fence) {
         overruled.merge(
                 partition,
                 new Overruled(fences.promisedFence(partition), fence),
@@ -87,14 +88,16 @@ final class PurgeWitnesses {
         return new PurgeReply.Testimony(inquiry.id(), knowledge(inquiry.partition(), inquiry.fence()));
     }
 
-    private Knowledge knowledge(int partition, long fence) {
-        if (carriedOut.getOrDefault(partition, 0L) >= fence) {
+    private Knowledge knowledge(int partition, PurgeFence fence) {
+        if (carriedOut.getOrDefault(partition, PurgeFence.NONE).isAtLeast(fence)) {
             return Knowledge.CARRIED_OUT;
         }
         if (fences.isUnpromised(partition, fence)) {
             return store.holds(partition) ? Knowledge.MISSED : Knowledge.NONE;
         }
-        return overruled.get(partition) instanceof Overruled range && range.promised() < fence && fence <= range.fence()
+        return overruled.get(partition) instanceof Overruled range
+                        && range.promised().isOlderThan(fence)
+                        && fence.isAtMost(range.fence())
                 ? Knowledge.MISSED
                 : Knowledge.PROMISED;
     }
@@ -103,13 +106,13 @@ final class PurgeWitnesses {
         for (Inquiry inquiry : inquiries.values()) {
             if (inquiry.request.id() == testimony.id()) {
                 inquiry.answers.put(from, testimony.knowledge());
-                fences.observe(inquiry.request.partition(), /* fence= */ 0, inquiry.request.fence());
+                fences.observe(inquiry.request.partition(), /* fence= */ PurgeFence.NONE, inquiry.request.fence());
             }
         }
     }
 
     /** Decides about a missed purge, and asks the owners that have not answered yet. */
-    Verdict judge(int partition, long fence, EventContext event) {
+    Verdict judge(int partition, PurgeFence fence, EventContext event) {
         ClusterView view = event.cluster().view();
         Topology topology = view.topology();
         // A purge does not wait for a node that has been removed, and an empty node has nothing to lose.
@@ -119,7 +122,7 @@ final class PurgeWitnesses {
             return Verdict.QUARANTINE;
         }
         Inquiry inquiry = inquiries.get(partition);
-        if (inquiry == null || inquiry.request.fence() < fence) {
+        if (inquiry == null || inquiry.request.fence().isOlderThan(fence)) {
             inquiry = new Inquiry(
                     new PurgeRequest.Inquiry(event.out().nextId(RequestOrigin.BACKGROUND), partition, fence),
                     event.nanos());

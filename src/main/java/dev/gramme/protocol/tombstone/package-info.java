@@ -117,7 +117,7 @@
  * of which of its promises were for such rounds ({@link dev.gramme.protocol.core.PurgeFences#restoreFence}).
  *
  * <p>A fence begins with a time, and no purge up to it has removed anything written later
- * ({@link dev.gramme.protocol.core.FenceTimestamps}). So a backup to which all members contributed counts as if it
+ * ({@link dev.gramme.model.version.PurgeFence}). So a backup to which all members contributed counts as if it
  * carried the fence of its own time, less a margin for clock skew. Nothing else here relies on clocks. If one clock is
  * behind another by more than the margin, a delete made after the backup can seem to be older than it, and the backup
  * can then bring back what was deleted.

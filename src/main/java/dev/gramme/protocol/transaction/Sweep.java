@@ -1,6 +1,5 @@
 package dev.gramme.protocol.transaction;
 
-import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
@@ -18,6 +17,7 @@ import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.UnreadableException;
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.outbox.OutboxConsumer;
 import dev.gramme.protocol.outbox.ScanSchedule;
 import dev.gramme.protocol.outbox.ScanTarget;

@@ -1,6 +1,7 @@
 package dev.gramme.protocol.transfer;
 
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.PurgeFences;
 import java.util.SortedMap;
@@ -30,7 +31,8 @@ final class HandoffBeforeDrop {
      * @param after the last key for which hints were created; null at the start
      * @param complete whether no keys are left
      */
-    private record Progress(long promisedFence, @Nullable Key after, boolean complete) {}
+    private record Progress(
+            PurgeFence promisedFence, @Nullable Key after, boolean complete) {}
 
     private final TransferStore transferStore;
     private final SortedMap<Integer, Progress> progressByPartition = new TreeMap<>();
@@ -50,17 +52,18 @@ final class HandoffBeforeDrop {
                 || progress(partition, purgeFences.promisedFence(partition)).complete;
     }
 
-    private Progress progress(int partition, long promisedFence) {
+    private Progress progress(int partition, PurgeFence promisedFence) {
         Progress progress = progressByPartition.get(partition);
-        return progress == null || progress.promisedFence != promisedFence
+        return progress == null || !progress.promisedFence.equals(promisedFence)
                 ? new Progress(promisedFence, null, false)
                 : progress;
     }
 
     /** Creates hints for the next page. Returns false if this node can't accept hints or use its disk now. */
     boolean handOffPage(int partition, EventContext event) {
-        long promisedFence = event.cluster().purgeFences().promisedFence(partition);
-        if (promisedFence < event.cluster().purgeFences().minimumHintFence(partition) || !transferStore.isWritable()) {
+        PurgeFence promisedFence = event.cluster().purgeFences().promisedFence(partition);
+        if (promisedFence.isOlderThan(event.cluster().purgeFences().minimumHintFence(partition))
+                || !transferStore.isWritable()) {
             return false;
         }
         Progress progress = progress(partition, promisedFence);

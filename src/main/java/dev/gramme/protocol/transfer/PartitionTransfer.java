@@ -1,6 +1,5 @@
 package dev.gramme.protocol.transfer;
 
-import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
@@ -16,6 +15,7 @@ import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.PurgeFences;
 import dev.gramme.protocol.core.StateComparison;
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import java.util.ArrayList;
@@ -249,7 +249,7 @@ final class PartitionTransfer {
         }
         boolean nothingNew = page.entries().isEmpty() && !page.complete();
         fences(event).observe(partition, page.fence(), page.purgedFence());
-        if (page.purgedFence() > fences(event).promisedFence(partition)) {
+        if (page.purgedFence().isNewerThan(fences(event).promisedFence(partition))) {
             // This node has missed a purge. It is about to quarantine its data, with anything that it merges now.
             retrySoon(event);
             return false;
@@ -258,7 +258,7 @@ final class PartitionTransfer {
         boolean usable = page.status() == ReplicaStatus.OK
                 || (sources.acceptsIncomplete() && page.status() == ReplicaStatus.LACKING);
         // Such a source has missed a purge, and may hold deleted values. The next request tells it so.
-        boolean outdated = usable && page.fence() < fences(event).purgedFence(partition);
+        boolean outdated = usable && page.fence().isOlderThan(fences(event).purgedFence(partition));
         if (!usable || nothingNew || outdated) {
             backOff(event);
             if (outdated) {

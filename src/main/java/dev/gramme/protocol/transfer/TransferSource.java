@@ -4,6 +4,7 @@ import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Topology;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.antientropy.LeafScan;
 import dev.gramme.protocol.antientropy.TreeBuildQueue;
@@ -120,7 +121,7 @@ public final class TransferSource {
     private void answer(NodeId from, Message.TransferRequest request, EventContext event) {
         if (request instanceof Message.PullPartition pull) {
             // Learns of the last purge of tombstones that the new owner knows of, which this node may have missed.
-            event.cluster().purgeFences().observe(pull.partition(), 0, pull.purgedFence());
+            event.cluster().purgeFences().observe(pull.partition(), PurgeFence.NONE, pull.purgedFence());
             if (pull.digestsOnly()) {
                 event.out().count(MetricEvent.RANGE_OFFERED);
             }
@@ -139,7 +140,7 @@ public final class TransferSource {
     private void read(NodeId from, Message.TransferRequest request, EventContext event) {
         int partition = request.partition();
         // Taken before the read: a page must not claim to be newer than a purge that happens while it is read.
-        long fence = event.cluster().purgeFences().fence(partition);
+        PurgeFence fence = event.cluster().purgeFences().fence(partition);
         boolean wasIncomplete = isIncomplete(partition, event);
         int maxBytes = backgroundBudget.sliceBytes(MAX_PAGE_BYTES);
         readsInFlight++;

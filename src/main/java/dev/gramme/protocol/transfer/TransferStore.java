@@ -1,5 +1,6 @@
 package dev.gramme.protocol.transfer;
 
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.IncompletePartitions;
 import dev.gramme.protocol.core.OwnedStates;
@@ -41,5 +42,5 @@ public interface TransferStore extends OwnedStates {
      * @param fence the number of a purge of tombstones that the states are known not to predate. Owners refuse data
      *     from before their last purge
      */
-    boolean storeHints(List<Message.KeyState> entries, long fence, EventContext event);
+    boolean storeHints(List<Message.KeyState> entries, PurgeFence fence, EventContext event);
 }

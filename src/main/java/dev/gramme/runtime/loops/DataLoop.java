@@ -1,6 +1,5 @@
 package dev.gramme.runtime.loops;
 
-import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
@@ -8,6 +7,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.coordinator.Wait;
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.core.reads.ReadLane;
 import dev.gramme.protocol.message.BulkPiece;
 import dev.gramme.protocol.message.Message;

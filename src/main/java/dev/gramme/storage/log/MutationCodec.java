@@ -4,6 +4,7 @@ import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.codec.FieldCodec;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.codec.StateDeltas;
@@ -114,14 +115,14 @@ public final class MutationCodec {
                 FieldCodec.writeKey(out.u8(DROP_UPDATE).count(drop.partition()), drop.entry());
             case Mutation.DropPartition drop -> out.u8(DROP_PARTITION).count(drop.partition());
             case Mutation.QuarantinePartition quarantine ->
-                out.u8(QUARANTINE_PARTITION).count(quarantine.partition()).varint(quarantine.purgedFence());
+                out.u8(QUARANTINE_PARTITION).count(quarantine.partition()).fence(quarantine.purgedFence());
             case Mutation.Barrier barrier -> out.u8(BARRIER).count(barrier.partition());
             case Mutation.PromiseFence promise ->
                 out.u8(promise.isInternal() ? INTERNAL_PROMISE : PROMISE)
                         .count(promise.partition())
-                        .varint(promise.fence());
+                        .fence(promise.fence());
             case Mutation.Purge purge -> {
-                out.u8(PURGE).count(purge.partition()).varint(purge.purgedFence());
+                out.u8(PURGE).count(purge.partition()).fence(purge.purgedFence());
                 out.count(purge.keys().size());
                 for (KeyDigest purged : purge.keys()) {
                     FieldCodec.writeKey(out, purged.key());
@@ -153,7 +154,7 @@ public final class MutationCodec {
             return new Mutation.DropPartition(partition);
         }
         if (kind == QUARANTINE_PARTITION) {
-            return new Mutation.QuarantinePartition(partition, in.varint("a purged fence"));
+            return new Mutation.QuarantinePartition(partition, in.fence("a purged fence"));
         }
         if (kind == BARRIER) {
             return new Mutation.Barrier(partition);
@@ -162,7 +163,7 @@ public final class MutationCodec {
             return purge(in, partition);
         }
         if (kind == PROMISE || kind == INTERNAL_PROMISE) {
-            return new Mutation.PromiseFence(partition, in.varint("a promised fence"), kind == INTERNAL_PROMISE);
+            return new Mutation.PromiseFence(partition, in.fence("a promised fence"), kind == INTERNAL_PROMISE);
         }
         Key key = FieldCodec.readKey(in);
         if (kind == SET_STATE) {
@@ -184,7 +185,7 @@ public final class MutationCodec {
     }
 
     private static Mutation purge(ByteReader in, int partition) {
-        long purgedFence = in.varint("a purged fence");
+        PurgeFence purgedFence = in.fence("a purged fence");
         int size = in.items("purged keys", LEAST_PURGED_BYTES);
         List<KeyDigest> keys = new ArrayList<>(size);
         for (int i = 0; i < size; i++) {

@@ -1,6 +1,7 @@
 package dev.gramme.storage.partition;
 
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.replica.BulkStore;
 import dev.gramme.storage.record.RecordFile;
@@ -36,7 +37,7 @@ final class IncomingFile implements BulkStore.Incoming {
      * partition is dropped or loses data, and the purged fence (the number of its last purge) when tombstones are
      * purged.
      */
-    private record Conditions(int generation, long purgedFence) {}
+    private record Conditions(int generation, PurgeFence purgedFence) {}
 
     private final int partition;
     private final StateStore states;

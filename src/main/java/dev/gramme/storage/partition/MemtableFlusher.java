@@ -1,5 +1,6 @@
 package dev.gramme.storage.partition;
 
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.storage.PersistCallback;
 import dev.gramme.storage.partition.PartitionMemtable.Layer;
@@ -45,7 +46,7 @@ public final class MemtableFlusher {
     private volatile boolean isRepeating;
 
     /** @param purgedFences by partition, as the checkpoint's mark has them; without those that are 0 */
-    MemtableFlusher(PartitionFiles files, PartitionMemtable[] memtables, SortedMap<Integer, Long> purgedFences) {
+    MemtableFlusher(PartitionFiles files, PartitionMemtable[] memtables, SortedMap<Integer, PurgeFence> purgedFences) {
         this.files = files;
         this.memtables = memtables;
         this.flushLocks = new Object[memtables.length];
@@ -53,8 +54,8 @@ public final class MemtableFlusher {
         this.flushedFences = new AtomicLongArray(memtables.length);
         this.markedFences = new AtomicLongArray(memtables.length);
         purgedFences.forEach((partition, fence) -> {
-            flushedFences.set(partition, fence);
-            markedFences.set(partition, fence);
+            flushedFences.set(partition, fence.value());
+            markedFences.set(partition, fence.value());
         });
         // Loads the classes now. Later, without a free file descriptor, the JVM could not open their jar.
         repeat(0, (record, done) -> false);
@@ -168,9 +169,9 @@ public final class MemtableFlusher {
     private boolean flush(int partition, Layer layer, RecentStates.Frozen frozen) {
         PartitionMemtable memtable = memtables[partition];
         // Read after the freeze, so that it covers all purges among the frozen states.
-        long purgedFence = layer.purgedFence();
+        PurgeFence purgedFence = layer.purgedFence();
         // The rule of order above: a purge has come since the mark was written.
-        if (!layer.hidesFile() && purgedFence > markedFences.get(partition)) {
+        if (!layer.hidesFile() && purgedFence.isNewerThan(PurgeFence.of(markedFences.get(partition)))) {
             return false;
         }
         if (layer.quarantinesFile()) {
@@ -190,7 +191,7 @@ public final class MemtableFlusher {
             // memtable since. Make them drop their caches again.
             files.known().changedUnseen(partition);
         }
-        flushedFences.set(partition, purgedFence);
+        flushedFences.set(partition, purgedFence.value());
         return true;
     }
 
@@ -230,15 +231,15 @@ public final class MemtableFlusher {
     }
 
     /** The purged fences for the checkpoint's mark, by partition, without those that are 0. */
-    public SortedMap<Integer, Long> purgedFences() {
-        SortedMap<Integer, Long> fences = new TreeMap<>();
+    public SortedMap<Integer, PurgeFence> purgedFences() {
+        SortedMap<Integer, PurgeFence> fences = new TreeMap<>();
         for (int partition = 0; partition < memtables.length; partition++) {
             Layer layer = memtables[partition].top();
-            long flushed = flushedFences.get(partition);
+            PurgeFence flushed = PurgeFence.of(flushedFences.get(partition));
             boolean mayBeUndone = layer.hidesFile() && !layer.isReady();
             // The fence of a drop that may still be undone must not reach the mark.
-            long fence = mayBeUndone ? flushed : Math.max(flushed, layer.purgedFence());
-            if (fence > 0) {
+            PurgeFence fence = mayBeUndone ? flushed : PurgeFence.max(flushed, layer.purgedFence());
+            if (!fence.isNone()) {
                 fences.put(partition, fence);
             }
         }
@@ -246,15 +247,16 @@ public final class MemtableFlusher {
     }
 
     /** The checkpoint's mark on the disk has these {@link #purgedFences}. */
-    public void marked(SortedMap<Integer, Long> fences) {
+    public void marked(SortedMap<Integer, PurgeFence> fences) {
         for (int partition = 0; partition < memtables.length; partition++) {
-            markedFences.set(partition, fences.getOrDefault(partition, 0L));
+            markedFences.set(
+                    partition, fences.getOrDefault(partition, PurgeFence.NONE).value());
         }
     }
 
     /** Whether the mark must be written before {@link #flush}, because it lacks the purged fence of this partition. */
     public boolean needsMark(int partition) {
         Layer layer = memtables[partition].top();
-        return !layer.hidesFile() && layer.purgedFence() > markedFences.get(partition);
+        return !layer.hidesFile() && layer.purgedFence().isNewerThan(PurgeFence.of(markedFences.get(partition)));
     }
 }

@@ -1,6 +1,7 @@
 package dev.gramme.storage.partition;
 
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.storage.memory.Cells;
 import dev.gramme.storage.memory.PackedMap;
 import dev.gramme.storage.record.MemtableEntry;
@@ -8,7 +9,7 @@ import dev.gramme.storage.record.RecordKeys;
 import dev.gramme.storage.run.StateHeader;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -46,14 +47,14 @@ public final class PartitionMemtable {
         /** Whether the checkpoint moves what is below to the quarantine, instead of deleting it. */
         private final boolean quarantines;
         /** The purged fence that came with the drop, and goes if the drop is undone. */
-        private final long purgedFence;
+        private final PurgeFence purgedFence;
 
         /** The layer that was on top before; null once it is forgotten. */
         private @Nullable Layer below;
         /** The states up to this stamp belong to the same log record. If the drop is undone, so are they. */
         private long sameRecord;
 
-        private Drop(Layer below, boolean quarantines, long purgedFence) {
+        private Drop(Layer below, boolean quarantines, PurgeFence purgedFence) {
             this.below = below;
             this.quarantines = quarantines;
             this.purgedFence = purgedFence;
@@ -64,8 +65,8 @@ public final class PartitionMemtable {
      * @param drop hides the file and the layers below; null if readers see the file through this layer
      * @param highestPurgedFence only grows
      */
-    record Layer(RecentStates states, @Nullable Drop drop, AtomicLong highestPurgedFence) {
-        long purgedFence() {
+    record Layer(RecentStates states, @Nullable Drop drop, AtomicReference<PurgeFence> highestPurgedFence) {
+        PurgeFence purgedFence() {
             return highestPurgedFence.get();
         }
 
@@ -97,13 +98,13 @@ public final class PartitionMemtable {
      * @param memory shared with the other partitions and the hints
      * @param purgedFence of the file
      */
-    PartitionMemtable(Cells memory, long purgedFence) {
+    PartitionMemtable(Cells memory, PurgeFence purgedFence) {
         this.memory = memory;
         this.top = newLayer(null, purgedFence);
     }
 
-    private Layer newLayer(@Nullable Drop drop, long purgedFence) {
-        return new Layer(new RecentStates(memory), drop, new AtomicLong(purgedFence));
+    private Layer newLayer(@Nullable Drop drop, PurgeFence purgedFence) {
+        return new Layer(new RecentStates(memory), drop, new AtomicReference<>(purgedFence));
     }
 
     /** The memory that its states take. */
@@ -159,8 +160,8 @@ public final class PartitionMemtable {
         drop.sameRecord = top.states.byToken().stamp();
     }
 
-    synchronized void raisePurgedFence(long purgedFence) {
-        top.highestPurgedFence.accumulateAndGet(purgedFence, Math::max);
+    synchronized void raisePurgedFence(PurgeFence purgedFence) {
+        top.highestPurgedFence.accumulateAndGet(purgedFence, PurgeFence::max);
     }
 
     /** Removes the states of {@code layer} that were set up to that stamp. */
@@ -175,17 +176,17 @@ public final class PartitionMemtable {
 
     /** Hides everything from readers, and resets the purged fence to 0. */
     synchronized Drop drop() {
-        return hide(/* quarantines= */ false, /* purgedFence= */ 0);
+        return hide(/* quarantines= */ false, /* purgedFence= */ PurgeFence.NONE);
     }
 
     /**
      * Hides everything from readers, to be quarantined. Raises the purged fence to {@code purgedFence} if it was lower.
      */
-    synchronized Drop quarantine(long purgedFence) {
-        return hide(/* quarantines= */ true, Math.max(purgedFence, top.purgedFence()));
+    synchronized Drop quarantine(PurgeFence purgedFence) {
+        return hide(/* quarantines= */ true, PurgeFence.max(purgedFence, top.purgedFence()));
     }
 
-    private Drop hide(boolean quarantines, long purgedFence) {
+    private Drop hide(boolean quarantines, PurgeFence purgedFence) {
         Drop drop = new Drop(top, quarantines, purgedFence);
         top = newLayer(drop, purgedFence);
         return drop;
@@ -207,9 +208,9 @@ public final class PartitionMemtable {
                     below.states.put(entry.key(), new MemtableEntry(entry.value()));
                 }
             }
-            if (refused.purgedFence() > top.drop.purgedFence) {
+            if (refused.purgedFence().isNewerThan(top.drop.purgedFence)) {
                 // A purge has raised it since.
-                below.highestPurgedFence.accumulateAndGet(refused.purgedFence(), Math::max);
+                below.highestPurgedFence.accumulateAndGet(refused.purgedFence(), PurgeFence::max);
             }
             undoneDrops++;
             top = below;

@@ -4,6 +4,7 @@ import dev.gramme.model.request.BucketPage;
 import dev.gramme.model.request.KeyPage;
 import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.replica.ReplicaStore;
 import dev.gramme.protocol.replica.ReplicaStore.Page;
@@ -71,8 +72,9 @@ public final class StateStore implements ReplicaStore {
         this.memtables = new PartitionMemtable[settings.partitions()];
         Arrays.setAll(
                 memtables,
-                partition -> new PartitionMemtable(memory, mark.purgedFences().getOrDefault(partition, 0L)));
-        files.hasPurged(partition -> purgedFence(partition) > 0);
+                partition ->
+                        new PartitionMemtable(memory, mark.purgedFences().getOrDefault(partition, PurgeFence.NONE)));
+        files.hasPurged(partition -> !purgedFence(partition).isNone());
         this.reader = new LayeredReader(files, memtables);
         this.caches = new LoopCaches(settings, files.known(), memtables);
         this.promisedFences = new PromisedFences(memtables.length, mark.promisedFences());
@@ -329,17 +331,17 @@ public final class StateStore implements ReplicaStore {
     }
 
     @Override
-    public long purgedFence(int partition) {
+    public PurgeFence purgedFence(int partition) {
         return memtables[partition].top().purgedFence();
     }
 
     @Override
-    public long promisedFence(int partition) {
+    public PurgeFence promisedFence(int partition) {
         return promisedFences.of(partition);
     }
 
     @Override
-    public long restoreFence(int partition) {
+    public PurgeFence restoreFence(int partition) {
         return restoreFences.of(partition);
     }
 }

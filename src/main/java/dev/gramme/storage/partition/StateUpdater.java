@@ -1,6 +1,7 @@
 package dev.gramme.storage.partition;
 
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.message.KeyDigest;
 import dev.gramme.protocol.replica.StoreBrokenException;
@@ -87,7 +88,7 @@ public final class StateUpdater {
      * Removes those of {@code keys} whose state still has the digest, and raises the purged fence. A key that can't be
      * read stays.
      */
-    public void purge(int partition, long purgedFence, List<KeyDigest> keys) {
+    public void purge(int partition, PurgeFence purgedFence, List<KeyDigest> keys) {
         // The fence first: a checkpoint that sees the removals must see the fence too, and save it before the file
         // forgets the keys.
         memtables[partition].raisePurgedFence(purgedFence);
@@ -123,7 +124,7 @@ public final class StateUpdater {
      * Hides everything in the partition from readers, to be moved aside for an operator to inspect, and raises its
      * purged fence to {@code purgedFence}. {@link #resolve} must follow.
      */
-    public Drop quarantine(int partition, long purgedFence) {
+    public Drop quarantine(int partition, PurgeFence purgedFence) {
         return dropped(partition, memtables[partition].quarantine(purgedFence));
     }
 

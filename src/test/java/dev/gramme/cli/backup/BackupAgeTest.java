@@ -223,7 +223,8 @@ class BackupAgeTest {
         backUp();
         cluster = "other";
         assertThat(restore().status()).isZero();
-        long first = FirstRestoreMark.fence(Instant.parse("2026-12-19T12:00:00Z"));
+        long first =
+                FirstRestoreMark.fence(Instant.parse("2026-12-19T12:00:00Z")).value();
         purgedUpTo(first);
         assertThat(restore().status()).isZero();
         assertThat(restoreRequests()).containsExactly("POST /v1/restore?stamp=any", "POST /v1/restore?stamp=" + first);

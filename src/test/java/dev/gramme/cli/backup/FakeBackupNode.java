@@ -9,6 +9,7 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.antientropy.MerkleTree;
@@ -33,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /** Stands in for a node that owns all partitions, and gives a backup what it holds. */
 final class FakeBackupNode implements AutoCloseable {
     /** The fence that follows from the date of its pages. */
-    static final long DATE_FENCE = 1_000;
+    static final PurgeFence DATE_FENCE = PurgeFence.of(1_000);
 
     final SortedMap<Key, VersionSet> states = new TreeMap<>();
     private final FakeNode server = new FakeNode();
@@ -43,7 +44,7 @@ final class FakeBackupNode implements AutoCloseable {
     /** How many pages it answers together; 0 if it runs an older program, which answers only single ones. */
     volatile int pagesTogether;
     /** Up to which fence it has purged tombstones. */
-    volatile long purgedFence;
+    volatile PurgeFence purgedFence;
     /** Whether it refuses to give states. */
     volatile boolean isIncomplete;
     /** If set, it refuses the next request for states, and runs this. */

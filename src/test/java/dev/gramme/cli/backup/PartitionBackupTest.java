@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.cli.RestClient;
 import dev.gramme.cli.location.Directory;
+import dev.gramme.model.version.PurgeFence;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +29,7 @@ class PartitionBackupTest {
     private FakeBackupNode second;
     private FakeBackupNode third;
     private boolean hasFailed;
-    private long fence;
+    private PurgeFence fence = PurgeFence.NONE;
 
     @BeforeEach
     void three_owners_that_hold_the_same() throws IOException {
@@ -58,7 +59,7 @@ class PartitionBackupTest {
                 copies,
                 () -> hasFailed);
         PartitionBackup.Result result = backup.run();
-        fence = result == null ? 0 : result.file().stamp();
+        fence = result == null ? PurgeFence.NONE : PurgeFence.of(result.file().stamp());
         backup.releasePermit();
         return result;
     }
@@ -93,7 +94,7 @@ class PartitionBackupTest {
         third.put("b");
         second.isIncomplete = true;
         assertThat(backUp(new Semaphore(1)).file().records()).isEqualTo(2);
-        assertThat(fence).as("nothing is missing").isEqualTo(FakeBackupNode.DATE_FENCE);
+        assertThat(fence.value()).as("nothing is missing").isEqualTo(FakeBackupNode.DATE_FENCE.value());
     }
 
     @Test
@@ -101,7 +102,7 @@ class PartitionBackupTest {
         second.put("b");
         second.isIncomplete = true;
         assertThat(backUp(new Semaphore(1)).file().records()).isEqualTo(1);
-        assertThat(fence).isZero();
+        assertThat(fence.value()).isZero();
     }
 
     @Test
@@ -113,7 +114,8 @@ class PartitionBackupTest {
 
     @Test
     void a_purge_during_the_wait_does_not_make_the_copy_useless() throws IOException {
-        Semaphore copies = after(() -> Stream.of(first, second, third).forEach(owner -> owner.purgedFence = 7));
+        Semaphore copies =
+                after(() -> Stream.of(first, second, third).forEach(owner -> owner.purgedFence = PurgeFence.of(7)));
         assertThat(backUp(copies).file()).isNotNull();
         assertThat(copies()).isEqualTo(1);
     }

@@ -9,9 +9,9 @@ import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.table.Table;
 import dev.gramme.model.table.TableBuckets;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Version;
 import dev.gramme.project.released.Release;
-import dev.gramme.protocol.core.PurgeFences;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.node.MiniCluster;
 import dev.gramme.protocol.node.admin.RestoreOptions;
@@ -59,7 +59,7 @@ class ReleasedRestoreTest {
         List<Message.KeyState> routed = plan.route(records, manifest.partitions());
         for (boolean isCheck : List.of(false, true)) {
             long request =
-                    three.restore(three.ids.getFirst(), new RestoreOptions(PurgeFences.HIGHEST, true, isCheck), routed);
+                    three.restore(three.ids.getFirst(), new RestoreOptions(PurgeFence.HIGHEST, true, isCheck), routed);
             three.pass(5_000);
             assertThat(three.restores.get(request)).isEqualTo(RestoreOutcome.RESTORED);
         }

@@ -11,8 +11,8 @@ import dev.gramme.http.TableChanges;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.table.Table;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.codec.BackupPage;
-import dev.gramme.protocol.core.PurgeFences;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.node.admin.BackupRequest;
 import dev.gramme.protocol.node.admin.BackupSection;
@@ -86,7 +86,7 @@ class TableRestoreTest {
 
     private static void send(DynamoDbServer target, List<Message.KeyState> page) {
         for (boolean isCheck : List.of(false, true)) {
-            RestoreOptions options = new RestoreOptions(PurgeFences.HIGHEST, target != source, isCheck);
+            RestoreOptions options = new RestoreOptions(PurgeFence.HIGHEST, target != source, isCheck);
             assertThat(await(target.node().backups().restore(options, page))).matches(RestoreOutcome::isRestored);
         }
     }

@@ -9,6 +9,7 @@ import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -139,7 +140,7 @@ class DocumentExpiryTest {
     }
 
     private void expire(TestReplica replica, VersionSet found) {
-        GetOutcome.Read read = new GetOutcome.Read(found, time.wallMillis, null, 1, found, 0);
+        GetOutcome.Read read = new GetOutcome.Read(found, time.wallMillis, null, 1, found, PurgeFence.NONE);
         PutCommand expiry = Expiry.now(Key.of("b", "k"), read, Bytes.EMPTY, RequestOptions.DEFAULT);
         replica.change(expiry.action(), expiry.seen());
     }

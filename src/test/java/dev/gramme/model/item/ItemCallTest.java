@@ -13,6 +13,7 @@ import dev.gramme.model.table.Table;
 import dev.gramme.model.table.Value;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.core.MetricEvent;
@@ -190,7 +191,7 @@ class ItemCallTest {
     @Test
     void the_command_needs_the_new_format_and_arrives_unchanged() {
         Message message = new Message.CoordinatePut(
-                7, ((ItemStep.Put) call(ADD, "", Returned.NONE).begin(false)).command(), 0, 0);
+                7, ((ItemStep.Put) call(ADD, "", Returned.NONE).begin(false)).command(), PurgeFence.NONE, 0);
 
         assertThat(MessageCodec.formatOf(message)).isEqualTo(Formats.ITEM_CHANGES);
         assertThat(MessageCodec.decode(MessageCodec.encode(message))).isEqualTo(message);

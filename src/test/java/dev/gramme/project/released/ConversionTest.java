@@ -6,6 +6,7 @@ import dev.gramme.model.request.BucketPage;
 import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.ring.FullName;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Visibility;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.core.Mutation;
@@ -113,7 +114,7 @@ class ConversionTest {
                     old.getFirst().key(), StateDigest.of(old.getFirst().state()));
             Fixture.persistNow(
                     storage,
-                    new Mutation.Purge(partition, 1, List.of(purged)),
+                    new Mutation.Purge(partition, PurgeFence.of(1), List.of(purged)),
                     new Mutation.SetState(partition, old.getLast().key(), Fixture.state(1, "overwritten")),
                     Fixture.set(partition, Fixture.state(2, "new")));
         }

@@ -1,6 +1,5 @@
 package dev.gramme.protocol.antientropy;
 
-import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.Liveness;
@@ -31,6 +30,7 @@ import dev.gramme.protocol.core.PartialEffects;
 import dev.gramme.protocol.core.PurgeReport;
 import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.core.UnreadableException;
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.core.WriteWaiter;
 import dev.gramme.protocol.core.WriteWaiters;
 import dev.gramme.protocol.core.pending.PendingRequests;

@@ -9,6 +9,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.message.Message;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
@@ -28,14 +29,15 @@ class FormatFiveTest {
     @Test
     void a_put_for_one_run_of_its_receiver() {
         assertBytes(
-                PUT_BYTES + "ac02 0102030405060708", new Message.CoordinatePut(7, DELETE, 300, 0x0102030405060708L));
-        assertBytes(PUT_BYTES + "00 ffffffffffffffff", new Message.CoordinatePut(7, DELETE, 0, -1));
+                PUT_BYTES + "ac02 0102030405060708",
+                new Message.CoordinatePut(7, DELETE, PurgeFence.of(300), 0x0102030405060708L));
+        assertBytes(PUT_BYTES + "00 ffffffffffffffff", new Message.CoordinatePut(7, DELETE, PurgeFence.NONE, -1));
     }
 
     @Test
     void a_put_for_any_run_keeps_the_older_format() {
-        assertEquals(4, MessageCodec.formatOf(new Message.CoordinatePut(7, DELETE, 300, 0)));
-        assertEquals(1, MessageCodec.formatOf(new Message.CoordinatePut(7, DELETE, 0, 0)));
+        assertEquals(4, MessageCodec.formatOf(new Message.CoordinatePut(7, DELETE, PurgeFence.of(300), 0)));
+        assertEquals(1, MessageCodec.formatOf(new Message.CoordinatePut(7, DELETE, PurgeFence.NONE, 0)));
     }
 
     private static void assertBytes(String hex, Message message) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.message.KeyDigest;
 import dev.gramme.protocol.message.Message;
@@ -35,20 +36,25 @@ class FormatFourTest {
     void states_with_their_fences() {
         assertBytes(
                 "04 03 07 0162 016b" + NOTHING + "00 ac02",
-                new Message.ReplicaPut(7, KEY, VersionSet.EMPTY, null, 300));
+                new Message.ReplicaPut(7, KEY, VersionSet.EMPTY, null, PurgeFence.of(300)));
         assertBytes(
                 "04 06 07 00 00 01" + NOTHING + "05 04",
-                new Message.ReplicaGetReply(7, ReplicaStatus.OK, false, true, VersionSet.EMPTY, 5, 4));
-        assertBytes("04 0c 07 00 00 01 05 04", new Message.StatesPage(7, ReplicaStatus.OK, List.of(), true, 5, 4));
+                new Message.ReplicaGetReply(
+                        7, ReplicaStatus.OK, false, true, VersionSet.EMPTY, PurgeFence.of(5), PurgeFence.of(4)));
+        assertBytes(
+                "04 0c 07 00 00 01 05 04",
+                new Message.StatesPage(7, ReplicaStatus.OK, List.of(), true, PurgeFence.of(5), PurgeFence.of(4)));
         assertBytes(
                 "04 13 07 03" + RING_BYTES + "00 01 00 00000000000000ff 09",
-                new RepairRequest.TreeNodes(7, 3, RING, 0, List.of(0), 255, 9));
-        assertBytes("04 14 07 00 01 00 09", new TreeReply.TreeHashes(7, ReplicaStatus.OK, true, List.of(), 9));
+                new RepairRequest.TreeNodes(7, 3, RING, 0, List.of(0), 255, PurgeFence.of(9)));
+        assertBytes(
+                "04 14 07 00 01 00 09",
+                new TreeReply.TreeHashes(7, ReplicaStatus.OK, true, List.of(), PurgeFence.of(9)));
     }
 
     @Test
     void refusals_of_outdated_messages() {
-        assertBytes("04 18 07 03 05 04", new Message.Outdated(7, 3, 5, 4));
+        assertBytes("04 18 07 03 05 04", new Message.Outdated(7, 3, PurgeFence.of(5), PurgeFence.of(4)));
     }
 
     @Test
@@ -58,27 +64,32 @@ class FormatFourTest {
         assertBytes("04 19 07 03" + RING_BYTES + "01" + key, new PurgeRequest.Ask(7, 3, RING, List.of(named)));
         assertBytes(
                 "04 1a 07 00 05 04 0000000000000063 02 00 02",
-                new PurgeReply.Keys(7, ReplicaStatus.OK, 5, 4, 99, List.of(0, 2)));
+                new PurgeReply.Keys(7, ReplicaStatus.OK, PurgeFence.of(5), PurgeFence.of(4), 99, List.of(0, 2)));
         assertBytes(
                 "04 1a 07 07 00 00 0000000000000000 00",
-                new PurgeReply.Keys(7, ReplicaStatus.NOT_COLLECTING, 0, 0, 0, List.of()));
+                new PurgeReply.Keys(7, ReplicaStatus.NOT_COLLECTING, PurgeFence.NONE, PurgeFence.NONE, 0, List.of()));
         assertBytes(
-                "04 1b 07 03" + RING_BYTES + "06 04 0000000000000063", new PurgeRequest.Raise(7, 3, RING, 6, 4, 99));
-        assertBytes("04 1c 07 03" + RING_BYTES + "06 01" + key, new PurgeRequest.Commit(7, 3, RING, 6, List.of(named)));
-        assertBytes("04 1d 07 00 06 01", new PurgeReply.Done(7, ReplicaStatus.OK, 6, true));
+                "04 1b 07 03" + RING_BYTES + "06 04 0000000000000063",
+                new PurgeRequest.Raise(7, 3, RING, PurgeFence.of(6), PurgeFence.of(4), 99));
+        assertBytes(
+                "04 1c 07 03" + RING_BYTES + "06 01" + key,
+                new PurgeRequest.Commit(7, 3, RING, PurgeFence.of(6), List.of(named)));
+        assertBytes("04 1d 07 00 06 01", new PurgeReply.Done(7, ReplicaStatus.OK, PurgeFence.of(6), true));
     }
 
     @Test
     void answers_of_an_incomplete_owner_with_its_fences() {
         assertBytes(
                 "04 06 07 05 00 00" + NOTHING + "05 04",
-                new Message.ReplicaGetReply(7, ReplicaStatus.LACKING, false, false, VersionSet.EMPTY, 5, 4));
+                new Message.ReplicaGetReply(
+                        7, ReplicaStatus.LACKING, false, false, VersionSet.EMPTY, PurgeFence.of(5), PurgeFence.of(4)));
     }
 
     @Test
     void messages_from_before_any_purge_keep_the_older_format() {
-        assertEquals(1, MessageCodec.formatOf(new Message.ReplicaPut(7, KEY, VersionSet.EMPTY, null, 0)));
-        assertEquals(2, MessageCodec.formatOf(new RepairRequest.TreeNodes(7, 3, RING, 0, List.of(0), 255, 0)));
+        assertEquals(1, MessageCodec.formatOf(new Message.ReplicaPut(7, KEY, VersionSet.EMPTY, null, PurgeFence.NONE)));
+        assertEquals(
+                2, MessageCodec.formatOf(new RepairRequest.TreeNodes(7, 3, RING, 0, List.of(0), 255, PurgeFence.NONE)));
     }
 
     private static void assertBytes(String hex, Message message) {

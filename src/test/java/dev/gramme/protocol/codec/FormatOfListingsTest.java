@@ -11,6 +11,7 @@ import dev.gramme.model.request.KeyPage;
 import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.ring.FullName;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.message.ListReply;
 import dev.gramme.protocol.message.ListRequest;
 import dev.gramme.protocol.message.Message;
@@ -39,7 +40,8 @@ class FormatOfListingsTest {
                 Arguments.of(
                         new ListRequest.Keys(1, 2, 0, KeyRange.all("b"), 4, false), "0a 1e 01 02 00 0162 00 00 04"),
                 Arguments.of(
-                        new ListReply.Keys(1, ReplicaStatus.OK, keys, 0), "0a 1f 01 00 02 0161 01 0162 00 01 0162"),
+                        new ListReply.Keys(1, ReplicaStatus.OK, keys, PurgeFence.NONE),
+                        "0a 1f 01 00 02 0161 01 0162 00 01 0162"),
                 Arguments.of(new ListRequest.Buckets(1, 2, "b"), "0a 20 01 02 0162"),
                 Arguments.of(
                         new ListReply.Buckets(1, ReplicaStatus.LACKING, buckets), "0a 21 01 05 01 0162 03 c801 01"));

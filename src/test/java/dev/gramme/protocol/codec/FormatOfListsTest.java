@@ -14,6 +14,7 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.message.Message;
@@ -56,12 +57,13 @@ class FormatOfListsTest {
 
     private static List<Message> messagesWith(Action change) {
         VersionSet state = stateAfter(change);
-        Message.ReplicaPut put = new Message.ReplicaPut(7, KEY, state, null, 0);
+        Message.ReplicaPut put = new Message.ReplicaPut(7, KEY, state, null, PurgeFence.NONE);
         Message.ReplicaGetReply reply = new Message.ReplicaGetReply(7, ReplicaStatus.OK, false, false, state);
         return List.of(
-                new Message.CoordinatePut(7, command(change), 0, 0),
-                new Message.CoordinatePut(7, command(change).withMode(Terms.NONE), 0, 0),
-                new Message.CoordinatePut(7, command(ADD).withMode(new WriteMode.AfterRead(state, 0)), 0, 0),
+                new Message.CoordinatePut(7, command(change), PurgeFence.NONE, 0),
+                new Message.CoordinatePut(7, command(change).withMode(Terms.NONE), PurgeFence.NONE, 0),
+                new Message.CoordinatePut(
+                        7, command(ADD).withMode(new WriteMode.AfterRead(state, PurgeFence.NONE)), PurgeFence.NONE, 0),
                 put,
                 reply,
                 new Message.Requests(List.of(put)),
@@ -104,7 +106,7 @@ class FormatOfListsTest {
     void an_append_is_recognised_among_many_operations() {
         String many = IntStream.range(0, 200).mapToObj(i -> "\"/" + i + '"').collect(Collectors.joining(","));
         Action change = patch("{\"remove\":[" + many + "],\"append\":{\"/l\":1}}");
-        assertEquals(14, MessageCodec.formatOf(new Message.CoordinatePut(7, command(change), 0, 0)));
+        assertEquals(14, MessageCodec.formatOf(new Message.CoordinatePut(7, command(change), PurgeFence.NONE, 0)));
     }
 
     @Test

@@ -18,6 +18,7 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.ReplacedWrite;
 import dev.gramme.model.version.ReplacedWrites;
 import dev.gramme.model.version.Version;
@@ -67,10 +68,10 @@ class FormatOneTest {
         String proposalBytes = "ac02 026e31 0102030405060708";
         assertBytes(
                 "01 0a 07 80 01" + proposalBytes + "00 01 e807",
-                new Message.PullPartition(7, 128, proposal, null, true, 1_000, 0, List.of()));
+                new Message.PullPartition(7, 128, proposal, null, true, 1_000, PurgeFence.NONE, List.of()));
         assertBytes(
                 "01 0a 07 03" + proposalBytes + "01 0162 016b 00 e807",
-                new Message.PullPartition(7, 3, proposal, KEY, false, 1_000, 0, List.of()));
+                new Message.PullPartition(7, 3, proposal, KEY, false, 1_000, PurgeFence.NONE, List.of()));
         assertBytes("01 0b 07 03" + proposalBytes + "01 0162 016b", new Message.PullKeys(7, 3, proposal, List.of(KEY)));
         Message.KeyState offered = new Message.KeyState(KEY, 255, VersionSet.EMPTY);
         Message.KeyState sent = new Message.KeyState(KEY, 255, STATE);
@@ -97,7 +98,7 @@ class FormatOneTest {
         RequestOptions options = RequestOptions.STRICT.withW(2).withPreferred(new NodeId("n1"));
         assertBytes(
                 "01 01 07 0162 016b" + SEEN_BYTES + "0000000000000009" + CONTENT_BYTES + "00 02 01 8827 026e31",
-                new Message.CoordinatePut(7, new PutCommand(KEY, SEEN, 9, CONTENT, options), 0, 0));
+                new Message.CoordinatePut(7, new PutCommand(KEY, SEEN, 9, CONTENT, options), PurgeFence.NONE, 0));
     }
 
     @Test
@@ -114,10 +115,12 @@ class FormatOneTest {
 
     @Test
     void replica_put_and_reply() {
-        assertBytes("01 03 07 0162 016b" + STATE_BYTES + "00", new Message.ReplicaPut(7, KEY, STATE, null, 0));
+        assertBytes(
+                "01 03 07 0162 016b" + STATE_BYTES + "00",
+                new Message.ReplicaPut(7, KEY, STATE, null, PurgeFence.NONE));
         assertBytes(
                 "01 03 07 0162 016b" + STATE_BYTES + "026e31",
-                new Message.ReplicaPut(7, KEY, STATE, new NodeId("n1"), 0));
+                new Message.ReplicaPut(7, KEY, STATE, new NodeId("n1"), PurgeFence.NONE));
         assertBytes("01 04 07 01", new Message.ReplicaPutReply(7, ReplicaStatus.OVERLOADED));
     }
 

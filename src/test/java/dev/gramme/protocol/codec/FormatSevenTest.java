@@ -13,6 +13,7 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.ReplacedWrite;
 import dev.gramme.model.version.ReplacedWrites;
 import dev.gramme.model.version.VersionSet;
@@ -38,7 +39,10 @@ class FormatSevenTest {
                 "07 01 07 0162 016b" + VECTOR + "0000000000000009 01 00 00 00 00 00 02 01 64 00 00" + DOTS
                         + "0000000000000063 00 0000000000000000",
                 new Message.CoordinatePut(
-                        7, new PutCommand(KEY, SEEN, 9, Content.delete(), OPTIONS).withRequestTime(99, 0), 0, 0));
+                        7,
+                        new PutCommand(KEY, SEEN, 9, Content.delete(), OPTIONS).withRequestTime(99, 0),
+                        PurgeFence.NONE,
+                        0));
     }
 
     @Test
@@ -58,7 +62,7 @@ class FormatSevenTest {
         assertBytes(
                 "07 03 07 0162 016b" + VECTOR + "00 21" + DOTS
                         + "01 00000000000000ff 0000000000000003 00 02 01020304 00 00 00",
-                new Message.ReplicaPut(7, KEY, new VersionSet(SEEN, List.of(), replaced), null, 0));
+                new Message.ReplicaPut(7, KEY, new VersionSet(SEEN, List.of(), replaced), null, PurgeFence.NONE));
     }
 
     private static void assertBytes(String hex, Message message) {

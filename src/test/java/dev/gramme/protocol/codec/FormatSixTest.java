@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.message.Message;
 import java.util.HexFormat;
@@ -21,13 +22,14 @@ class FormatSixTest {
                 HexFormat.of().formatHex(StateCodec.encode(VersionSet.EMPTY).array());
         assertBytes(
                 "06 03 07 0162 016b" + state + "00 09 ac02",
-                new Message.ReplicaPut(7, KEY, VersionSet.EMPTY, null, 9, 300));
+                new Message.ReplicaPut(7, KEY, VersionSet.EMPTY, null, PurgeFence.of(9), 300));
     }
 
     @Test
     void requests_of_sloppy_quorums_keep_the_older_format() {
         assertEquals(1, MessageCodec.formatOf(new Message.ReplicaGet(7, KEY, 255)));
-        assertEquals(4, MessageCodec.formatOf(new Message.ReplicaPut(7, KEY, VersionSet.EMPTY, null, 9)));
+        assertEquals(
+                4, MessageCodec.formatOf(new Message.ReplicaPut(7, KEY, VersionSet.EMPTY, null, PurgeFence.of(9))));
     }
 
     private static void assertBytes(String hex, Message message) {

@@ -22,6 +22,7 @@ import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.DotRange;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
@@ -36,7 +37,7 @@ class FormatThirteenTest {
     private static final CausalContext SEEN = VECTOR.withRanges(List.of(new DotRange(5, 9, 40)));
 
     private static Message.ReplicaPut put(CausalContext context) {
-        return new Message.ReplicaPut(7, Key.of("b", "k"), new VersionSet(context, List.of()), null, 0);
+        return new Message.ReplicaPut(7, Key.of("b", "k"), new VersionSet(context, List.of()), null, PurgeFence.NONE);
     }
 
     @Test
@@ -81,10 +82,10 @@ class FormatThirteenTest {
     void members_that_know_no_documents_get_neither_documents_nor_changes() {
         Content document = Content.value(Bytes.EMPTY, Content.DOCUMENT);
         VersionSet state = VersionSet.EMPTY.put(CausalContext.EMPTY, new Version(new Dot(5, 1), 1, document, true));
-        Message stored = new Message.ReplicaPut(7, Key.of("b", "k"), state, null, 0);
+        Message stored = new Message.ReplicaPut(7, Key.of("b", "k"), state, null, PurgeFence.NONE);
         PutCommand change = new PutCommand(
                 Key.of("b", "k"), CausalContext.EMPTY, 0, Change.RENEWAL.asPatch(Bytes.EMPTY), RequestOptions.DEFAULT);
-        for (Message message : List.of(stored, new Message.CoordinatePut(7, change, 0, 0))) {
+        for (Message message : List.of(stored, new Message.CoordinatePut(7, change, PurgeFence.NONE, 0))) {
             Message older = FormatDowngrade.of(message, Formats.LEAF_STATES);
             assertEquals(Formats.DOCUMENTS, MessageCodec.formatOf(older));
             assertEquals(message, MessageCodec.decode(MessageCodec.encode(message)));
@@ -106,7 +107,7 @@ class FormatThirteenTest {
                 new Ballot(4, 6, 0));
         String hex = "01 0000000000000005 02 01 00 02 0000000000000009 01 00 00 00 00"
                 + " 23 0000000000000003 0000000000000005 01 0000000000000004 0000000000000006 00 0172 00";
-        Message stored = new Message.ReplicaPut(7, Key.of("b", "k"), state, null, 0);
+        Message stored = new Message.ReplicaPut(7, Key.of("b", "k"), state, null, PurgeFence.NONE);
 
         assertEquals(
                 hex.replace(" ", ""),
@@ -126,7 +127,7 @@ class FormatThirteenTest {
                 new PutOutcome.Written(new Dot(5, 2), 9, VECTOR, new NodeId("n1"), 2, 0, 1, 0, Content.delete());
 
         for (Message message : List.of(
-                new Message.CoordinatePut(7, command.withMode(terms), 0, 0),
+                new Message.CoordinatePut(7, command.withMode(terms), PurgeFence.NONE, 0),
                 new Message.CoordinatePutReply(7, written))) {
             assertEquals(Formats.STRONG_BUCKETS, MessageCodec.formatOf(message));
             assertEquals(message, MessageCodec.decode(MessageCodec.encode(message)));

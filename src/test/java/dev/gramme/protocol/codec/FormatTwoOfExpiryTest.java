@@ -18,6 +18,7 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.message.Message;
@@ -47,7 +48,9 @@ class FormatTwoOfExpiryTest {
     void a_state_with_a_value_that_expires() {
         assertEquals(hex(STATE_BYTES), StateCodec.encode(STATE));
         assertEquals(STATE, StateCodec.decode(hex(STATE_BYTES)));
-        assertBytes("02 03 07 0162 016b" + STATE_BYTES + "00", new Message.ReplicaPut(7, KEY, STATE, null, 0));
+        assertBytes(
+                "02 03 07 0162 016b" + STATE_BYTES + "00",
+                new Message.ReplicaPut(7, KEY, STATE, null, PurgeFence.NONE));
         assertBytes(
                 "02 06 07 00 00 01" + STATE_BYTES,
                 new Message.ReplicaGetReply(7, ReplicaStatus.OK, false, true, STATE));
@@ -63,11 +66,14 @@ class FormatTwoOfExpiryTest {
         String asked = "0162 016b" + SEEN_BYTES + "0000000000000009 00 0176 00 00 00 00 02 01 8827";
         assertBytes(
                 "02 01 07" + asked + "3c 026e31",
-                new Message.CoordinatePut(7, new PutCommand(KEY, SEEN, 9, content, options), 0, 0));
+                new Message.CoordinatePut(7, new PutCommand(KEY, SEEN, 9, content, options), PurgeFence.NONE, 0));
         assertBytes(
                 "02 01 07" + asked + "ffffffff07 026e31",
                 new Message.CoordinatePut(
-                        7, new PutCommand(KEY, SEEN, 9, content, options.withTtlSeconds(TimeToLive.UNLIMITED)), 0, 0));
+                        7,
+                        new PutCommand(KEY, SEEN, 9, content, options.withTtlSeconds(TimeToLive.UNLIMITED)),
+                        PurgeFence.NONE,
+                        0));
         Bytes tooLong = hex("02 01 07" + asked + "feffffff07 026e31");
         assertTrue(complaint(tooLong).contains("an invalid time to live of 2147483646 seconds"));
     }

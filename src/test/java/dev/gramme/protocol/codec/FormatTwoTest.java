@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.message.KeyDigest;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.RepairRequest;
@@ -24,10 +25,10 @@ class FormatTwoTest {
     void nodes_of_a_tree_and_their_hashes() {
         assertBytes(
                 "02 13 07 8001" + RING_BYTES + "00 01 00 00000000000000ff",
-                new RepairRequest.TreeNodes(7, 128, RING, 0, List.of(0), 255, 0));
+                new RepairRequest.TreeNodes(7, 128, RING, 0, List.of(0), 255, PurgeFence.NONE));
         assertBytes(
                 "02 13 07 03" + RING_BYTES + "02 02 01 ff01 0000000000000000",
-                new RepairRequest.TreeNodes(7, 3, RING, 2, List.of(1, 255), 0, 0));
+                new RepairRequest.TreeNodes(7, 3, RING, 2, List.of(1, 255), 0, PurgeFence.NONE));
         assertBytes("02 14 07 00 01 00", new TreeReply.TreeHashes(7, ReplicaStatus.OK, true, List.of()));
         assertBytes(
                 "02 14 07 00 00 02 0000000000000001 ffffffffffffffff",

@@ -39,6 +39,7 @@ import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.DotRange;
 import dev.gramme.model.version.KeyLock;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.ReplacedWrite;
 import dev.gramme.model.version.ReplacedWrites;
@@ -141,14 +142,20 @@ final class RandomMessages {
 
     Message next(int type) {
         return switch (type) {
-            case 0 -> new Message.CoordinatePut(number(), command(), fence(), fence());
+            case 0 -> new Message.CoordinatePut(number(), command(), PurgeFence.of(fence()), fence());
             case 1 -> new Message.CoordinatePutReply(number(), outcome());
-            case 2 -> new Message.ReplicaPut(number(), key(), state(), nodeOrNone(), fence(), fence());
+            case 2 -> new Message.ReplicaPut(number(), key(), state(), nodeOrNone(), PurgeFence.of(fence()), fence());
             case 3 -> new Message.ReplicaPutReply(number(), status());
             case 4 -> new Message.ReplicaGet(number(), key(), number(), fence());
             case 5 ->
                 new Message.ReplicaGetReply(
-                        number(), status(), random.nextBoolean(), random.nextBoolean(), state(), fence(), fence());
+                        number(),
+                        status(),
+                        random.nextBoolean(),
+                        random.nextBoolean(),
+                        state(),
+                        PurgeFence.of(fence()),
+                        PurgeFence.of(fence()));
             case 6 ->
                 new Message.PullPartition(
                         number(),
@@ -157,7 +164,7 @@ final class RandomMessages {
                         keyOrNone(),
                         random.nextBoolean(),
                         count(),
-                        fence(),
+                        PurgeFence.of(fence()),
                         random.nextBoolean() ? List.of() : List.of(number(), number()));
             case 7 -> buckets();
             case 8 -> new Message.Refusal(node(), number(), random.nextBoolean(), text());
@@ -168,8 +175,8 @@ final class RandomMessages {
                         status(),
                         List.of(new Message.KeyState(key(), number(), state())),
                         random.nextBoolean(),
-                        fence(),
-                        fence());
+                        PurgeFence.of(fence()),
+                        PurgeFence.of(fence()));
             case 11 -> new Message.Ping(number(), gossip());
             case 12 -> new Message.Ack(number(), gossip());
             case 13 -> new Message.PingRequest(number(), node(), gossip());
@@ -177,33 +184,48 @@ final class RandomMessages {
             case 15 -> new Message.Rumours(gossip());
             case 16 ->
                 new RepairRequest.TreeNodes(
-                        number(), count() % 64, number(), random.nextInt(4), List.of(0, 4_095), number(), fence());
+                        number(),
+                        count() % 64,
+                        number(),
+                        random.nextInt(4),
+                        List.of(0, 4_095),
+                        number(),
+                        PurgeFence.of(fence()));
             case 17 ->
                 new TreeReply.TreeHashes(
-                        number(), status(), random.nextBoolean(), List.of(number(), number()), fence());
+                        number(), status(), random.nextBoolean(), List.of(number(), number()), PurgeFence.of(fence()));
             case 18 -> new RepairRequest.LeafKeys(number(), count() % 64, number(), List.of(7), keyOrNone(), count());
             case 19 -> new TreeReply.LeafDigests(number(), status(), List.of(leaf(), leaf()));
             case 20 -> new RepairRequest.RepairStates(number(), count() % 64, number(), List.of(key(), key()));
-            case 21 -> new Message.Outdated(number(), count() % 64, number(), number());
+            case 21 -> new Message.Outdated(number(), count() % 64, PurgeFence.of(number()), PurgeFence.of(number()));
             case 22 -> new PurgeRequest.Ask(number(), count() % 64, number(), leaf().entries());
-            case 23 -> new PurgeReply.Keys(number(), status(), number(), number(), number(), List.of(0, 7));
+            case 23 ->
+                new PurgeReply.Keys(
+                        number(), status(), PurgeFence.of(number()), PurgeFence.of(number()), number(), List.of(0, 7));
             case 24 ->
                 new PurgeRequest.Raise(
-                        number(), count() % 64, number(), number(), number(), number(), count() % 2 == 0);
+                        number(),
+                        count() % 64,
+                        number(),
+                        PurgeFence.of(number()),
+                        PurgeFence.of(number()),
+                        number(),
+                        count() % 2 == 0);
             case 25 ->
                 random.nextBoolean()
-                        ? new PurgeRequest.Inquiry(number(), count() % 64, number())
-                        : new PurgeRequest.Commit(number(), count() % 64, number(), number(), leaf().entries());
+                        ? new PurgeRequest.Inquiry(number(), count() % 64, PurgeFence.of(number()))
+                        : new PurgeRequest.Commit(
+                                number(), count() % 64, number(), PurgeFence.of(number()), leaf().entries());
             case 26 ->
                 random.nextBoolean()
                         ? new PurgeReply.Testimony(number(), PurgeReply.Knowledge.values()[random.nextInt(4)])
-                        : new PurgeReply.Done(number(), status(), number(), random.nextBoolean());
+                        : new PurgeReply.Done(number(), status(), PurgeFence.of(number()), random.nextBoolean());
             case 27 -> {
                 KeyRange range = range();
                 yield new ListRequest.Keys(
                         number(), count() % 64, fence(), range, count(), range.hasRecords() && random.nextBoolean());
             }
-            case 28 -> new ListReply.Keys(number(), status(), keyPage(), fence());
+            case 28 -> new ListReply.Keys(number(), status(), keyPage(), PurgeFence.of(fence()));
             case 29 -> new ListRequest.Buckets(number(), count() % 64, text());
             case 30 ->
                 new ListReply.Buckets(
@@ -239,8 +261,8 @@ final class RandomMessages {
                 Key second = Key.of(
                         first.bucket(), new FullName(first.name(), first.sort().next()), 8);
                 yield new Message.Requests(List.of(
-                        new Message.ReplicaPut(number(), first, state(), nodeOrNone(), fence()),
-                        new Message.ReplicaPut(number(), second, state(), null, 0)));
+                        new Message.ReplicaPut(number(), first, state(), nodeOrNone(), PurgeFence.of(fence())),
+                        new Message.ReplicaPut(number(), second, state(), null, PurgeFence.NONE)));
             }
             case 45 -> new Message.Fragment(number(), random.nextInt(5), count(), count(), Bytes.utf8(text()));
             case 49 ->
@@ -255,8 +277,8 @@ final class RandomMessages {
                         number(),
                         List.of(Bytes.utf8(text()), Bytes.EMPTY),
                         Bytes.utf8(text()),
-                        fence(),
-                        fence());
+                        PurgeFence.of(fence()),
+                        PurgeFence.of(fence()));
             case 52 -> new IntactRequest(number(), count() % 64);
             case 53 -> new IntactReply(number(), status());
             case 44 -> new Message.Progress(number());
@@ -290,10 +312,13 @@ final class RandomMessages {
                 new IndexRequest(
                         number(),
                         number(),
-                        List.of(new IndexRequest.Item(count(), random.nextInt(256), key(), state(), number())));
+                        List.of(new IndexRequest.Item(
+                                count(), random.nextInt(256), key(), state(), PurgeFence.of(number()))));
             case 41 ->
                 new IndexReply(
-                        number(), List.of(new IndexReply.Answer(count(), random.nextBoolean(), number(), number())));
+                        number(),
+                        List.of(new IndexReply.Answer(
+                                count(), random.nextBoolean(), number(), PurgeFence.of(number()))));
             case 39 ->
                 new Message.Replies(List.of(
                         new Message.ReplicaPutReply(number(), status()),

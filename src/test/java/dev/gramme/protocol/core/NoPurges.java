@@ -2,6 +2,7 @@ package dev.gramme.protocol.core;
 
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.version.PurgeFence;
 
 /** The fences of a cluster that never purges tombstones. */
 public final class NoPurges implements PurgeFences {
@@ -11,35 +12,35 @@ public final class NoPurges implements PurgeFences {
     }
 
     @Override
-    public long fence(int partition) {
-        return 0;
+    public PurgeFence fence(int partition) {
+        return PurgeFence.NONE;
     }
 
     @Override
-    public long promisedFence(int partition) {
-        return 0;
+    public PurgeFence promisedFence(int partition) {
+        return PurgeFence.NONE;
     }
 
     @Override
-    public long restoreFence(int partition) {
-        return 0;
+    public PurgeFence restoreFence(int partition) {
+        return PurgeFence.NONE;
     }
 
     @Override
-    public long minimumHintFence(int partition) {
-        return 0;
+    public PurgeFence minimumHintFence(int partition) {
+        return PurgeFence.NONE;
     }
 
     @Override
-    public long purgedFence(int partition) {
-        return 0;
+    public PurgeFence purgedFence(int partition) {
+        return PurgeFence.NONE;
     }
 
     @Override
-    public long minimumMergeFence(int partition) {
-        return 0;
+    public PurgeFence minimumMergeFence(int partition) {
+        return PurgeFence.NONE;
     }
 
     @Override
-    public void observe(int partition, long fence, long purgedFence) {}
+    public void observe(int partition, PurgeFence fence, PurgeFence purgedFence) {}
 }

@@ -1,17 +1,18 @@
 package dev.gramme.protocol.index;
 
-import dev.gramme.protocol.core.WriteId;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Now;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.coordinator.FiveNodes;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.PartialEffects;
 import dev.gramme.protocol.core.RequestOrigin;
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.core.pending.PendingRequests;
 import dev.gramme.protocol.message.IndexReply;
 import dev.gramme.protocol.message.IndexRequest;
@@ -47,7 +48,9 @@ class EntryDeliveryTest {
         add(EntryState.absent(6));
 
         pending.replied(
-                self, new IndexReply(sent.getFirst().id(), List.of(new IndexReply.Answer(0, true, 0, 0))), atSecond(1));
+                self,
+                new IndexReply(sent.getFirst().id(), List.of(new IndexReply.Answer(0, true, 0, PurgeFence.NONE))),
+                atSecond(1));
         tick(atSecond(2));
 
         assertThat(sent)

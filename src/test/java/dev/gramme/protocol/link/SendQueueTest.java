@@ -7,6 +7,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
@@ -44,7 +45,7 @@ class SendQueueTest {
     }
 
     private static Message put(long id, String key, int bytes) {
-        return new Message.ReplicaPut(id, Key.of("b", key), state(bytes), null, 0, 0);
+        return new Message.ReplicaPut(id, Key.of("b", key), state(bytes), null, PurgeFence.NONE, 0);
     }
 
     private boolean offer(Message message) {

@@ -1,6 +1,5 @@
 package dev.gramme.protocol.node;
 
-import dev.gramme.protocol.core.WriteId;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -9,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.Liveness.State;
 import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.node.ControlCluster.Process;
 import dev.gramme.protocol.node.admin.ClusterSnapshot;

@@ -16,6 +16,7 @@ import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Topologies;
 import dev.gramme.model.ring.claim.Claim;
 import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.reads.ReadLane;
@@ -113,10 +114,10 @@ class DiskReadsTest {
 
     @Test
     void a_write_that_a_purge_overtakes_is_refused() {
-        nodes.deliver(peer, self, new Message.ReplicaPut(1, COLD, nodes.held(self, COLD), null, 0));
-        disk.apply(new Mutation.Purge(partition, 9, List.of()));
+        nodes.deliver(peer, self, new Message.ReplicaPut(1, COLD, nodes.held(self, COLD), null, PurgeFence.NONE));
+        disk.apply(new Mutation.Purge(partition, PurgeFence.of(9), List.of()));
         nodes.endReads();
-        assertThat(sent(Message.Outdated.class).purgedFence()).isEqualTo(9);
+        assertThat(sent(Message.Outdated.class).purgedFence().value()).isEqualTo(9);
     }
 
     @Test

@@ -1,6 +1,5 @@
 package dev.gramme.protocol.node;
 
-import dev.gramme.protocol.core.WriteId;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.gramme.model.ring.ClusterView;
@@ -16,8 +15,10 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Now;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.node.background.BackgroundController;
@@ -68,7 +69,7 @@ class FailedPersistTest {
     }
 
     private List<Effect> receive(long id, VersionSet state) {
-        return handle(new Event.Received(PEER, new Message.ReplicaPut(id, KEY, state, null, 0)));
+        return handle(new Event.Received(PEER, new Message.ReplicaPut(id, KEY, state, null, PurgeFence.NONE)));
     }
 
     private List<Effect> handle(Event event) {

@@ -6,6 +6,7 @@ import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.antientropy.MerkleTrees;
 import dev.gramme.protocol.codec.StateCodec;
@@ -33,9 +34,9 @@ public final class MemoryDisk implements ReplicaStore, DotSource {
     public final SortedMap<Key, VersionSet> owned = new TreeMap<>();
     private final SortedMap<Integer, SortedMap<Key, VersionSet>> byPartition = new TreeMap<>();
     public final SortedMap<NodeId, SortedMap<Key, Hint>> hints = new TreeMap<>();
-    private final SortedMap<Integer, Long> epochs = new TreeMap<>();
-    private final SortedMap<Integer, Long> promises = new TreeMap<>();
-    private final SortedMap<Integer, Long> restoreFences = new TreeMap<>();
+    private final SortedMap<Integer, PurgeFence> epochs = new TreeMap<>();
+    private final SortedMap<Integer, PurgeFence> promises = new TreeMap<>();
+    private final SortedMap<Integer, PurgeFence> restoreFences = new TreeMap<>();
     public final InMemoryIncompletePartitions losses = new InMemoryIncompletePartitions();
     public boolean writable = true;
     public boolean isBuildingIndex;
@@ -68,7 +69,8 @@ public final class MemoryDisk implements ReplicaStore, DotSource {
             }
             case Mutation.DropPartition drop -> drop(drop.partition());
             case Mutation.QuarantinePartition quarantine -> {
-                long epoch = Math.max(quarantine.purgedFence(), epochs.getOrDefault(quarantine.partition(), 0L));
+                PurgeFence epoch = PurgeFence.max(
+                        quarantine.purgedFence(), epochs.getOrDefault(quarantine.partition(), PurgeFence.NONE));
                 drop(quarantine.partition());
                 epochs.put(quarantine.partition(), epoch);
             }
@@ -85,11 +87,12 @@ public final class MemoryDisk implements ReplicaStore, DotSource {
                         owned.remove(named.key());
                     }
                 }
-                epochs.merge(purge.partition(), purge.purgedFence(), Math::max);
+                epochs.merge(purge.partition(), purge.purgedFence(), PurgeFence::max);
             }
             case Mutation.PromiseFence promise -> {
-                promises.merge(promise.partition(), promise.fence(), Math::max);
-                restoreFences.merge(promise.partition(), promise.isInternal() ? 0 : promise.fence(), Math::max);
+                promises.merge(promise.partition(), promise.fence(), PurgeFence::max);
+                restoreFences.merge(
+                        promise.partition(), promise.isInternal() ? PurgeFence.NONE : promise.fence(), PurgeFence::max);
             }
             case Mutation.SetHint set ->
                 hints.computeIfAbsent(set.owner(), o -> new TreeMap<>())
@@ -177,18 +180,18 @@ public final class MemoryDisk implements ReplicaStore, DotSource {
     }
 
     @Override
-    public long promisedFence(int partition) {
-        return promises.getOrDefault(partition, 0L);
+    public PurgeFence promisedFence(int partition) {
+        return promises.getOrDefault(partition, PurgeFence.NONE);
     }
 
     @Override
-    public long restoreFence(int partition) {
-        return restoreFences.getOrDefault(partition, 0L);
+    public PurgeFence restoreFence(int partition) {
+        return restoreFences.getOrDefault(partition, PurgeFence.NONE);
     }
 
     @Override
-    public long purgedFence(int partition) {
-        return epochs.getOrDefault(partition, 0L);
+    public PurgeFence purgedFence(int partition) {
+        return epochs.getOrDefault(partition, PurgeFence.NONE);
     }
 
     @Override

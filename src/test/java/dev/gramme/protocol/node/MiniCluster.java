@@ -25,6 +25,7 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Now;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.reads.ReadLane;
@@ -327,10 +328,10 @@ public final class MiniCluster {
 
     /** Restores the records. The answer is in {@link #restores} when they are durable. */
     public long restore(NodeId at, List<Message.KeyState> records) {
-        return restore(at, 0, records);
+        return restore(at, PurgeFence.NONE, records);
     }
 
-    public long restore(NodeId at, long fence, List<Message.KeyState> records) {
+    public long restore(NodeId at, PurgeFence fence, List<Message.KeyState> records) {
         return restore(at, new RestoreOptions(fence, false, false), records);
     }
 

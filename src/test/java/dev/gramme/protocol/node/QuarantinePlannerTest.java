@@ -1,6 +1,5 @@
 package dev.gramme.protocol.node;
 
-import dev.gramme.protocol.core.WriteId;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,6 +10,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Now;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateCodec;
@@ -24,6 +24,7 @@ import dev.gramme.protocol.core.NoPurges;
 import dev.gramme.protocol.core.PartialEffects;
 import dev.gramme.protocol.core.PurgeFences;
 import dev.gramme.protocol.core.RequestOrigin;
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.core.WriteResult;
 import dev.gramme.protocol.hints.Hints;
 import dev.gramme.protocol.message.Message;
@@ -39,7 +40,7 @@ import org.junit.jupiter.api.Test;
 /** The keys and hints of one partition that a node keeps when it finds that its disk is older than a purge. */
 class QuarantinePlannerTest {
     private static final int P = 3;
-    private static final long PROMISED = 5;
+    private static final PurgeFence PROMISED = PurgeFence.of(5);
 
     private final MiniCluster cluster = new MiniCluster(4, 3, 3, PlaneSettings.defaults(new NodeId("n"), 1));
     /** Not in the ring, so its hints hold whole states. */
@@ -243,8 +244,9 @@ class QuarantinePlannerTest {
         replica = runId();
         ClusterState clusterState = new ClusterState(cluster.view(), Catalogue.EMPTY, promised());
         List<Key> kept = new ArrayList<>();
-        for (long fence = PROMISED; fence < PROMISED + 3; fence++) {
-            Key key = key((int) fence);
+        for (int later = 0; later < 3; later++) {
+            PurgeFence fence = PurgeFence.of(PROMISED.value() + later);
+            Key key = key((int) fence.value());
             kept.add(key);
             replica.eventBegins();
             replica.keepHint(P, key, owner, state, fence, event(clusterState));
@@ -252,7 +254,7 @@ class QuarantinePlannerTest {
         disk.apply(new Mutation.SetHint(P, key(99), owner, VersionSet.EMPTY));
         replica.eventBegins();
 
-        PurgeStore.HintDrops drops = quarantine().withoutHints(P, PROMISED + 1, true);
+        PurgeStore.HintDrops drops = quarantine().withoutHints(P, PurgeFence.of(PROMISED.value() + 1), true);
 
         assertEquals(
                 Set.of(new Mutation.DropHint(P, kept.getFirst(), owner), new Mutation.DropHint(P, key(99), owner)),
@@ -262,37 +264,37 @@ class QuarantinePlannerTest {
     private static PurgeFences promised() {
         return new PurgeFences() {
             @Override
-            public long fence(int partition) {
+            public PurgeFence fence(int partition) {
                 return PROMISED;
             }
 
             @Override
-            public long promisedFence(int partition) {
+            public PurgeFence promisedFence(int partition) {
                 return PROMISED;
             }
 
             @Override
-            public long restoreFence(int partition) {
+            public PurgeFence restoreFence(int partition) {
                 return PROMISED;
             }
 
             @Override
-            public long minimumHintFence(int partition) {
+            public PurgeFence minimumHintFence(int partition) {
                 return PROMISED;
             }
 
             @Override
-            public long purgedFence(int partition) {
-                return 0;
+            public PurgeFence purgedFence(int partition) {
+                return PurgeFence.NONE;
             }
 
             @Override
-            public long minimumMergeFence(int partition) {
-                return 0;
+            public PurgeFence minimumMergeFence(int partition) {
+                return PurgeFence.NONE;
             }
 
             @Override
-            public void observe(int partition, long fence, long epoch) {}
+            public void observe(int partition, PurgeFence fence, PurgeFence epoch) {}
         };
     }
 }

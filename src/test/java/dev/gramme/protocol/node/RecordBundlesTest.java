@@ -1,6 +1,5 @@
 package dev.gramme.protocol.node;
 
-import dev.gramme.protocol.core.WriteId;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -14,9 +13,11 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.message.Message;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -42,18 +43,30 @@ class RecordBundlesTest {
 
     private static Message.ReplicaPut put(Key key, int valueBytes) {
         Version version = new Version(new Dot(1, 1), 1, Content.value(Bytes.of(new byte[valueBytes]), ""));
-        return new Message.ReplicaPut(1, key, VersionSet.EMPTY.put(CausalContext.EMPTY, version), null, 0);
+        return new Message.ReplicaPut(
+                1, key, VersionSet.EMPTY.put(CausalContext.EMPTY, version), null, PurgeFence.NONE);
     }
 
     @Test
     void the_writes_of_one_keys_records_become_one_and_keep_their_order_among_others() {
         Key a1 = record("a", "1");
         Key a2 = record("a", "2");
-        Effect.Persist purge = new Effect.Persist(new WriteId(3), List.of(new Mutation.Purge(0, 1, List.of())));
+        Effect.Persist purge =
+                new Effect.Persist(new WriteId(3), List.of(new Mutation.Purge(0, PurgeFence.of(1), List.of())));
         assertEquals(
-                List.of(write(new WriteId(2), a1, a2), purge, write(new WriteId(4), a1), write(new WriteId(5), record("b", "1"))),
+                List.of(
+                        write(new WriteId(2), a1, a2),
+                        purge,
+                        write(new WriteId(4), a1),
+                        write(new WriteId(5), record("b", "1"))),
                 bundles.bundle(
-                        List.of(write(new WriteId(1), a1), write(new WriteId(2), a2), purge, write(new WriteId(4), a1), write(new WriteId(5), record("b", "1"))), false));
+                        List.of(
+                                write(new WriteId(1), a1),
+                                write(new WriteId(2), a2),
+                                purge,
+                                write(new WriteId(4), a1),
+                                write(new WriteId(5), record("b", "1"))),
+                        false));
         assertFalse(bundles.isJoined(new WriteId(4)));
         assertEquals(List.of(new WriteId(1), new WriteId(2)), bundles.ended(new WriteId(2)));
         assertFalse(bundles.isJoined(new WriteId(2)));
@@ -61,7 +74,8 @@ class RecordBundlesTest {
 
     @Test
     void keys_without_a_sort_key_stay_apart() {
-        List<Effect> effects = List.of(write(new WriteId(1), Key.of("b", "a")), write(new WriteId(2), Key.of("b", "c")));
+        List<Effect> effects =
+                List.of(write(new WriteId(1), Key.of("b", "a")), write(new WriteId(2), Key.of("b", "c")));
         assertEquals(effects, bundles.bundle(effects, false));
     }
 
@@ -72,8 +86,9 @@ class RecordBundlesTest {
         List<Effect> sends = Stream.of("1", "2")
                 .map(sort -> new PutCommand(
                                 record("a", sort), CausalContext.EMPTY, 0, Content.delete(), RequestOptions.DEFAULT)
-                        .withMode(new WriteMode.AfterRead(read, 0)))
-                .<Effect>map(command -> new Effect.Send(PEER, new Message.CoordinatePut(1, command, 0, 0)))
+                        .withMode(new WriteMode.AfterRead(read, PurgeFence.NONE)))
+                .<Effect>map(
+                        command -> new Effect.Send(PEER, new Message.CoordinatePut(1, command, PurgeFence.NONE, 0)))
                 .toList();
         assertEquals(2, bundles.bundle(sends, false).size());
     }

@@ -18,6 +18,7 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Now;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.node.background.BackgroundController;
 import dev.gramme.protocol.node.background.BackgroundPace;
@@ -43,7 +44,8 @@ class StaleRequestGuardTest {
     @Test
     void a_put_that_waited_during_a_pause_is_refused_and_not_written() {
         handle(new Event.Tick(), 1_000);
-        List<Effect> effects = handle(new Event.Received(PEER, new Message.CoordinatePut(7, PUT, 0, 0)), 3_000);
+        List<Effect> effects =
+                handle(new Event.Received(PEER, new Message.CoordinatePut(7, PUT, PurgeFence.NONE, 0)), 3_000);
         assertEquals(List.of(Failure.OVERLOADED), refusals(effects));
         assertEquals(List.of(Failure.OVERLOADED), refusals(handle(new Event.Put(1, PUT), 3_100)));
         assertTrue(minted(effects).isEmpty());

@@ -1,9 +1,9 @@
 package dev.gramme.protocol.outbox;
 
-import dev.gramme.protocol.core.WriteId;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import dev.gramme.model.ring.Key;
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.node.EmptyOutboxStore;
 import java.util.Objects;

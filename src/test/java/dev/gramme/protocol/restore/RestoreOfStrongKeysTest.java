@@ -19,6 +19,7 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
@@ -47,7 +48,7 @@ class RestoreOfStrongKeysTest {
             null,
             Bytes.EMPTY);
     private static final List<Message.KeyState> PAGE = List.of(new Message.KeyState(KEY, 0, BACKED_UP));
-    private static final RestoreOptions CHECK = new RestoreOptions(0, false, true);
+    private static final RestoreOptions CHECK = new RestoreOptions(PurgeFence.NONE, false, true);
 
     private final MiniCluster five = new MiniCluster(
             5,
@@ -67,7 +68,7 @@ class RestoreOfStrongKeysTest {
         return five.restores.get(request);
     }
 
-    private static PutCommand command(long fence) {
+    private static PutCommand command(PurgeFence fence) {
         return new PutCommand(
                 KEY,
                 CausalContext.EMPTY,
@@ -95,7 +96,8 @@ class RestoreOfStrongKeysTest {
                 .toList();
         assertThat(restore(CHECK, page).failure()).isEqualTo(Failure.CONDITION_FAILED);
 
-        assertThat(restore(new RestoreOptions(0, false, false), page)).isEqualTo(RestoreOutcome.RESTORED);
+        assertThat(restore(new RestoreOptions(PurgeFence.NONE, false, false), page))
+                .isEqualTo(RestoreOutcome.RESTORED);
 
         assertThat(restore(CHECK, page)).isEqualTo(RestoreOutcome.RESTORED);
     }
@@ -106,7 +108,8 @@ class RestoreOfStrongKeysTest {
         five.send(outsider, five.command(KEY, CausalContext.EMPTY, "refused").withMode(ifPresent));
         runReleasedVersionAt(five.owners(KEY).subList(0, 2));
 
-        assertThat(restore(new RestoreOptions(0, false, false), PAGE)).isEqualTo(RestoreOutcome.RESTORED);
+        assertThat(restore(new RestoreOptions(PurgeFence.NONE, false, false), PAGE))
+                .isEqualTo(RestoreOutcome.RESTORED);
 
         five.owners(KEY)
                 .forEach(owner ->
@@ -117,7 +120,8 @@ class RestoreOfStrongKeysTest {
     void owners_that_all_run_a_released_version_get_the_state_as_it_is() {
         runReleasedVersionAt(five.owners(KEY));
 
-        assertThat(restore(new RestoreOptions(0, false, false), PAGE)).isEqualTo(RestoreOutcome.RESTORED);
+        assertThat(restore(new RestoreOptions(PurgeFence.NONE, false, false), PAGE))
+                .isEqualTo(RestoreOutcome.RESTORED);
 
         five.pass(10_000);
         five.owners(KEY).forEach(owner -> assertThat(five.held(owner, KEY)).isEqualTo(BACKED_UP));
@@ -126,7 +130,8 @@ class RestoreOfStrongKeysTest {
     @Test
     void a_strong_key_is_not_restored_into_another_kind_of_bucket() {
         RestoreOutcome outcome = restore(
-                new RestoreOptions(0, false, false), List.of(new Message.KeyState(Key.of("plain", "k"), 0, BACKED_UP)));
+                new RestoreOptions(PurgeFence.NONE, false, false),
+                List.of(new Message.KeyState(Key.of("plain", "k"), 0, BACKED_UP)));
 
         assertThat(outcome.detail()).contains("the bucket plain is strong in the backup");
     }
@@ -138,14 +143,15 @@ class RestoreOfStrongKeysTest {
         five.pass(60_000);
         five.owners(KEY).forEach(owner -> assertThat(five.held(owner, KEY)).isEqualTo(VersionSet.EMPTY));
 
-        assertThat(five.put(five.owners(KEY).getFirst(), command(0))).isNotInstanceOf(PutOutcome.Written.class);
+        assertThat(five.put(five.owners(KEY).getFirst(), command(PurgeFence.NONE)))
+                .isNotInstanceOf(PutOutcome.Written.class);
 
         assertThat(five.get(outsider, KEY).visible().values()).isEmpty();
     }
 
     @Test
     void the_command_survives_its_encoding() {
-        Message sent = new Message.CoordinatePut(7, command(Long.MAX_VALUE), 0, 0);
+        Message sent = new Message.CoordinatePut(7, command(PurgeFence.HIGHEST), PurgeFence.NONE, 0);
 
         assertThat(MessageCodec.decode(MessageCodec.encode(sent))).isEqualTo(sent);
     }
@@ -180,7 +186,7 @@ class RestoreOfStrongKeysTest {
         Version rival = new Version(new Dot(9, 1), time + 1, Content.value(Bytes.utf8("lost"), "text/plain"));
         List<Message.KeyState> page = List.of(new Message.KeyState(KEY, 0, Register.alone(rival)));
 
-        restore(new RestoreOptions(0, false, false), page);
+        restore(new RestoreOptions(PurgeFence.NONE, false, false), page);
 
         assertThat(restore(CHECK, page).kept()).containsExactly(new KeptValue(KEY, KeptValue.Reason.OLDER));
     }
@@ -189,7 +195,7 @@ class RestoreOfStrongKeysTest {
     void a_malformed_transaction_record_is_not_stored() {
         Key record = Key.of(Catalogue.TRANSACTIONS, "t");
 
-        restore(new RestoreOptions(0, false, false), List.of(new Message.KeyState(record, 0, BACKED_UP)));
+        restore(new RestoreOptions(PurgeFence.NONE, false, false), List.of(new Message.KeyState(record, 0, BACKED_UP)));
 
         assertThat(backUp(record).getFirst().state()).isEqualTo(VersionSet.EMPTY);
     }
@@ -203,12 +209,16 @@ class RestoreOfStrongKeysTest {
                 .orElseThrow();
         five.send(outsider, five.command(KEY, CausalContext.EMPTY, "refused").withMode(Terms.replacing(new Dot(5, 5))));
         five.pass(60_000);
-        assertThat(five.disks.get(outsider).promisedFence(five.ring.partitionOf(KEY)))
+        assertThat(five.disks
+                        .get(outsider)
+                        .promisedFence(five.ring.partitionOf(KEY))
+                        .value())
                 .isPositive();
         List<Message.KeyState> page =
                 List.of(PAGE.getFirst(), new Message.KeyState(plain, 0, Register.alone(BACKED_UP.latestValue())));
 
-        assertThat(restore(new RestoreOptions(0, false, false), page)).isEqualTo(RestoreOutcome.RESTORED);
+        assertThat(restore(new RestoreOptions(PurgeFence.NONE, false, false), page))
+                .isEqualTo(RestoreOutcome.RESTORED);
 
         five.pass(10_000);
         assertThat(restore(CHECK, page)).isEqualTo(RestoreOutcome.RESTORED);

@@ -23,6 +23,7 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.MessageCodec;
@@ -86,7 +87,7 @@ class DecisionTest {
 
     private PutOutcome alone(long seconds, Action action) {
         Decision decision = decision(seconds);
-        Message sent = new Message.CoordinatePut(1, command(action), 0, 0);
+        Message sent = new Message.CoordinatePut(1, command(action), PurgeFence.NONE, 0);
         Message.CoordinatePut received = (Message.CoordinatePut) MessageCodec.decode(MessageCodec.encode(sent));
         assertEquals(sent, received);
         PutOutcome outcome = decision.carryOut(received.command());
@@ -189,7 +190,7 @@ class DecisionTest {
         Content large = Content.value(Bytes.of(new byte[UnsentChanges.MAX_BYTES + 1]), "");
         Action put = new Action.Put(large.withIdempotencyKey(Bytes.utf8("put")));
         assertInstanceOf(PutOutcome.Written.class, alone(0, put));
-        Action restore = new Action.Restore(state, 0, true);
+        Action restore = new Action.Restore(state, PurgeFence.NONE, true);
         state = VersionSet.EMPTY;
         bucket = bucket.withStream(new ChangeStream(true, 1, 5));
 

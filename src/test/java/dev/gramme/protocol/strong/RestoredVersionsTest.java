@@ -16,6 +16,7 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.HybridLogicalClock;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.VersionSet;
 import java.util.List;
@@ -100,7 +101,7 @@ class RestoredVersionsTest {
         }
 
         String restore(VersionSet backup, boolean isForeign) {
-            run(new Action.Restore(backup, 0, isForeign), Terms.NONE);
+            run(new Action.Restore(backup, PurgeFence.NONE, isForeign), Terms.NONE);
             return read();
         }
 

@@ -22,8 +22,8 @@ import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
 import dev.gramme.model.ring.Topologies;
 import dev.gramme.model.ring.claim.Claim;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.core.Mutation;
-import dev.gramme.protocol.core.PurgeFences;
 import dev.gramme.protocol.message.PurgeReply;
 import dev.gramme.protocol.message.PurgeRequest;
 import dev.gramme.protocol.message.ReplicaStatus;
@@ -41,52 +41,53 @@ class FenceDiscoveryTest {
     void a_joining_node_accepts_nothing_until_an_owner_has_answered_and_is_prepared_when_all_have() {
         PurgeFixture.Node joiningNode = fixture.node(D, joining(RING));
         joiningNode.purge.tick(joiningNode.event());
-        assertEquals(PurgeFences.HIGHEST, joiningNode.fences.minimumHintFence(P));
-        assertEquals(PurgeFences.HIGHEST, joiningNode.fences.minimumMergeFence(P));
+        assertEquals(PurgeFence.HIGHEST, joiningNode.fences.minimumHintFence(P));
+        assertEquals(PurgeFence.HIGHEST, joiningNode.fences.minimumMergeFence(P));
         assertFalse(joiningNode.purge.knowsFences());
 
-        joiningNode.ownerAnswers(A, 9, 0);
+        joiningNode.ownerAnswers(A, PurgeFence.of(9), PurgeFence.NONE);
         assertEquals(
-                List.of(new Mutation.DropHint(P, KEY, B), new Mutation.PromiseFence(P, 9)), store.records.getFirst());
-        assertEquals(PurgeFences.HIGHEST, joiningNode.fences.minimumMergeFence(P), "the promise is not durable yet");
+                List.of(new Mutation.DropHint(P, KEY, B), new Mutation.PromiseFence(P, PurgeFence.of(9))),
+                store.records.getFirst());
+        assertEquals(PurgeFence.HIGHEST, joiningNode.fences.minimumMergeFence(P), "the promise is not durable yet");
         joiningNode.lastWriteFinished(true);
 
-        assertEquals(9, joiningNode.fences.minimumMergeFence(P));
+        assertEquals(PurgeFence.of(9), joiningNode.fences.minimumMergeFence(P));
         assertFalse(joiningNode.purge.knowsFences());
     }
 
     /** An owner may use a higher fence than this node has promised, after a round that was given up. */
     @Test
     void a_joining_node_keeps_its_hints_if_no_owner_has_purged_anything_since_its_last_promise() {
-        store.promised = 5;
+        store.promised = PurgeFence.of(5);
         store.keepsHints = true;
         PurgeFixture.Node joiningNode = fixture.node(D, joining(RING));
         joiningNode.purge.tick(joiningNode.event());
-        joiningNode.ownerAnswers(A, 9, 0);
-        joiningNode.ownerAnswers(B, 9, 5);
-        assertEquals(PurgeFences.HIGHEST, joiningNode.fences.minimumHintFence(P));
-        joiningNode.ownerAnswers(C, 5, 5);
+        joiningNode.ownerAnswers(A, PurgeFence.of(9), PurgeFence.NONE);
+        joiningNode.ownerAnswers(B, PurgeFence.of(9), PurgeFence.of(5));
+        assertEquals(PurgeFence.HIGHEST, joiningNode.fences.minimumHintFence(P));
+        joiningNode.ownerAnswers(C, PurgeFence.of(5), PurgeFence.of(5));
 
         assertEquals(List.of(), store.records);
-        assertEquals(5, joiningNode.fences.minimumHintFence(P));
+        assertEquals(PurgeFence.of(5), joiningNode.fences.minimumHintFence(P));
     }
 
     @Test
     void a_joining_node_drops_its_hints_if_an_owner_has_purged_something_since_its_last_promise() {
-        store.promised = 5;
+        store.promised = PurgeFence.of(5);
         store.keepsHints = true;
         PurgeFixture.Node joiningNode = fixture.node(D, joining(RING));
         joiningNode.purge.tick(joiningNode.event());
-        joiningNode.ownerAnswers(A, 9, 0);
-        joiningNode.ownerAnswers(B, 9, 0);
-        joiningNode.ownerAnswers(C, 9, 9);
+        joiningNode.ownerAnswers(A, PurgeFence.of(9), PurgeFence.NONE);
+        joiningNode.ownerAnswers(B, PurgeFence.of(9), PurgeFence.NONE);
+        joiningNode.ownerAnswers(C, PurgeFence.of(9), PurgeFence.of(9));
 
         assertTrue(store.records.getFirst().contains(new Mutation.DropHint(P, KEY, B)));
     }
 
     @Test
     void a_new_owner_adopts_the_highest_purged_fence_of_all_owners_and_never_its_own_promise() {
-        store.promised = 9;
+        store.promised = PurgeFence.of(9);
         List<NodeId> owners = FOUR_MEMBERS.owners(P);
         List<RingMember> remaining = FOUR_MEMBERS.members().values().stream()
                 .filter(member -> !member.id().equals(owners.get(1)))
@@ -95,20 +96,23 @@ class FenceDiscoveryTest {
                 1, owners.get(0), FOUR_MEMBERS.version(), Claim.change(FOUR_MEMBERS, remaining), new TreeSet<>());
         PurgeFixture.Node member = fixture.node(nonOwner(), changing(FOUR_MEMBERS, proposal));
         member.purge.tick(member.event());
-        assertEquals(9, member.fences.minimumMergeFence(P), "nothing is purged that this node has not promised");
-        assertEquals(0, member.fences.purgedFence(P));
+        assertEquals(
+                PurgeFence.of(9),
+                member.fences.minimumMergeFence(P),
+                "nothing is purged that this node has not promised");
+        assertEquals(PurgeFence.NONE, member.fences.purgedFence(P));
 
-        member.ownerAnswers(owners.get(0), 9, 0);
-        member.ownerAnswers(owners.get(1), 9, 5);
-        member.ownerAnswers(owners.get(2), 9, 0);
+        member.ownerAnswers(owners.get(0), PurgeFence.of(9), PurgeFence.NONE);
+        member.ownerAnswers(owners.get(1), PurgeFence.of(9), PurgeFence.of(5));
+        member.ownerAnswers(owners.get(2), PurgeFence.of(9), PurgeFence.NONE);
         member.purge.tick(member.event());
 
-        assertEquals(List.of(List.of(new Mutation.Purge(P, 5, List.of()))), store.records);
+        assertEquals(List.of(List.of(new Mutation.Purge(P, PurgeFence.of(5), List.of()))), store.records);
         assertFalse(member.purge.knowsFences());
         member.lastWriteFinished(true);
         member.purge.tick(member.event());
         assertTrue(member.purge.knowsFences());
-        assertEquals(5, member.fences.minimumMergeFence(P));
+        assertEquals(PurgeFence.of(5), member.fences.minimumMergeFence(P));
     }
 
     @Test
@@ -120,10 +124,10 @@ class FenceDiscoveryTest {
         founder.adopts(Topologies.settled(
                 Claim.change(first, List.copyOf(RING.members().values()))));
         founder.pass(10);
-        founder.ownerAnswers(B, 9, 9);
+        founder.ownerAnswers(B, PurgeFence.of(9), PurgeFence.of(9));
         founder.retry();
 
-        assertEquals(9, founder.fences.promisedFence(P));
+        assertEquals(PurgeFence.of(9), founder.fences.promisedFence(P));
     }
 
     @Test
@@ -142,7 +146,8 @@ class FenceDiscoveryTest {
         for (int i = 0; i < owners.size(); i++) {
             joiningNode.purge.replied(
                     owners.get(i),
-                    new PurgeReply.Keys(questions.get(i).id(), ReplicaStatus.OK, 9, 0, 1, List.of()),
+                    new PurgeReply.Keys(
+                            questions.get(i).id(), ReplicaStatus.OK, PurgeFence.of(9), PurgeFence.NONE, 1, List.of()),
                     joiningNode.event());
         }
         joiningNode.lastWriteFinished(true);
@@ -157,7 +162,7 @@ class FenceDiscoveryTest {
         PurgeFixture.Node joiningNode = fixture.node(D, joining(ring(partitions, A, B, C)));
         joiningNode.purge.tick(joiningNode.event());
         store.writable = false;
-        joiningNode.ownerAnswers(A, 9, 0);
+        joiningNode.ownerAnswers(A, PurgeFence.of(9), PurgeFence.NONE);
         joiningNode.purge.tick(joiningNode.event());
         assertEquals(0, store.hintScans);
 
@@ -165,7 +170,7 @@ class FenceDiscoveryTest {
         for (int p = 0; p < partitions; p++) {
             joiningNode.purge.tick(joiningNode.event());
             assertEquals(p + 1, store.hintScans);
-            assertTrue(store.records.get(p).contains(new Mutation.PromiseFence(p, 9)));
+            assertTrue(store.records.get(p).contains(new Mutation.PromiseFence(p, PurgeFence.of(9))));
         }
     }
 
@@ -173,9 +178,9 @@ class FenceDiscoveryTest {
     void later_answers_correct_a_first_one_that_is_too_low() {
         PurgeFixture.Node joiningNode = fixture.node(D, joining(RING));
         joiningNode.purge.tick(joiningNode.event());
-        joiningNode.ownerAnswers(A, 3, 0);
-        joiningNode.ownerAnswers(B, 9, 9);
-        joiningNode.ownerAnswers(C, 9, 9);
+        joiningNode.ownerAnswers(A, PurgeFence.of(3), PurgeFence.NONE);
+        joiningNode.ownerAnswers(B, PurgeFence.of(9), PurgeFence.of(9));
+        joiningNode.ownerAnswers(C, PurgeFence.of(9), PurgeFence.of(9));
 
         for (int i = 0; i < 4; i++) {
             joiningNode.lastWriteFinished(true);
@@ -183,6 +188,6 @@ class FenceDiscoveryTest {
         }
 
         assertTrue(joiningNode.purge.knowsFences());
-        assertTrue(joiningNode.fences.fence(P) >= 9);
+        assertTrue(joiningNode.fences.fence(P).isAtLeast(PurgeFence.of(9)));
     }
 }

@@ -13,6 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.model.ring.Topologies;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.message.PurgeReply;
@@ -33,19 +34,19 @@ class MissedPurgeTest {
         store.holds = true;
         PurgeFixture.Node owner = fixture.node(A, Topologies.settled(RING));
 
-        owner.hearsOfPurge(7);
+        owner.hearsOfPurge(PurgeFence.of(7));
 
         assertEquals(1, store.timesMarkedIncomplete);
         assertEquals(
                 List.of(List.of(
                         new Mutation.DropHint(P, KEY, B),
-                        new Mutation.PromiseFence(P, 7),
-                        new Mutation.QuarantinePartition(P, 7))),
+                        new Mutation.PromiseFence(P, PurgeFence.of(7)),
+                        new Mutation.QuarantinePartition(P, PurgeFence.of(7)))),
                 store.records);
-        assertEquals(0, owner.fences.fence(P), "the record is not durable yet");
-        assertEquals(7, owner.fences.minimumHintFence(P), "older hints are refused already");
+        assertEquals(PurgeFence.NONE, owner.fences.fence(P), "the record is not durable yet");
+        assertEquals(PurgeFence.of(7), owner.fences.minimumHintFence(P), "older hints are refused already");
         owner.lastWriteFinished(true);
-        assertEquals(7, owner.fences.fence(P));
+        assertEquals(PurgeFence.of(7), owner.fences.fence(P));
     }
 
     @Test
@@ -55,11 +56,11 @@ class MissedPurgeTest {
         store.minted = List.of(minted);
         PurgeFixture.Node owner = fixture.node(A, Topologies.settled(RING));
 
-        owner.hearsOfPurge(7);
+        owner.hearsOfPurge(PurgeFence.of(7));
 
         List<Mutation> record = store.records.getFirst();
         assertEquals(minted, record.getLast());
-        assertEquals(new Mutation.QuarantinePartition(P, 7), record.get(record.size() - 2));
+        assertEquals(new Mutation.QuarantinePartition(P, PurgeFence.of(7)), record.get(record.size() - 2));
     }
 
     @Test
@@ -67,7 +68,7 @@ class MissedPurgeTest {
         store.holds = true;
         store.hasJustWritten = true;
         PurgeFixture.Node owner = fixture.node(A, Topologies.settled(RING));
-        owner.hearsOfPurge(7);
+        owner.hearsOfPurge(PurgeFence.of(7));
         store.hasJustWritten = false;
         store.minted = null;
         owner.retry();
@@ -85,13 +86,13 @@ class MissedPurgeTest {
         store.holds = true;
         store.unreadable = 0;
         PurgeFixture.Node owner = fixture.node(A, Topologies.settled(ring(2, A, B, C)));
-        owner.fences.observe(0, 0, 7);
+        owner.fences.observe(0, PurgeFence.NONE, PurgeFence.of(7));
 
-        owner.fences.observe(1, 0, 8);
+        owner.fences.observe(1, PurgeFence.NONE, PurgeFence.of(8));
         owner.retry();
 
         assertEquals(1, store.records.size());
-        assertTrue(store.records.getFirst().contains(new Mutation.QuarantinePartition(1, 8)));
+        assertTrue(store.records.getFirst().contains(new Mutation.QuarantinePartition(1, PurgeFence.of(8))));
     }
 
     @Test
@@ -99,7 +100,7 @@ class MissedPurgeTest {
         store.holds = true;
         PurgeFixture.Node owner = fixture.node(A, Topologies.settled(ring(8, A, B, C)));
         for (int p = 0; p < 3; p++) {
-            owner.fences.observe(p, 0, 7);
+            owner.fences.observe(p, PurgeFence.NONE, PurgeFence.of(7));
         }
         owner.purge.eventEnded(owner.event());
         owner.retry();
@@ -115,10 +116,10 @@ class MissedPurgeTest {
 
         assertEquals(4, store.hintScans);
         assertTrue(
-                store.records.get(1).contains(new Mutation.QuarantinePartition(1, 7)),
+                store.records.get(1).contains(new Mutation.QuarantinePartition(1, PurgeFence.of(7))),
                 "the failed one waits for its turn");
-        assertTrue(store.records.get(2).contains(new Mutation.QuarantinePartition(2, 7)));
-        assertTrue(store.records.get(3).contains(new Mutation.QuarantinePartition(0, 7)));
+        assertTrue(store.records.get(2).contains(new Mutation.QuarantinePartition(2, PurgeFence.of(7))));
+        assertTrue(store.records.get(3).contains(new Mutation.QuarantinePartition(0, PurgeFence.of(7))));
     }
 
     @Test
@@ -127,7 +128,7 @@ class MissedPurgeTest {
         store.recordsOfHints = 2;
         PurgeFixture.Node owner = fixture.node(A, Topologies.settled(RING));
 
-        owner.hearsOfPurge(7);
+        owner.hearsOfPurge(PurgeFence.of(7));
         owner.retry();
         assertEquals(1, store.records.size(), "the first record of hints is not finished");
         owner.lastWriteFinished(true);
@@ -138,7 +139,7 @@ class MissedPurgeTest {
         List<Mutation> drop = List.of(new Mutation.DropHint(P, KEY, B));
         assertEquals(drop, store.records.get(0));
         assertEquals(drop, store.records.get(1));
-        assertTrue(store.records.get(2).contains(new Mutation.QuarantinePartition(P, 7)));
+        assertTrue(store.records.get(2).contains(new Mutation.QuarantinePartition(P, PurgeFence.of(7))));
         assertEquals(3, store.records.size());
         assertEquals(1, store.timesMarkedIncomplete);
     }
@@ -147,17 +148,17 @@ class MissedPurgeTest {
     void a_refused_record_changes_nothing_and_is_retried() {
         store.holds = true;
         PurgeFixture.Node owner = fixture.node(A, Topologies.settled(RING));
-        owner.hearsOfPurge(7);
+        owner.hearsOfPurge(PurgeFence.of(7));
 
         owner.lastWriteFinished(false);
 
-        assertEquals(0, owner.fences.fence(P));
-        assertEquals(0, owner.fences.minimumHintFence(P));
+        assertEquals(PurgeFence.NONE, owner.fences.fence(P));
+        assertEquals(PurgeFence.NONE, owner.fences.minimumHintFence(P));
         assertEquals(1, store.failedQuarantines);
         owner.retry();
         assertEquals(2, store.records.size());
         owner.lastWriteFinished(true);
-        assertEquals(7, owner.fences.fence(P));
+        assertEquals(PurgeFence.of(7), owner.fences.fence(P));
     }
 
     @Test
@@ -165,7 +166,7 @@ class MissedPurgeTest {
         store.holds = true;
         store.writable = false;
         PurgeFixture.Node owner = fixture.node(A, Topologies.settled(RING));
-        owner.hearsOfPurge(7);
+        owner.hearsOfPurge(PurgeFence.of(7));
         assertEquals(0, store.records.size());
         assertEquals(0, store.timesMarkedIncomplete);
 
@@ -181,18 +182,18 @@ class MissedPurgeTest {
         store.holds = true;
         PurgeFixture.Node member = fixture.node(nonOwner(), Topologies.settled(FOUR_MEMBERS));
 
-        member.hearsOfPurge(7);
+        member.hearsOfPurge(PurgeFence.of(7));
 
-        assertTrue(store.records.getFirst().contains(new Mutation.QuarantinePartition(P, 0)));
+        assertTrue(store.records.getFirst().contains(new Mutation.QuarantinePartition(P, PurgeFence.NONE)));
     }
 
     @Test
     void hints_that_are_not_older_than_the_purge_stay() {
         PurgeFixture.Node member = fixture.node(nonOwner(), Topologies.settled(FOUR_MEMBERS));
 
-        member.hearsOfPurge(7);
+        member.hearsOfPurge(PurgeFence.of(7));
 
-        assertEquals(7, store.hintsStayFrom);
+        assertEquals(PurgeFence.of(7), store.hintsStayFrom);
     }
 
     @ParameterizedTest
@@ -213,7 +214,7 @@ class MissedPurgeTest {
         } else {
             owner.knowledge.put(C, ofC);
         }
-        owner.hearsOfPurge(7);
+        owner.hearsOfPurge(PurgeFence.of(7));
 
         assertEquals(expected.equals("waits"), store.records.isEmpty());
         assertEquals(expected.equals("quarantines"), store.timesMarkedIncomplete > 0);
@@ -224,10 +225,10 @@ class MissedPurgeTest {
         store.holds = true;
         PurgeFixture.Node owner = fixture.node(A, Topologies.settled(RING));
         owner.knowledge.put(B, PurgeReply.Knowledge.MISSED);
-        owner.hearsOfPurge(7);
+        owner.hearsOfPurge(PurgeFence.of(7));
         owner.lastWriteFinished(true);
 
-        owner.purge.handle(B, new PurgeRequest.Inquiry(1, P, 7), owner.event());
+        owner.purge.handle(B, new PurgeRequest.Inquiry(1, P, PurgeFence.of(7)), owner.event());
         assertEquals(new PurgeReply.Testimony(1, PurgeReply.Knowledge.MISSED), store.sent.getLast());
     }
 }

@@ -13,6 +13,7 @@ import dev.gramme.model.ring.Topology;
 import dev.gramme.model.ring.Views;
 import dev.gramme.model.ring.claim.Claim;
 import dev.gramme.model.version.Now;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
@@ -148,8 +149,8 @@ final class PurgeFixture {
         }
 
         /** Another node mentions a purge. */
-        void hearsOfPurge(long purgedFence) {
-            fences.observe(P, 0, purgedFence);
+        void hearsOfPurge(PurgeFence purgedFence) {
+            fences.observe(P, PurgeFence.NONE, purgedFence);
             purge.eventEnded(event());
             witnessesAnswer();
         }
@@ -177,7 +178,7 @@ final class PurgeFixture {
         }
 
         /** An owner answers all questions for its fences. */
-        void ownerAnswers(NodeId owner, long fence, long purgedFence) {
+        void ownerAnswers(NodeId owner, PurgeFence fence, PurgeFence purgedFence) {
             for (Message message : List.copyOf(store.sent)) {
                 if (message instanceof PurgeRequest.Ask ask) {
                     purge.replied(

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.model.ring.Topologies;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.message.KeyDigest;
 import dev.gramme.protocol.message.PurgeReply;
@@ -31,16 +32,16 @@ class PurgeParticipantTest {
         PurgeFixture.Node member = fixture.node(A, Topologies.settled(RING));
         member.purge.handle(B, new PurgeRequest.Ask(1, P, RING.hash(), List.of(CANDIDATE)), member.event());
         long runId = ((PurgeReply.Keys) store.sent.getLast()).runId();
-        PurgeRequest.Raise raise = new PurgeRequest.Raise(1, P, RING.hash(), 9, 0, runId);
+        PurgeRequest.Raise raise = new PurgeRequest.Raise(1, P, RING.hash(), PurgeFence.of(9), PurgeFence.NONE, runId);
         member.nonMembers.add(D);
 
         member.purge.handle(B, raise, member.event());
-        assertEquals(new PurgeReply.Done(1, ReplicaStatus.NOT_OWNER, 0, false), store.sent.getLast());
+        assertEquals(new PurgeReply.Done(1, ReplicaStatus.NOT_OWNER, PurgeFence.NONE, false), store.sent.getLast());
         assertEquals(List.of(), store.records);
 
         member.nonMembers.remove(D);
         member.purge.handle(B, raise, member.event());
-        assertEquals(List.of(List.of(new Mutation.PromiseFence(P, 9))), store.records);
+        assertEquals(List.of(List.of(new Mutation.PromiseFence(P, PurgeFence.of(9)))), store.records);
     }
 
     @Test
@@ -49,16 +50,17 @@ class PurgeParticipantTest {
         member.purge.handle(B, new PurgeRequest.Ask(1, P, RING.hash(), List.of(CANDIDATE)), member.event());
         long runId = ((PurgeReply.Keys) store.sent.getLast()).runId();
         store.hasOlderRequests = true;
-        member.purge.handle(B, new PurgeRequest.Raise(1, P, RING.hash(), 9, 0, runId), member.event());
+        member.purge.handle(
+                B, new PurgeRequest.Raise(1, P, RING.hash(), PurgeFence.of(9), PurgeFence.NONE, runId), member.event());
         member.purge.tick(member.event());
         assertEquals(List.of(), store.records);
 
         store.hasOlderRequests = false;
         member.purge.tick(member.event());
-        assertEquals(List.of(List.of(new Mutation.PromiseFence(P, 9))), store.records);
+        assertEquals(List.of(List.of(new Mutation.PromiseFence(P, PurgeFence.of(9)))), store.records);
 
         member.lastWriteFinished(true);
-        assertEquals(new PurgeReply.Done(1, ReplicaStatus.OK, 9, false), store.sent.getLast());
+        assertEquals(new PurgeReply.Done(1, ReplicaStatus.OK, PurgeFence.of(9), false), store.sent.getLast());
     }
 
     @Test
@@ -67,12 +69,13 @@ class PurgeParticipantTest {
         member.purge.handle(B, new PurgeRequest.Ask(1, P, RING.hash(), List.of(CANDIDATE)), member.event());
         long runId = ((PurgeReply.Keys) store.sent.getLast()).runId();
         store.hasJustWritten = true;
-        member.purge.handle(B, new PurgeRequest.Raise(1, P, RING.hash(), 9, 0, runId), member.event());
+        member.purge.handle(
+                B, new PurgeRequest.Raise(1, P, RING.hash(), PurgeFence.of(9), PurgeFence.NONE, runId), member.event());
         assertEquals(List.of(), store.records);
 
         store.hasJustWritten = false;
         member.purge.tick(member.event());
-        assertEquals(List.of(List.of(new Mutation.PromiseFence(P, 9))), store.records);
+        assertEquals(List.of(List.of(new Mutation.PromiseFence(P, PurgeFence.of(9)))), store.records);
     }
 
     @Test
@@ -81,7 +84,8 @@ class PurgeParticipantTest {
         member.purge.handle(B, new PurgeRequest.Ask(1, P, RING.hash(), List.of(CANDIDATE)), member.event());
         long runId = ((PurgeReply.Keys) store.sent.getLast()).runId();
         store.hasOlderRequests = true;
-        member.purge.handle(B, new PurgeRequest.Raise(1, P, RING.hash(), 9, 0, runId), member.event());
+        member.purge.handle(
+                B, new PurgeRequest.Raise(1, P, RING.hash(), PurgeFence.of(9), PurgeFence.NONE, runId), member.event());
         store.hasOlderRequests = false;
         member.nanos += 2_000_000L * PurgeRounds.RETRY_MILLIS;
         member.purge.tick(member.event());
@@ -94,15 +98,19 @@ class PurgeParticipantTest {
         PurgeFixture.Node joiningNode = fixture.node(D, joining(RING));
         joiningNode.retry();
         assertTrue(joiningNode.purge.knowsFences());
-        assertEquals(0, joiningNode.fences.minimumMergeFence(P));
-        assertEquals(0, joiningNode.fences.minimumHintFence(P));
+        assertEquals(PurgeFence.NONE, joiningNode.fences.minimumMergeFence(P));
+        assertEquals(PurgeFence.NONE, joiningNode.fences.minimumHintFence(P));
 
         PurgeFixture.Node member = fixture.node(A, Topologies.settled(RING));
         member.retry();
         member.purge.handle(B, new PurgeRequest.Ask(1, P, RING.hash(), List.of(CANDIDATE)), member.event());
-        member.purge.handle(B, new PurgeRequest.Raise(1, P, RING.hash(), 9, 0, 0), member.event());
+        member.purge.handle(
+                B, new PurgeRequest.Raise(1, P, RING.hash(), PurgeFence.of(9), PurgeFence.NONE, 0), member.event());
 
-        assertEquals(List.of(new PurgeReply.Keys(1, ReplicaStatus.NOT_COLLECTING, 0, 0, 0, List.of())), store.sent);
+        assertEquals(
+                List.of(new PurgeReply.Keys(
+                        1, ReplicaStatus.NOT_COLLECTING, PurgeFence.NONE, PurgeFence.NONE, 0, List.of())),
+                store.sent);
         assertEquals(List.of(), store.records);
     }
 }

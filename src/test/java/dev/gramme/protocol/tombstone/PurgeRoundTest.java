@@ -13,6 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Views;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.message.KeyDigest;
 import dev.gramme.protocol.message.PurgeReply;
 import dev.gramme.protocol.message.PurgeRequest;
@@ -27,18 +28,22 @@ class PurgeRoundTest {
     private static final List<NodeId> OWNERS = List.of(A, B, C);
 
     private static PurgeRound round(Ring ring) {
-        return new PurgeRound(1, P, Views.of(ring, new TreeMap<>()), List.of(new KeyDigest(KEY, 3)), 0, false, 0);
+        return new PurgeRound(
+                1, P, Views.of(ring, new TreeMap<>()), List.of(new KeyDigest(KEY, 3)), 0, false, PurgeFence.NONE);
     }
 
     @Test
     void no_owner_is_asked_to_promise_before_every_member_has_answered() {
         PurgeRound round = round(FOUR_MEMBERS);
         for (NodeId owner : FOUR_MEMBERS.owners(P)) {
-            round.replied(owner, new PurgeReply.Keys(1, ReplicaStatus.OK, 0, 0, 1, List.of(0)));
+            round.replied(
+                    owner, new PurgeReply.Keys(1, ReplicaStatus.OK, PurgeFence.NONE, PurgeFence.NONE, 1, List.of(0)));
         }
         assertEquals(PurgeRound.Step.CONFIRMING, round.step());
 
-        round.replied(nonOwner(), new PurgeReply.Keys(1, ReplicaStatus.NOT_OWNER, 0, 0, 0, List.of()));
+        round.replied(
+                nonOwner(),
+                new PurgeReply.Keys(1, ReplicaStatus.NOT_OWNER, PurgeFence.NONE, PurgeFence.NONE, 0, List.of()));
 
         assertEquals(PurgeRound.Step.OWNERS_PROMISING, round.step());
     }
@@ -48,10 +53,11 @@ class PurgeRoundTest {
         PurgeRound round = round(RING);
         List<PurgeRequest> requests = new ArrayList<>();
         for (NodeId owner : OWNERS) {
-            round.replied(owner, new PurgeReply.Keys(1, ReplicaStatus.OK, 0, 0, 1, List.of(0)));
+            round.replied(
+                    owner, new PurgeReply.Keys(1, ReplicaStatus.OK, PurgeFence.NONE, PurgeFence.NONE, 1, List.of(0)));
         }
         round.send((member, request) -> requests.add(request));
-        long fence = ((PurgeRequest.Raise) requests.getFirst()).fence();
+        PurgeFence fence = ((PurgeRequest.Raise) requests.getFirst()).fence();
         PurgeReply.Done promised = new PurgeReply.Done(1, ReplicaStatus.OK, fence, false);
         OWNERS.forEach(owner -> round.replied(owner, promised));
         assertEquals(PurgeRound.Step.COMMITTING, round.step());

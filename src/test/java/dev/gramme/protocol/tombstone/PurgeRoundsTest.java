@@ -18,6 +18,7 @@ import dev.gramme.model.ring.Topologies;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.Mutation;
@@ -114,7 +115,8 @@ class PurgeRoundsTest {
 
         leader.purge.replied(
                 notPurging,
-                new PurgeReply.Keys(request.id(), ReplicaStatus.NOT_COLLECTING, 0, 0, 0, List.of()),
+                new PurgeReply.Keys(
+                        request.id(), ReplicaStatus.NOT_COLLECTING, PurgeFence.NONE, PurgeFence.NONE, 0, List.of()),
                 leader.event());
 
         assertEquals(List.of(notPurging), store.reports.getLast().waitedFor());
@@ -134,7 +136,10 @@ class PurgeRoundsTest {
         PurgeRequest.Ask request = leader.lastRoundRequest();
         for (NodeId owner : owners.subList(1, 3)) {
             leader.purge.replied(
-                    owner, new PurgeReply.Keys(request.id(), ReplicaStatus.OK, 0, 0, 1, List.of(0)), leader.event());
+                    owner,
+                    new PurgeReply.Keys(
+                            request.id(), ReplicaStatus.OK, PurgeFence.NONE, PurgeFence.NONE, 1, List.of(0)),
+                    leader.event());
         }
         leader.pass(PurgeRounds.ROUND_TIMEOUT_MILLIS);
         assertEquals(List.of(D), store.reports.getFirst().waitedFor());

@@ -13,8 +13,8 @@ import dev.gramme.model.ring.Topologies;
 import dev.gramme.model.ring.Views;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
-import dev.gramme.protocol.core.FenceTimestamps;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.node.MiniCluster;
@@ -64,18 +64,18 @@ class PurgeWithNonMembersTest {
     void tombstones_are_purged_when_the_former_member_has_promised_too() {
         six.pass(3 * AGE_MILLIS);
         assertTrue(isForgotten());
-        assertTrue(six.disks.get(left).promisedFence(partition) > 0);
+        assertTrue(!six.disks.get(left).promisedFence(partition).isNone());
     }
 
     @Test
     void a_backup_gets_a_date_once_the_former_member_has_promised() {
         assertEquals(
-                0,
+                PurgeFence.NONE,
                 six.backUp(owner, partition, BackupSection.STATES, null).dated(),
                 "the former member may have the only copy of a delete");
         six.pass(3 * AGE_MILLIS);
         assertEquals(
-                FenceTimestamps.ofBackup(six.wallMillis()),
+                PurgeFence.ofBackup(six.wallMillis()),
                 six.backUp(owner, partition, BackupSection.STATES, null).dated());
     }
 

@@ -1,8 +1,8 @@
 package dev.gramme.protocol.tombstone;
 
-import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.ExchangeReport;
 import dev.gramme.protocol.core.MetricEvent;
@@ -10,6 +10,7 @@ import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.PartialEffects;
 import dev.gramme.protocol.core.PurgeReport;
 import dev.gramme.protocol.core.RequestOrigin;
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.core.WriteWaiter;
 import dev.gramme.protocol.core.WriteWaiters;
 import dev.gramme.protocol.message.KeyDigest;
@@ -34,7 +35,7 @@ final class RecordingPurgeStore implements PurgeStore, PartialEffects {
     boolean writable = true;
     boolean hasJustWritten;
     boolean hasOlderRequests;
-    long promised;
+    PurgeFence promised = PurgeFence.NONE;
     /** How many records of hints come before the one that sets a partition aside. */
     int recordsOfHints;
     /** The partition whose store can't be read; -1 for none. */
@@ -51,9 +52,9 @@ final class RecordingPurgeStore implements PurgeStore, PartialEffects {
     int hintScans;
     int pagesRead;
     /** The fence from which on hints stayed at the last scan. */
-    long hintsStayFrom = -1;
+    PurgeFence hintsStayFrom = PurgeFence.of(-1);
 
-    private long purgedFence;
+    private PurgeFence purgedFence = PurgeFence.NONE;
     private long last;
 
     /** The id of the last record. */
@@ -62,22 +63,22 @@ final class RecordingPurgeStore implements PurgeStore, PartialEffects {
     }
 
     @Override
-    public long purgedFence(int partition) {
+    public PurgeFence purgedFence(int partition) {
         return purgedFence;
     }
 
     @Override
-    public long promisedFence(int partition) {
+    public PurgeFence promisedFence(int partition) {
         return promised;
     }
 
     @Override
-    public long restoreFence(int partition) {
+    public PurgeFence restoreFence(int partition) {
         return promised;
     }
 
     @Override
-    public boolean hasOlderRequests(int partition, long fence) {
+    public boolean hasOlderRequests(int partition, PurgeFence fence) {
         return hasOlderRequests;
     }
 
@@ -148,7 +149,7 @@ final class RecordingPurgeStore implements PurgeStore, PartialEffects {
     public void forgetHintFences() {}
 
     @Override
-    public HintDrops hintDrops(int partition, long fence, boolean keepOwnVersions) {
+    public HintDrops hintDrops(int partition, PurgeFence fence, boolean keepOwnVersions) {
         hintsStayFrom = fence;
         hintScans++;
         recordsOfHints--;
@@ -166,7 +167,7 @@ final class RecordingPurgeStore implements PurgeStore, PartialEffects {
         records.add(mutations);
         for (Mutation mutation : mutations) {
             if (mutation instanceof Mutation.Purge purge) {
-                purgedFence = Math.max(purgedFence, purge.purgedFence());
+                purgedFence = PurgeFence.max(purgedFence, purge.purgedFence());
             }
         }
         return new WriteId(++last);

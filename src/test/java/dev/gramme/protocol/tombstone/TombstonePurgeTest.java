@@ -1,10 +1,5 @@
 package dev.gramme.protocol.tombstone;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import dev.gramme.model.request.Action;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
@@ -15,11 +10,11 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.BackgroundWork;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.Mutation;
-import dev.gramme.protocol.core.PurgeFences;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.node.MemoryDisk;
 import dev.gramme.protocol.node.MiniCluster;
@@ -30,6 +25,10 @@ import dev.gramme.protocol.node.background.Gates;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Tombstones are purged when all members have promised, and the deleted values do not return. */
 class TombstonePurgeTest {
@@ -77,8 +76,8 @@ class TombstonePurgeTest {
         nodes.pass(2 * AGE_MILLIS);
 
         assertForgotten();
-        nodes.ids.forEach(member ->
-                assertTrue(nodes.disks.get(member).promisedFence(partition) > 0, member + " has made no promise"));
+        nodes.ids.forEach(member -> assertTrue(
+                !nodes.disks.get(member).promisedFence(partition).isNone(), member + " has made no promise"));
     }
 
     @Test
@@ -130,7 +129,7 @@ class TombstonePurgeTest {
         nodes.pass(3 * AGE_MILLIS);
         assertForgotten();
 
-        nodes.deliver(owners.get(2), owners.get(1), new Message.ReplicaPut(77, KEY, before, null, 0));
+        nodes.deliver(owners.get(2), owners.get(1), new Message.ReplicaPut(77, KEY, before, null, PurgeFence.NONE));
         nodes.pass(100);
 
         assertForgotten();
@@ -143,7 +142,7 @@ class TombstonePurgeTest {
         nodes.pass(3 * AGE_MILLIS);
         NodeId outsider = nodes.nonOwner(KEY);
 
-        nodes.deliver(owners.get(0), outsider, new Message.ReplicaPut(77, KEY, before, owners.get(1), 0));
+        nodes.deliver(owners.get(0), outsider, new Message.ReplicaPut(77, KEY, before, owners.get(1), PurgeFence.NONE));
         nodes.pass(1_000);
 
         assertForgotten();
@@ -158,7 +157,7 @@ class TombstonePurgeTest {
         nodes.pass(3 * AGE_MILLIS);
         assertForgotten();
 
-        nodes.deliver(nodes.nonOwner(KEY), owners.get(0), new Message.CoordinatePut(77, command, 0, 0));
+        nodes.deliver(nodes.nonOwner(KEY), owners.get(0), new Message.CoordinatePut(77, command, PurgeFence.NONE, 0));
 
         assertForgotten();
     }
@@ -262,7 +261,7 @@ class TombstonePurgeTest {
         nodes.pass(2 * AGE_MILLIS);
 
         assertForgotten();
-        nodes.deliver(owners.get(2), owners.get(1), new Message.ReplicaPut(77, KEY, expiring, null, 0));
+        nodes.deliver(owners.get(2), owners.get(1), new Message.ReplicaPut(77, KEY, expiring, null, PurgeFence.NONE));
         nodes.pass(100);
         assertForgotten();
     }
@@ -283,7 +282,7 @@ class TombstonePurgeTest {
         assertForgotten();
 
         long taken =
-                nodes.restore(owners.get(0), PurgeFences.HIGHEST, backup.page().records());
+                nodes.restore(owners.get(0), PurgeFence.HIGHEST, backup.page().records());
         nodes.pass(1_000);
         assertTrue(nodes.restores.get(taken).isRestored());
         assertEquals(
@@ -296,7 +295,7 @@ class TombstonePurgeTest {
         nodes.pass(3 * AGE_MILLIS);
         nodes.put(owners.get(0), KEY, CausalContext.EMPTY, "new");
         BackupReply backup = nodes.backUp(owners.get(1), partition, BackupSection.STATES, null);
-        assertTrue(backup.fence() > 0);
+        assertTrue(!backup.fence().isNone());
 
         long taken =
                 nodes.restore(nodes.nonOwner(KEY), backup.fence(), backup.page().records());

@@ -1,6 +1,5 @@
 package dev.gramme.protocol.transaction;
 
-import dev.gramme.protocol.core.WriteId;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.ring.Key;
@@ -17,6 +16,7 @@ import dev.gramme.protocol.coordinator.FiveNodes;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.PartialEffects;
+import dev.gramme.protocol.core.WriteId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -1,6 +1,5 @@
 package dev.gramme.protocol.transfer;
 
-import dev.gramme.protocol.core.WriteId;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -15,6 +14,7 @@ import dev.gramme.model.ring.RingMember;
 import dev.gramme.model.ring.Topologies;
 import dev.gramme.model.ring.Views;
 import dev.gramme.model.version.Now;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.AllComplete;
 import dev.gramme.protocol.core.ClusterState;
@@ -26,6 +26,7 @@ import dev.gramme.protocol.core.NoPurges;
 import dev.gramme.protocol.core.PartialEffects;
 import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.core.StateComparison;
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.core.WriteWaiter;
 import dev.gramme.protocol.core.WriteWaiters;
 import dev.gramme.protocol.hints.Hints;
@@ -243,7 +244,7 @@ class PartitionCleanupTest {
         }
 
         @Override
-        public boolean storeHints(List<Message.KeyState> entries, long fence, EventContext event) {
+        public boolean storeHints(List<Message.KeyState> entries, PurgeFence fence, EventContext event) {
             throw unexpected();
         }
 

@@ -8,6 +8,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Phase;
 import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.message.Message;
@@ -63,8 +64,8 @@ class PartitionTransferTest extends TransferFixture {
         fill();
         for (NodeId owner : four.settled.memberIds()) {
             for (int p = 0; p < four.settled.partitions(); p++) {
-                nodes.disks.get(owner).apply(new Mutation.PromiseFence(p, 9));
-                nodes.disks.get(owner).apply(new Mutation.Purge(p, 9, List.of()));
+                nodes.disks.get(owner).apply(new Mutation.PromiseFence(p, PurgeFence.of(9)));
+                nodes.disks.get(owner).apply(new Mutation.Purge(p, PurgeFence.of(9), List.of()));
             }
             nodes.start(owner);
         }
@@ -73,7 +74,8 @@ class PartitionTransferTest extends TransferFixture {
 
         assertHoldsAll();
         four.gainedPartitions(joiningNode).stream()
-                .forEach(p -> assertEquals(9, nodes.disks.get(joiningNode).promisedFence(p)));
+                .forEach(p -> assertEquals(
+                        PurgeFence.of(9), nodes.disks.get(joiningNode).promisedFence(p)));
         long keys = nodes.reports(joiningNode, Event.PartitionReceived.class).stream()
                 .mapToLong(Event.PartitionReceived::keys)
                 .sum();
@@ -237,13 +239,14 @@ class PartitionTransferTest extends TransferFixture {
         List<Message> answers = new ArrayList<>();
         nodes.lost = f -> f.message() instanceof Message.StatesPage && answers.add(f.message());
         NodeId outsider = new NodeId("outsider");
-        Message.PullPartition pull = new Message.PullPartition(1, 0, four.proposal.id(), null, false, 10, 0, List.of());
+        Message.PullPartition pull =
+                new Message.PullPartition(1, 0, four.proposal.id(), null, false, 10, PurgeFence.NONE, List.of());
         nodes.deliver(outsider, four.id(1), pull);
         nodes.deliver(four.id(2), joiningNode, new Message.PullKeys(1, 0, four.proposal.id(), List.of()));
         nodes.deliver(
                 joiningNode,
                 four.id(1),
-                new Message.PullPartition(1, 8, four.proposal.id(), null, false, 10, 0, List.of()));
+                new Message.PullPartition(1, 8, four.proposal.id(), null, false, 10, PurgeFence.NONE, List.of()));
         assertEquals(3, answers.size());
         answers.forEach(a -> assertEquals(ReplicaStatus.NOT_OWNER, ((Message.StatesPage) a).status()));
     }

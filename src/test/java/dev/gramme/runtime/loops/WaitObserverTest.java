@@ -1,6 +1,5 @@
 package dev.gramme.runtime.loops;
 
-import dev.gramme.protocol.core.WriteId;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.bucket.Catalogue;
@@ -15,6 +14,7 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Dot;
 import dev.gramme.protocol.coordinator.Wait;
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.node.DataPlane;

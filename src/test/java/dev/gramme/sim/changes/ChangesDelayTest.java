@@ -1,6 +1,5 @@
 package dev.gramme.sim.changes;
 
-import dev.gramme.protocol.core.WriteId;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.bucket.BucketProperties;
@@ -20,6 +19,7 @@ import dev.gramme.protocol.changes.ChangeStreams;
 import dev.gramme.protocol.changes.ChangesOutcome;
 import dev.gramme.protocol.changes.Position;
 import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.message.Shard;
 import dev.gramme.protocol.message.ShardMessage;
 import dev.gramme.protocol.node.Effect;

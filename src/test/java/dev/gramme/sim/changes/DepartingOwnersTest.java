@@ -1,6 +1,5 @@
 package dev.gramme.sim.changes;
 
-import dev.gramme.protocol.core.WriteId;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.bucket.BucketProperties;
@@ -17,6 +16,7 @@ import dev.gramme.protocol.changes.ChangeStreams;
 import dev.gramme.protocol.changes.ChangesOutcome;
 import dev.gramme.protocol.changes.Position;
 import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.RepairRequest;
 import dev.gramme.protocol.message.Shard;

@@ -12,6 +12,7 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.changes.ChangesOutcome;
@@ -211,7 +212,7 @@ public final class StreamsShowEveryChange {
         if (key.bucket().equals(Bucket.streamed(ConflictPolicy.MERGE))) {
             // One of two concurrent versions may have expired since the event.
             VersionSet shown = DocumentState.resolve(copied.replicaState(), ConflictPolicy.MERGE, read.atMillis());
-            copied = new GetOutcome.Read(shown, read.atMillis(), null, 0, copied.replicaState(), 0);
+            copied = new GetOutcome.Read(shown, read.atMillis(), null, 0, copied.replicaState(), PurgeFence.NONE);
         }
         boolean hasAllWrites = !isHeadLost && shardsToClose == 0;
         if (hasAllWrites && !contents(copied).equals(contents(read)) && !isExcused(key, copied, read)) {

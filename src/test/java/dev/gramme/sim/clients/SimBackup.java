@@ -1,11 +1,11 @@
 package dev.gramme.sim.clients;
 
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.BackupPage;
 import dev.gramme.protocol.codec.StateDigest;
-import dev.gramme.protocol.core.FenceTimestamps;
 import dev.gramme.protocol.core.PageFences;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A restored value could undo a delete that was made after the backup and purged since. So nodes refuse the backup
  * of a partition if they have purged tombstones of that partition since. They accept it if all members contributed to
- * the backup and the purged deletes were older ({@link FenceTimestamps}).
+ * the backup and the purged deletes were older ({@link PurgeFence}).
  */
 public final class SimBackup {
     private static final long TIMEOUT_NANOS = 3 * Timeline.SECOND;
@@ -46,7 +46,7 @@ public final class SimBackup {
     private static final long MARGIN_SECONDS = 1;
 
     private static final long SHORTER_MARGIN =
-            FenceTimestamps.CLOCK_MARGIN_MILLIS / 1_000 - MARGIN_SECONDS << FenceTimestamps.UNIQUE_BITS;
+            PurgeFence.CLOCK_MARGIN_MILLIS / 1_000 - MARGIN_SECONDS << PurgeFence.UNIQUE_BITS;
 
     /** The backup of one partition. */
     private static final class PartitionBackup {
@@ -67,8 +67,8 @@ public final class SimBackup {
             return isComplete
                     && unanswered == 0
                     && !fences.isTorn()
-                    && fences.dateFence() > 0
-                    && fences.dateFence() < Long.MAX_VALUE;
+                    && !fences.dateFence().isNone()
+                    && fences.dateFence().isOlderThan(PurgeFence.HIGHEST);
         }
     }
 
@@ -139,16 +139,18 @@ public final class SimBackup {
             List<Message.KeyState> records = new ArrayList<>();
             backup.states.forEach((key, state) -> records.add(new Message.KeyState(key, StateDigest.of(state), state)));
             if (!records.isEmpty()) {
-                long snapshotFence = backup.hasSnapshotFence()
-                        ? cluster.tampering().backupFence(backup.fences.dateFence() + SHORTER_MARGIN)
-                        : 0;
+                PurgeFence snapshotFence = backup.hasSnapshotFence()
+                        ? cluster.tampering()
+                                .backupFence(
+                                        PurgeFence.of(backup.fences.dateFence().value() + SHORTER_MARGIN))
+                        : PurgeFence.NONE;
                 restore(partition, records, backup.fences.fence(), snapshotFence);
             }
         });
     }
 
     /** @param snapshotFence the fence to try if nodes refuse {@code fence}; 0 if there is none */
-    private void restore(int partition, List<Message.KeyState> records, long fence, long snapshotFence) {
+    private void restore(int partition, List<Message.KeyState> records, PurgeFence fence, PurgeFence snapshotFence) {
         List<NodeProcess> serving = cluster.serving();
         if (healed.getAsBoolean()) {
             return;
@@ -162,8 +164,8 @@ public final class SimBackup {
         new ReplyOrTimeout<RestoreOutcome>(cluster.timeline(), TIMEOUT_NANOS, outcome -> {
                     if (outcome == null || outcome.failure() != null) {
                         cluster.timeline().after(RETRY_NANOS, () -> restore(partition, records, fence, snapshotFence));
-                    } else if (outcome.outdated() && snapshotFence > fence) {
-                        restore(partition, records, snapshotFence, 0);
+                    } else if (outcome.outdated() && snapshotFence.isNewerThan(fence)) {
+                        restore(partition, records, snapshotFence, PurgeFence.NONE);
                     } else if (outcome.isRestored() && isAfterPurge(partition, fence)) {
                         cluster.reached(RareCase.BACKUP_RESTORED_AFTER_PURGE);
                     }
@@ -172,9 +174,9 @@ public final class SimBackup {
     }
 
     /** Returns whether this is the snapshot fence and not the older one of the pages. */
-    private boolean isAfterPurge(int partition, long fence) {
+    private boolean isAfterPurge(int partition, PurgeFence fence) {
         PartitionBackup backup = backups.get(partition);
-        return backup != null && fence > backup.fences.fence();
+        return backup != null && fence.isNewerThan(backup.fences.fence());
     }
 
     private void countRareCases(Message.KeyState record) {

@@ -10,6 +10,7 @@ import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.Version;
 import dev.gramme.protocol.core.BackgroundWork;
@@ -135,7 +136,7 @@ final class BackgroundCases {
             client.process()
                     .restore(
                             run.cluster.partitionOf(record.key()),
-                            new RestoreOptions(0, true, false),
+                            new RestoreOptions(PurgeFence.NONE, true, false),
                             List.of(record),
                             outcome -> succeeded.accept(outcome.failure() == null));
         });

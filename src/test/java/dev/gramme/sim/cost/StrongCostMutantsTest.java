@@ -1,10 +1,10 @@
 package dev.gramme.sim.cost;
 
-import dev.gramme.protocol.core.WriteId;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.message.ShardMessage;
 import dev.gramme.protocol.node.Effect;
 import dev.gramme.protocol.node.Event;

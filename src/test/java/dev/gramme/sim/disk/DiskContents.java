@@ -2,6 +2,7 @@ package dev.gramme.sim.disk;
 
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateDigest;
@@ -25,9 +26,9 @@ public final class DiskContents {
         final SortedMap<Key, VersionSet> states = new TreeMap<>();
         final SortedMap<Key, VersionSet> outbox = new TreeMap<>();
         final SortedMap<Key, SortedMap<NodeId, Hint>> hints = new TreeMap<>();
-        long purgedFence;
-        long promisedFence;
-        long restoreFence;
+        PurgeFence purgedFence = PurgeFence.NONE;
+        PurgeFence promisedFence = PurgeFence.NONE;
+        PurgeFence restoreFence = PurgeFence.NONE;
     }
 
     private final List<Partition> partitions = new ArrayList<>();
@@ -69,9 +70,9 @@ public final class DiskContents {
                 states.put(set.key(), set.state());
                 partition.states.put(set.key(), set.state());
             }
-            case Mutation.DropPartition ignored -> dropStates(partition, 0);
+            case Mutation.DropPartition ignored -> dropStates(partition, PurgeFence.NONE);
             case Mutation.QuarantinePartition quarantine ->
-                dropStates(partition, Math.max(quarantine.purgedFence(), partition.purgedFence));
+                dropStates(partition, PurgeFence.max(quarantine.purgedFence(), partition.purgedFence));
             case Mutation.SetPendingUpdate update -> partition.outbox.put(update.entry(), update.state());
             case Mutation.DropPendingUpdate update -> partition.outbox.remove(update.entry());
             case Mutation.Barrier ignored -> {}
@@ -83,18 +84,19 @@ public final class DiskContents {
                         states.remove(purged.key());
                     }
                 }
-                partition.purgedFence = Math.max(partition.purgedFence, purge.purgedFence());
+                partition.purgedFence = PurgeFence.max(partition.purgedFence, purge.purgedFence());
             }
             case Mutation.PromiseFence promise -> {
-                partition.promisedFence = Math.max(partition.promisedFence, promise.fence());
-                partition.restoreFence = Math.max(partition.restoreFence, promise.isInternal() ? 0 : promise.fence());
+                partition.promisedFence = PurgeFence.max(partition.promisedFence, promise.fence());
+                partition.restoreFence = PurgeFence.max(
+                        partition.restoreFence, promise.isInternal() ? PurgeFence.NONE : promise.fence());
             }
             case Mutation.SetHint set -> set(new Hint(set.partition(), set.key(), set.owner(), set.state()));
             case Mutation.DropHint drop -> dropHint(partition, drop.key(), drop.owner());
         }
     }
 
-    private void dropStates(Partition partition, long purgedFence) {
+    private void dropStates(Partition partition, PurgeFence purgedFence) {
         partition.states.keySet().forEach(states::remove);
         partition.states.clear();
         partition.purgedFence = purgedFence;
@@ -147,15 +149,15 @@ public final class DiskContents {
         return at(partition).states;
     }
 
-    public long purgedFence(int partition) {
+    public PurgeFence purgedFence(int partition) {
         return at(partition).purgedFence;
     }
 
-    public long promisedFence(int partition) {
+    public PurgeFence promisedFence(int partition) {
         return at(partition).promisedFence;
     }
 
-    public long restoreFence(int partition) {
+    public PurgeFence restoreFence(int partition) {
         return at(partition).restoreFence;
     }
 
@@ -167,7 +169,9 @@ public final class DiskContents {
 
     /** Returns the hints of all keys in their order, each as a map by owner. */
     public List<SortedMap<NodeId, Hint>> hints() {
-        return partitions.stream().flatMap(partition -> partition.hints.values().stream()).toList();
+        return partitions.stream()
+                .flatMap(partition -> partition.hints.values().stream())
+                .toList();
     }
 
     /** Returns those of {@link #hints()} that lie in the partition. */

@@ -4,6 +4,7 @@ import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.FieldCodec;
 import dev.gramme.protocol.codec.StateCodec;
@@ -125,12 +126,12 @@ public final class SimBulkStore implements BulkStore {
         public Runnable installation() {
             SimDisk disk = node.disk();
             int generation = disk.generation(partition);
-            long purgedFence = disk.visible().purgedFence(partition);
+            PurgeFence purgedFence = disk.visible().purgedFence(partition);
             installing.add(partition);
             return () -> {
                 installing.remove(partition);
                 failIf(generation != disk.generation(partition)
-                        || purgedFence != disk.visible().purgedFence(partition)
+                        || !purgedFence.equals(disk.visible().purgedFence(partition))
                         || disk.readErrors().affects(partition)
                         || !disk.canInstall(partition));
                 long nowNanos = node.cluster().timeline().nowNanos();

@@ -130,7 +130,9 @@ final class FileFaults {
     private boolean usesOlderVersion(SimNode node, int partition) {
         PersistedTopology saved = node.topologyFile().content();
         OlderVersion found = new OlderVersion(
-                partition, /* isTruncated= */ true, node.disk().durable().purgedFence(partition) > 0);
+                partition,
+                /* isTruncated= */ true,
+                !node.disk().durable().purgedFence(partition).isNone());
         return cluster.tampering()
                 .olderVersion(found)
                 .isUsable(

@@ -4,6 +4,7 @@ import dev.gramme.model.request.BucketPage;
 import dev.gramme.model.request.KeyPage;
 import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.replica.ReplicaStore;
 import dev.gramme.protocol.replica.UnreadableFiles;
@@ -48,17 +49,17 @@ class DelegatingStore implements ReplicaStore {
     }
 
     @Override
-    public long purgedFence(int partition) {
+    public PurgeFence purgedFence(int partition) {
         return store.purgedFence(partition);
     }
 
     @Override
-    public long promisedFence(int partition) {
+    public PurgeFence promisedFence(int partition) {
         return store.promisedFence(partition);
     }
 
     @Override
-    public long restoreFence(int partition) {
+    public PurgeFence restoreFence(int partition) {
         return store.restoreFence(partition);
     }
 

@@ -1,6 +1,5 @@
 package dev.gramme.sim.mutants;
 
-import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.request.KeyPage;
 import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.ring.NodeId;
@@ -9,6 +8,7 @@ import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.Version;
 import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.index.Entries;
 import dev.gramme.protocol.message.IndexReply;
 import dev.gramme.protocol.message.IndexRequest;

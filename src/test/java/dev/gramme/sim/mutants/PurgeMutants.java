@@ -2,6 +2,7 @@ package dev.gramme.sim.mutants;
 
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.hints.Hints;
@@ -176,8 +177,8 @@ final class PurgeMutants {
         public ReplicaStore store(NodeId self, ReplicaStore store) {
             return new DelegatingStore(store) {
                 @Override
-                public long purgedFence(int partition) {
-                    return 0;
+                public PurgeFence purgedFence(int partition) {
+                    return PurgeFence.NONE;
                 }
             };
         }

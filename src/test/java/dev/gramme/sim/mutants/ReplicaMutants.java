@@ -1,12 +1,12 @@
 package dev.gramme.sim.mutants;
 
-import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.hints.Hints;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.node.Effect;

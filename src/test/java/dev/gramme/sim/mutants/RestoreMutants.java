@@ -5,11 +5,10 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateDigest;
-import dev.gramme.protocol.core.FenceTimestamps;
-import dev.gramme.protocol.core.PurgeFences;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.node.Event;
 import dev.gramme.protocol.node.admin.RestoreOptions;
@@ -26,7 +25,7 @@ final class RestoreMutants {
         public Event event(NodeId self, Event event) {
             return event instanceof Event.Restore restore
                     ? new Event.Restore(
-                            restore.request(), new RestoreOptions(PurgeFences.HIGHEST, false, false), restore.records())
+                            restore.request(), new RestoreOptions(PurgeFence.HIGHEST, false, false), restore.records())
                     : event;
         }
     }
@@ -34,8 +33,8 @@ final class RestoreMutants {
     /** A backup counts as ten seconds newer than it is. */
     static final class DatesBackupsTooLate implements Tampering {
         @Override
-        public long backupFence(long fence) {
-            return fence + (10L << FenceTimestamps.UNIQUE_BITS);
+        public PurgeFence backupFence(PurgeFence fence) {
+            return PurgeFence.of(fence.value() + (10L << PurgeFence.UNIQUE_BITS));
         }
     }
 

@@ -1,6 +1,5 @@
 package dev.gramme.sim.mutants;
 
-import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Phase;
@@ -10,6 +9,7 @@ import dev.gramme.model.ring.Topology;
 import dev.gramme.model.ring.Views;
 import dev.gramme.protocol.core.IncompletePartitions;
 import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.node.Effect;

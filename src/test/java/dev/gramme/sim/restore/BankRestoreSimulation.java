@@ -14,6 +14,7 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
@@ -296,7 +297,7 @@ final class BankRestoreSimulation {
             if (dice.chance(0.1)) {
                 target.cluster.timeline().after(dice.below(3_000) * Timeline.MICRO, target::crashOne);
             }
-            RestoreOutcome outcome = target.restore(new RestoreOptions(0, isForeign, false), record);
+            RestoreOutcome outcome = target.restore(new RestoreOptions(PurgeFence.NONE, isForeign, false), record);
             if (!outcome.isRestored()) {
                 if (!outcome.outdated() || !isNoteDeleted) {
                     findings.add("the backup is rejected: " + outcome.detail());
@@ -304,7 +305,7 @@ final class BankRestoreSimulation {
                 return false;
             }
         }
-        checkReport(records, new RestoreOptions(0, isForeign, true));
+        checkReport(records, new RestoreOptions(PurgeFence.NONE, isForeign, true));
         return true;
     }
 
@@ -331,7 +332,7 @@ final class BankRestoreSimulation {
                 .accepted()
                 .isAbove(Register.of(current).accepted());
         return RestoredVersions.replaces(
-                new Action.Restore(record.state(), 0, false), Decision.versionOf(current), isHigher, 0);
+                new Action.Restore(record.state(), PurgeFence.NONE, false), Decision.versionOf(current), isHigher, 0);
     }
 
     private void checkReport(List<Message.KeyState> records, RestoreOptions check) {

@@ -15,6 +15,7 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.node.admin.BackupReply;
@@ -163,7 +164,7 @@ final class LossSimulation {
     private void recover(List<Message.KeyState> backup) {
         for (boolean isCheck : List.of(false, true)) {
             for (Message.KeyState state : backup) {
-                RestoreOutcome outcome = client.restore(new RestoreOptions(0, false, isCheck), state);
+                RestoreOutcome outcome = client.restore(new RestoreOptions(PurgeFence.NONE, false, isCheck), state);
                 expect(outcome.isRestored(), "the backup is rejected: " + outcome.detail());
             }
             client.settle();

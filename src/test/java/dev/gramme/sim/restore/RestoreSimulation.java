@@ -17,7 +17,7 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
-import dev.gramme.protocol.core.PurgeFences;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.node.admin.RestoreOptions;
 import dev.gramme.protocol.node.admin.RestoreOutcome;
@@ -232,7 +232,7 @@ final class RestoreSimulation {
         target.settle();
         if (flaw == Flaw.NONE || flaw == Flaw.LOSES_RECORDS) {
             records.stream()
-                    .map(record -> target.restore(new RestoreOptions(PurgeFences.HIGHEST, isForeign, true), record))
+                    .map(record -> target.restore(new RestoreOptions(PurgeFence.HIGHEST, isForeign, true), record))
                     .filter(outcome -> !outcome.isRestored())
                     .map(RestoreOutcome::detail)
                     .forEach(findings::add);
@@ -250,11 +250,11 @@ final class RestoreSimulation {
                 NodeId from = owner.equals(owners.getFirst()) ? owners.getLast() : owners.getFirst();
                 target.cluster
                         .node(owner)
-                        .receive(from, new Message.ReplicaPut(1, record.key(), record.state(), null, 0));
+                        .receive(from, new Message.ReplicaPut(1, record.key(), record.state(), null, PurgeFence.NONE));
             }
             pass(10);
         } else if (flaw != Flaw.LOSES_RECORDS) {
-            target.restore(new RestoreOptions(PurgeFences.HIGHEST, isForeign, false), record);
+            target.restore(new RestoreOptions(PurgeFence.HIGHEST, isForeign, false), record);
         }
     }
 

@@ -5,6 +5,7 @@ import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Ballot;
 import dev.gramme.model.version.Content;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.CommandCodec;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Notation {
     private final List<NodeId> preferenceList;
-    private final List<Long> fences = new ArrayList<>(List.of(0L));
+    private final List<PurgeFence> fences = new ArrayList<>(List.of(PurgeFence.NONE));
     private final Map<Ballot, String> ballots = new HashMap<>();
 
     Notation(List<NodeId> preferenceList) {
@@ -152,7 +153,7 @@ final class Notation {
         return new Ballot(ballot.time(), ballot.actor(), 0);
     }
 
-    private String fence(long fence) {
+    private String fence(PurgeFence fence) {
         if (!fences.contains(fence)) {
             fences.add(fence);
         }

@@ -1,12 +1,12 @@
 package dev.gramme.sim.scripts;
 
-import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.RepairRequest;
 import dev.gramme.protocol.node.Effect;

@@ -14,6 +14,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.storage.Durability;
@@ -155,7 +156,7 @@ class DropPartitionTest {
             disk.free.set(0);
             var outcome = persist(
                     storage,
-                    new Mutation.QuarantinePartition(1, 9),
+                    new Mutation.QuarantinePartition(1, PurgeFence.of(9)),
                     set(number(0), state(50, "part")),
                     set(number(1), state(50, "part")));
             persist(storage, set(number(2), state(60, "since")));
@@ -164,7 +165,7 @@ class DropPartitionTest {
             assertEquals(state(1, "whole"), read(storage, number(0)));
             assertEquals(state(2, "newer"), read(storage, number(1)));
             assertEquals(state(60, "since"), read(storage, number(2)));
-            assertEquals(0, storage.store().purgedFence(1));
+            assertEquals(PurgeFence.NONE, storage.store().purgedFence(1));
         }
     }
 

@@ -16,6 +16,7 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateDigest;
@@ -86,7 +87,8 @@ class KeyListingTest {
         if (!before.isEmpty() && random.nextInt(8) == 0) {
             persist(
                     storage,
-                    new Mutation.Purge(partition, ++counter, List.of(new KeyDigest(key, StateDigest.of(before)))));
+                    new Mutation.Purge(
+                            partition, PurgeFence.of(++counter), List.of(new KeyDigest(key, StateDigest.of(before)))));
             states.remove(key.fullName());
         } else {
             VersionSet next = next(before);

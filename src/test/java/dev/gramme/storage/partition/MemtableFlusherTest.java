@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.core.Mutation;
@@ -84,7 +85,7 @@ class MemtableFlusherTest {
         set(1, key(1), state(1, "before"));
         assertTrue(states.flusher().flush(1));
 
-        states.updater().purge(1, 7, List.of(new KeyDigest(key(1), StateDigest.of(state(1, "before")))));
+        states.updater().purge(1, PurgeFence.of(7), List.of(new KeyDigest(key(1), StateDigest.of(state(1, "before")))));
 
         assertEquals(VersionSet.EMPTY, states.read(1, key(1)));
         assertTrue(states.flusher().needsMark(1));

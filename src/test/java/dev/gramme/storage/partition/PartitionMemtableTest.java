@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.storage.memory.Cells;
 import dev.gramme.storage.record.MemtableEntry;
 import dev.gramme.storage.record.RecordKeys;
@@ -18,22 +19,22 @@ import org.junit.jupiter.api.Test;
 class PartitionMemtableTest {
     @Test
     void a_fence_that_came_with_a_quarantine_goes_when_that_is_undone() {
-        PartitionMemtable memtable = new PartitionMemtable(new Cells(), 3);
-        PartitionMemtable.Drop refused = memtable.quarantine(7);
-        assertEquals(7, memtable.top().purgedFence());
+        PartitionMemtable memtable = new PartitionMemtable(new Cells(), PurgeFence.of(3));
+        PartitionMemtable.Drop refused = memtable.quarantine(PurgeFence.of(7));
+        assertEquals(PurgeFence.of(7), memtable.top().purgedFence());
         memtable.resolve(refused, false);
-        assertEquals(3, memtable.top().purgedFence());
+        assertEquals(PurgeFence.of(3), memtable.top().purgedFence());
 
-        PartitionMemtable.Drop overtaken = memtable.quarantine(7);
-        memtable.raisePurgedFence(9);
+        PartitionMemtable.Drop overtaken = memtable.quarantine(PurgeFence.of(7));
+        memtable.raisePurgedFence(PurgeFence.of(9));
         memtable.resolve(overtaken, false);
-        assertEquals(9, memtable.top().purgedFence());
+        assertEquals(PurgeFence.of(9), memtable.top().purgedFence());
     }
 
     @Test
     void of_several_drops_the_refused_are_undone_and_the_durable_stay() {
         Cells memory = new Cells();
-        PartitionMemtable memtable = new PartitionMemtable(memory, 0);
+        PartitionMemtable memtable = new PartitionMemtable(memory, PurgeFence.NONE);
         memtable.set(key(1), entry(1));
         PartitionMemtable.Drop first = memtable.drop();
         memtable.set(key(2), entry(2));
@@ -57,7 +58,7 @@ class PartitionMemtableTest {
 
     @Test
     void a_state_that_was_set_during_a_checkpoint_stays_and_the_others_go_with_their_names() {
-        PartitionMemtable memtable = new PartitionMemtable(new Cells(), 0);
+        PartitionMemtable memtable = new PartitionMemtable(new Cells(), PurgeFence.NONE);
         memtable.set(key(2), entry(1));
         long bytesOfOne = memtable.bytes();
         memtable.set(key(1), entry(1));

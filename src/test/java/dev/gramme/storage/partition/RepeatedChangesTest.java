@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.storage.PersistCallback.Outcome;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** Changes that are written to the log again must be complete, and never come behind a newer one. */
 class RepeatedChangesTest {
-    private final PartitionMemtable memtable = new PartitionMemtable(new Cells(), 0);
+    private final PartitionMemtable memtable = new PartitionMemtable(new Cells(), PurgeFence.NONE);
     private final List<VersionSet> logged = new ArrayList<>();
 
     /** A state that fills a record. */

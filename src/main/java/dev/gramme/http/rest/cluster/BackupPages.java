@@ -172,9 +172,9 @@ final class BackupPages {
                         part == BackupSection.LEAVES
                                 ? encode(answer.leaves())
                                 : answer.page().encode())
-                .header(BackupResource.FENCE, Long.toString(answer.fence()))
-                .header(BackupResource.PURGED_FENCE, Long.toString(answer.purgedFence()))
-                .header(BackupResource.CLUSTER_FENCE, Long.toString(answer.dated()));
+                .header(BackupResource.FENCE, answer.fence().toString())
+                .header(BackupResource.PURGED_FENCE, answer.purgedFence().toString())
+                .header(BackupResource.CLUSTER_FENCE, answer.dated().toString());
         if (answer.root() != null) {
             reply.header(BackupResource.ROOT, Long.toHexString(answer.root()));
         }

@@ -126,7 +126,11 @@ public class BackupResource {
                         if (answer.root() != null) {
                             String root = Long.toHexString(answer.root());
                             roots.add(new PartitionRoot(
-                                    owned.get(i), root, answer.fence(), answer.purgedFence(), answer.dated()));
+                                    owned.get(i),
+                                    root,
+                                    answer.fence().value(),
+                                    answer.purgedFence().value(),
+                                    answer.dated().value()));
                         }
                     }
                     return roots;

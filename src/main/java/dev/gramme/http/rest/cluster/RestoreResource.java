@@ -17,8 +17,8 @@ import dev.gramme.model.encoding.MalformedException;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.codec.BackupPage;
-import dev.gramme.protocol.core.PurgeFences;
 import dev.gramme.protocol.index.Entries;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.node.admin.RestoreOptions;
@@ -104,7 +104,7 @@ public class RestoreResource {
      * Parses the page's fence from the parameter {@code stamp}: the lowest fence among the backup's pages of the
      * partition. Without the parameter, the page may be older than any purge, so its fence is 0.
      */
-    private static long fence(RoutingContext http) {
+    private static PurgeFence fence(RoutingContext http) {
         for (String name : http.queryParams().names()) {
             if (!PARAMETERS.contains(name)) {
                 throw ProblemKind.BAD_PARAMETER.failed(
@@ -113,16 +113,16 @@ public class RestoreResource {
         }
         String text = http.queryParams().get("stamp");
         if (text == null) {
-            return 0;
+            return PurgeFence.NONE;
         }
         if (text.equals(ANY)) {
-            return PurgeFences.HIGHEST;
+            return PurgeFence.HIGHEST;
         }
         if (!FENCE.matcher(text).matches()) {
             throw ProblemKind.BAD_PARAMETER.failed(
                     "stamp must be the number from " + BackupResource.FENCE + ", or " + ANY);
         }
-        return Long.parseLong(text);
+        return PurgeFence.of(Long.parseLong(text));
     }
 
     private static boolean flag(RoutingContext http, String name) {

@@ -11,6 +11,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Now;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.coordinator.Admission;
 import dev.gramme.protocol.coordinator.BundleSizes;
@@ -321,7 +322,7 @@ public final class Coordinator {
      * Whether a request on {@code partition} is in progress that began before the purge of tombstones with the number
      * {@code fence}. That purge must wait for it.
      */
-    public boolean hasOlderRequests(int partition, long fence) {
+    public boolean hasOlderRequests(int partition, PurgeFence fence) {
         return operations.isAnyOlderThan(partition, fence);
     }
 

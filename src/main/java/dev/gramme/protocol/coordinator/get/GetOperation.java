@@ -10,6 +10,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.coordinator.Admission;
 import dev.gramme.protocol.coordinator.CoordinatorContext;
@@ -85,7 +86,7 @@ public final class GetOperation extends Operation {
         this.context = context;
 
         this.deadlineNanos = request.deadlineNanos();
-        long purgedFence = event.cluster().purgeFences().purgedFence(partition);
+        PurgeFence purgedFence = event.cluster().purgeFences().purgedFence(partition);
         this.attempts = new ReadAttempts(partition, request.needed(), purgedFence, context.latency());
         this.replicas = new ReplicaReader(id, request, candidates, attempts, context);
         this.schedule = new GetSchedule(
@@ -346,7 +347,7 @@ public final class GetOperation extends Operation {
         GetTracker tracker = attempts.tracker();
         if (tracker.replies() + tracker.incomplete() > 1) {
             VersionSet settled = tracker.merged().applyPolicy(event.cluster().policy(request.key()));
-            long oldest = attempts.oldestFence(fence);
+            PurgeFence oldest = attempts.oldestFence(fence);
             ReadRepair.repair(attempts, partition, request.key(), settled, oldest, event, context);
         }
     }

@@ -1,6 +1,7 @@
 package dev.gramme.protocol.coordinator.get;
 
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.message.ReplicaStatus;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +27,7 @@ final class ReadAttempt {
     /** The versions of the key with which the replica has answered. */
     VersionSet found = VersionSet.EMPTY;
     /** How recent {@link #found} is, by a number that grows with each purge of tombstones. */
-    long fence;
+    PurgeFence fence = PurgeFence.NONE;
 
     ReadAttempt(NodeId node, long askedNanos) {
         this.node = node;

@@ -5,6 +5,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Sites;
 import dev.gramme.model.version.Invariants;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.coordinator.PeerLatency;
 import dev.gramme.protocol.core.EventContext;
@@ -32,14 +33,14 @@ final class ReadAttempts {
     private final List<ReadAttempt> all = new ArrayList<>(3);
 
     private GetTracker tracker;
-    private long purgedFence;
+    private PurgeFence purgedFence;
     private @Nullable NodeId fastest;
 
     /**
      * @param needed R
      * @param purgedFence the fence of the last purge that this node knows of
      */
-    ReadAttempts(int partition, int needed, long purgedFence, PeerLatency latency) {
+    ReadAttempts(int partition, int needed, PurgeFence purgedFence, PeerLatency latency) {
         this.partition = partition;
         this.tracker = GetTracker.waitingFor(needed);
         this.purgedFence = purgedFence;
@@ -148,7 +149,7 @@ final class ReadAttempts {
 
     /** Adds the attempt's answer to the tracker. An answer from before the last known purge becomes a refusal. */
     private void count(ReadAttempt attempt, EventContext event) {
-        if (attempt.isMerged() && attempt.fence < purgedFence) {
+        if (attempt.isMerged() && attempt.fence.isOlderThan(purgedFence)) {
             event.out().count(MetricEvent.OUTDATED_ANSWER_PASSED_OVER);
             attempt.state = ReadAttempt.State.REFUSED;
         }
@@ -165,15 +166,15 @@ final class ReadAttempts {
      *
      * @return whether an answer that had counted was discarded
      */
-    boolean purged(long fence, EventContext event) {
-        event.cluster().purgeFences().observe(partition, /* fence= */ 0, /* purgedFence= */ fence);
-        if (fence <= purgedFence) {
+    boolean purged(PurgeFence fence, EventContext event) {
+        event.cluster().purgeFences().observe(partition, /* fence= */ PurgeFence.NONE, /* purgedFence= */ fence);
+        if (fence.isAtMost(purgedFence)) {
             return false;
         }
         purgedFence = fence;
         boolean isAnyOutdated = false;
         for (ReadAttempt attempt : all) {
-            isAnyOutdated |= attempt.isMerged() && attempt.fence < fence;
+            isAnyOutdated |= attempt.isMerged() && attempt.fence.isOlderThan(fence);
         }
         if (isAnyOutdated) {
             // A merge can't be undone, so count and merge all answers again.
@@ -187,10 +188,10 @@ final class ReadAttempts {
     }
 
     /** The fence of the oldest answer in the merged state, or {@code own}, if that is older. */
-    long oldestFence(long own) {
-        long oldest = own;
+    PurgeFence oldestFence(PurgeFence own) {
+        PurgeFence oldest = own;
         for (ReadAttempt attempt : all) {
-            oldest = attempt.isMerged() ? Math.min(oldest, attempt.fence) : oldest;
+            oldest = attempt.isMerged() ? PurgeFence.min(oldest, attempt.fence) : oldest;
         }
         return oldest;
     }

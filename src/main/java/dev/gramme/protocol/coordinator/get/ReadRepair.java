@@ -2,6 +2,7 @@ package dev.gramme.protocol.coordinator.get;
 
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.HybridLogicalClock;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.coordinator.CoordinatorContext;
@@ -32,7 +33,7 @@ final class ReadRepair {
             int partition,
             Key key,
             VersionSet merged,
-            long fence,
+            PurgeFence fence,
             EventContext event,
             CoordinatorContext context) {
         long recentSinceMillis = event.now().wallMillis()

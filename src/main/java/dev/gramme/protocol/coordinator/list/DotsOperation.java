@@ -7,12 +7,12 @@ import dev.gramme.model.request.ListOutcome;
 import dev.gramme.model.request.Quorum;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.coordinator.Admission;
 import dev.gramme.protocol.coordinator.CoordinatorContext;
 import dev.gramme.protocol.coordinator.Operation;
 import dev.gramme.protocol.core.EventContext;
-import dev.gramme.protocol.core.PurgeFences;
 import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.message.ListReply;
 import dev.gramme.protocol.message.ListRequest;
@@ -46,7 +46,7 @@ public final class DotsOperation extends Operation {
     private DotsOperation(long client, ListCommand.Dots command, EventContext event, CoordinatorContext context) {
         // A purge of tombstones waits for the operations whose fence (a purge number) is lower than its own. This one
         // writes nothing, so it takes the highest fence and holds up no purge.
-        super(event.out().nextId(RequestOrigin.COORDINATOR), command.partition(), PurgeFences.HIGHEST);
+        super(event.out().nextId(RequestOrigin.COORDINATOR), command.partition(), PurgeFence.HIGHEST);
         this.client = client;
         this.context = context;
     }

@@ -7,12 +7,12 @@ import dev.gramme.model.request.ListCommand;
 import dev.gramme.model.request.ListOutcome;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.coordinator.Admission;
 import dev.gramme.protocol.coordinator.CoordinatorContext;
 import dev.gramme.protocol.coordinator.Operation;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
-import dev.gramme.protocol.core.PurgeFences;
 import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.message.ListReply;
 import dev.gramme.protocol.message.ListRequest;
@@ -95,7 +95,7 @@ public final class ListOperation extends Operation {
     private ListOperation(long client, ListPlan.Admitted plan, EventContext event, CoordinatorContext context) {
         // A purge of tombstones waits for the requests with a lower fence, so the highest one holds up no purge. That
         // is safe because a page is never written anywhere. The gets have fences of their own.
-        super(event.out().nextId(RequestOrigin.COORDINATOR), plan.command().partition(), PurgeFences.HIGHEST);
+        super(event.out().nextId(RequestOrigin.COORDINATOR), plan.command().partition(), PurgeFence.HIGHEST);
         this.client = client;
         this.command = plan.command();
         this.context = context;
@@ -304,11 +304,11 @@ public final class ListOperation extends Operation {
 
     private void mergeKeys(ListCommand.Keys keys, List<ListReply> replies, EventContext event) {
         List<KeyPage> pages = new ArrayList<>(replies.size());
-        long oldestFence = PurgeFences.HIGHEST;
+        PurgeFence oldestFence = PurgeFence.HIGHEST;
         for (ListReply reply : replies) {
             if (reply instanceof ListReply.Keys page) {
                 pages.add(page.page());
-                oldestFence = Math.min(oldestFence, page.fence());
+                oldestFence = PurgeFence.min(oldestFence, page.fence());
             }
         }
         KeyPage merged = KeyPageMerge.merge(pages, keys.range().order(), keys.limit());

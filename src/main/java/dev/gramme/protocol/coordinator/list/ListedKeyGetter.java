@@ -9,6 +9,7 @@ import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.request.Reservation;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.coordinator.CoordinatorContext;
 import dev.gramme.protocol.coordinator.GetRequest;
@@ -28,14 +29,15 @@ import java.util.List;
 final class ListedKeyGetter {
     private final ListOperation listing;
     private final ListCommand.Keys command;
-    private final long pagesFence;
+    private final PurgeFence pagesFence;
     private final CoordinatorContext context;
 
     /**
      * @param pagesFence how recent the merged pages are, as the lowest of their fences (numbers that grow with each
      *     purge of tombstones). An answer from the pages carries it
      */
-    ListedKeyGetter(ListOperation listing, ListCommand.Keys command, long pagesFence, CoordinatorContext context) {
+    ListedKeyGetter(
+            ListOperation listing, ListCommand.Keys command, PurgeFence pagesFence, CoordinatorContext context) {
         this.listing = listing;
         this.command = command;
         this.pagesFence = pagesFence;

@@ -3,6 +3,7 @@ package dev.gramme.protocol.coordinator.put;
 import dev.gramme.model.request.Action;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.coordinator.QuorumRules;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
@@ -84,16 +85,16 @@ public final class ForwardedPutFilter {
     private boolean refusesOutdated(NodeId from, Message.CoordinatePut message, EventContext event) {
         int partition = event.cluster().partitionOf(message.key());
         PurgeFences fences = event.cluster().purgeFences();
-        fences.observe(partition, message.fence(), /* purgedFence= */ 0);
-        long minimum = event.cluster().owns(self, partition)
+        fences.observe(partition, message.fence(), /* purgedFence= */ PurgeFence.NONE);
+        PurgeFence minimum = event.cluster().owns(self, partition)
                 ? fences.minimumMergeFence(partition)
                 : fences.minimumHintFence(partition);
         // A read of a strong key brings no value along.
-        if (message.fence() >= minimum || message.command().action() instanceof Action.Read) {
+        if (message.fence().isAtLeast(minimum) || message.command().action() instanceof Action.Read) {
             return false;
         }
         event.out().count(MetricEvent.OUTDATED_REFUSED);
-        long fence = fences.fence(partition);
+        PurgeFence fence = fences.fence(partition);
         event.out().send(from, new Message.Outdated(message.id(), partition, fence, fences.purgedFence(partition)));
         return true;
     }

@@ -1,12 +1,12 @@
 package dev.gramme.protocol.coordinator.put;
 
-import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.coordinator.Admission;
 import dev.gramme.protocol.coordinator.BundleSizes;
 import dev.gramme.protocol.coordinator.CoordinatorContext;
@@ -18,6 +18,7 @@ import dev.gramme.protocol.coordinator.put.WriteAttempt.State;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.RequestOrigin;
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.core.WriteResult;
 import dev.gramme.protocol.core.WriteWaiter;
 import dev.gramme.protocol.message.Message;
@@ -238,7 +239,7 @@ final class PutOperation extends Operation implements WriteWaiter {
             // put is not too old. The replica is then a new owner that refuses writes until it has learned which
             // tombstones were purged, usually within 50 ms.
             case Message.Outdated outdated
-            when fence >= Math.max(outdated.fence(), outdated.purgedFence()) -> State.NOT_YET;
+            when fence.isAtLeast(PurgeFence.max(outdated.fence(), outdated.purgedFence())) -> State.NOT_YET;
             default -> State.REFUSED;
         };
     }

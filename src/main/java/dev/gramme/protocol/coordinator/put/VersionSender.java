@@ -1,6 +1,5 @@
 package dev.gramme.protocol.coordinator.put;
 
-import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.VersionSet;
@@ -10,6 +9,7 @@ import dev.gramme.protocol.coordinator.put.WriteAttempt.State;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.Patience;
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.message.Message;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -104,7 +104,8 @@ final class VersionSender {
     /**
      * Stores a hint at this node. Returns the id with which to wait until it is durable; null if nothing was written.
      */
-    @Nullable WriteId keepHint(NodeId owner, EventContext event) {
+    @Nullable
+    WriteId keepHint(NodeId owner, EventContext event) {
         return context.local().keepHint(put.partition, key, owner, state, put.fence, event);
     }
 

@@ -1,10 +1,10 @@
 package dev.gramme.protocol.coordinator.put;
 
-import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.coordinator.Operation;
 import dev.gramme.protocol.core.Backoff;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.WriteId;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,7 +49,8 @@ final class WriteAttempt {
     /** The id of the message, if the node is not the coordinator itself. */
     long id;
     /** The write to the commit log, if the node is the coordinator itself. */
-    @Nullable WriteId writeId;
+    @Nullable
+    WriteId writeId;
     /** When a node that is waited for becomes late, or when one that could not store the version is asked again. */
     long dueNanos = Operation.NEVER;
 

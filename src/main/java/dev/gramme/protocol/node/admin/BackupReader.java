@@ -4,6 +4,7 @@ import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.antientropy.LeafScan;
 import dev.gramme.protocol.antientropy.MerkleTrees;
@@ -13,7 +14,6 @@ import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
-import dev.gramme.protocol.core.FenceTimestamps;
 import dev.gramme.protocol.core.IncompletePartitions;
 import dev.gramme.protocol.core.OwnedStates;
 import dev.gramme.protocol.core.reads.DiskReads;
@@ -151,7 +151,7 @@ public final class BackupReader {
         switch (asked.section()) {
             case STATES, SNAPSHOT, DIGESTS -> {
                 // The page is at least as new as the purge fence at the moment when its read begins.
-                long fence = clusterState.purgeFences().fence(partition);
+                PurgeFence fence = clusterState.purgeFences().fence(partition);
                 int mostBytes = backgroundBudget.sliceBytes(PAGE_BYTES);
                 reads.readPage(
                         partition,
@@ -172,14 +172,14 @@ public final class BackupReader {
                         startOver);
             }
             case HINTS -> {
-                long fence = clusterState.purgeFences().promisedFence(partition);
+                PurgeFence fence = clusterState.purgeFences().promisedFence(partition);
                 reply.accept(() -> answer(partition, hinted(partition, ring), fence, context), context);
             }
         }
     }
 
     /** For a consistent backup, strong keys get back the states that they had at the snapshot's instant, its cut. */
-    private BackupReply states(BackupRequest asked, BackupPage read, long fence, EventContext context) {
+    private BackupReply states(BackupRequest asked, BackupPage read, PurgeFence fence, EventContext context) {
         BackupPage page = asked.section() == BackupSection.SNAPSHOT ? snapshot.atCut(read) : read;
         return page == null
                 ? BackupReply.refused(ReplicaStatus.NOT_OWNER)
@@ -196,13 +196,13 @@ public final class BackupReader {
         }
     }
 
-    private BackupReply answer(int partition, BackupPage page, long fence, EventContext context) {
+    private BackupReply answer(int partition, BackupPage page, PurgeFence fence, EventContext context) {
         ClusterView view = context.cluster().view();
         boolean onlyMembersHoldData =
                 view.topology().target() == null && !purge.mayNonMembersKeepHints(partition, view);
-        long dated =
-                onlyMembersHoldData ? FenceTimestamps.ofBackup(context.now().confirmedMillis()) : 0;
-        long purgedFence = context.cluster().purgeFences().purgedFence(partition);
+        PurgeFence dated =
+                onlyMembersHoldData ? PurgeFence.ofBackup(context.now().confirmedMillis()) : PurgeFence.NONE;
+        PurgeFence purgedFence = context.cluster().purgeFences().purgedFence(partition);
         return new BackupReply(ReplicaStatus.OK, page, fence, purgedFence, dated, null, List.of());
     }
 
@@ -221,7 +221,7 @@ public final class BackupReader {
 
     private BackupReply tree(BackupRequest asked, EventContext context) {
         int partition = asked.partition();
-        long fence = context.cluster().purgeFences().fence(partition);
+        PurgeFence fence = context.cluster().purgeFences().fence(partition);
         if (!merkleTrees.isReady(partition)) {
             merkleTrees.build(partition);
         }
@@ -234,7 +234,7 @@ public final class BackupReader {
     }
 
     /** Answers what an owner has read, unless the partition is incomplete or lost. */
-    private BackupReply complete(int partition, BackupPage page, long fence, EventContext context) {
+    private BackupReply complete(int partition, BackupPage page, PurgeFence fence, EventContext context) {
         // Checked after the page was read, so that every earlier loss is known.
         if (incompletePartitions.isIncomplete(partition)) {
             return BackupReply.refused(ReplicaStatus.LACKING);

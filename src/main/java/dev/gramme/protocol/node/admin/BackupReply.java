@@ -1,5 +1,6 @@
 package dev.gramme.protocol.node.admin;
 
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.codec.BackupPage;
 import dev.gramme.protocol.message.ReplicaStatus;
 import java.util.List;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *     Without OK the page is empty
  * @param fence the fence under which the page was read; a restore compares it with those of later purges
  * @param purgedFence the fence of the last purge that the node has carried out; 0 if there was none
- * @param dated a fence made from the present time ({@link dev.gramme.protocol.core.FenceTimestamps#ofBackup}), which is
+ * @param dated a fence made from the present time ({@link dev.gramme.model.version.PurgeFence#ofBackup}), which is
  *     valid for a backup that has read all members. 0 while the ring changes, or while there are nodes outside the ring
  *     that may hold what no member does
  * @param root of the partition's Merkle tree, for {@link BackupSection#ROOT} and {@link BackupSection#LEAVES}; null if
@@ -27,9 +28,9 @@ import org.jspecify.annotations.Nullable;
 public record BackupReply(
         ReplicaStatus status,
         BackupPage page,
-        long fence,
-        long purgedFence,
-        long dated,
+        PurgeFence fence,
+        PurgeFence purgedFence,
+        PurgeFence dated,
         @Nullable Long root,
         List<Long> leaves) {
     /** The same with what is known of the tree, if the node did not refuse. */
@@ -40,6 +41,13 @@ public record BackupReply(
     }
 
     static BackupReply refused(ReplicaStatus status) {
-        return new BackupReply(status, new BackupPage(false, List.of(), false), 0, 0, 0, null, List.of());
+        return new BackupReply(
+                status,
+                new BackupPage(false, List.of(), false),
+                PurgeFence.NONE,
+                PurgeFence.NONE,
+                PurgeFence.NONE,
+                null,
+                List.of());
     }
 }

@@ -1,6 +1,5 @@
 package dev.gramme.protocol.node.admin;
 
-import dev.gramme.protocol.core.WriteId;
 import dev.gramme.model.document.DocumentState;
 import dev.gramme.model.request.Action;
 import dev.gramme.model.request.Failure;
@@ -13,6 +12,7 @@ import dev.gramme.model.request.Terms;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
@@ -23,7 +23,7 @@ import dev.gramme.protocol.coordinator.dispatch.Coordinator;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
-import dev.gramme.protocol.core.PurgeFences;
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.node.Effect;
@@ -128,7 +128,7 @@ public final class RestoreOperation {
     }
 
     /** Returns why the page can't be stored now; null if it can. */
-    private @Nullable RestoreOutcome refusal(List<Message.KeyState> records, long fence, EventContext context) {
+    private @Nullable RestoreOutcome refusal(List<Message.KeyState> records, PurgeFence fence, EventContext context) {
         ClusterState cluster = context.cluster();
         if (!replica.isWritable()) {
             return new RestoreOutcome(Failure.STORAGE_FULL, "the disk of this node takes no writes now");
@@ -243,11 +243,11 @@ public final class RestoreOperation {
 
     private void begin(Page page, Message.KeyState record, EventContext context) {
         Key key = record.key();
-        long fence = context.cluster()
+        PurgeFence fence = context.cluster()
                 .purgeFences()
                 .fenceOfRestored(context.cluster().partitionOf(key), page.options.fence());
         Action.Restore restore = new Action.Restore(
-                record.state(), BackupContents.isOfClient(key) ? fence : PurgeFences.HIGHEST, page.options.isForeign());
+                record.state(), BackupContents.isOfClient(key) ? fence : PurgeFence.HIGHEST, page.options.isForeign());
         int sizeBytes = StateCodec.sizeHint(record.state());
         Consumer<RestoreOutcome> ended = outcome -> {
             inFlight--;
@@ -298,7 +298,7 @@ public final class RestoreOperation {
         boolean isMissing = cluster.policy(key) == ConflictPolicy.STRONG
                 ? !values.isEmpty() && RestoredVersions.replaces(restore, Decision.versionOf(found), false, now)
                 : !values.stream().allMatch(value -> found.context().covers(value.dot()));
-        boolean mayBePurged = restore.fence() < cluster.purgeFences().restoreFence(cluster.partitionOf(key));
+        boolean mayBePurged = restore.fence().isOlderThan(cluster.purgeFences().restoreFence(cluster.partitionOf(key)));
         return isMissing && !mayBePurged
                 ? new RestoreOutcome(
                         Failure.CONDITION_FAILED,

@@ -46,7 +46,7 @@ class BackupResourceTest {
                 .body("partitions", equalTo(16))
                 .body("replicas", equalTo(3))
                 .body("hints", equalTo(0))
-                .body("stamps.'" + owned() + "'", equalTo((int) MemoryNode.FENCE))
+                .body("stamps.'" + owned() + "'", equalTo((int) MemoryNode.FENCE.value()))
                 .body("owns", hasItem(owned()))
                 .body("buckets[0].bucket", equalTo("b"))
                 .body("buckets[0].w", equalTo(3));
@@ -62,9 +62,9 @@ class BackupResourceTest {
                         "partitionRoots.partition",
                         equalTo(given().get("/v1/backup").path("owns")))
                 .body("partitionRoots[0].root", equalTo(root))
-                .body("partitionRoots[0].stamp", equalTo((int) MemoryNode.FENCE))
-                .body("partitionRoots[0].epoch", equalTo((int) MemoryNode.PURGED_FENCE))
-                .body("partitionRoots[0].dated", equalTo((int) MemoryNode.CLUSTER_FENCE));
+                .body("partitionRoots[0].stamp", equalTo((int) MemoryNode.FENCE.value()))
+                .body("partitionRoots[0].epoch", equalTo((int) MemoryNode.PURGED_FENCE.value()))
+                .body("partitionRoots[0].dated", equalTo((int) MemoryNode.CLUSTER_FENCE.value()));
     }
 
     @Test
@@ -104,7 +104,7 @@ class BackupResourceTest {
         assertThat(answers.getFirst().body().array()).isEqualTo(first.asByteArray());
         assertThat(answers.getFirst().headers())
                 .containsEntry("Gramme-Next", next)
-                .containsEntry("Gramme-Stamp", Long.toString(MemoryNode.FENCE));
+                .containsEntry("Gramme-Stamp", Long.toString(MemoryNode.FENCE.value()));
         assertThat(BackupPage.decode(answers.get(1).body().array()).records()).isNotEmpty();
         assertThat(answers.get(2).body().text()).contains("does not own partition " + foreign());
         assertThat(answers.get(3).headers()).containsEntry("Gramme-Root", Long.toHexString(MemoryNode.ROOT));
@@ -114,13 +114,13 @@ class BackupResourceTest {
     void a_page_older_than_a_purge_is_refused_unless_the_client_accepts_any_age() {
         write();
         Response page = given().get("/v1/backup/" + owned());
-        assertThat(page.header("Gramme-Stamp")).isEqualTo(Long.toString(MemoryNode.FENCE));
-        assertThat(page.header("Gramme-Epoch")).isEqualTo(Long.toString(MemoryNode.PURGED_FENCE));
-        assertThat(page.header("Gramme-Dated")).isEqualTo(Long.toString(MemoryNode.CLUSTER_FENCE));
+        assertThat(page.header("Gramme-Stamp")).isEqualTo(Long.toString(MemoryNode.FENCE.value()));
+        assertThat(page.header("Gramme-Epoch")).isEqualTo(Long.toString(MemoryNode.PURGED_FENCE.value()));
+        assertThat(page.header("Gramme-Dated")).isEqualTo(Long.toString(MemoryNode.CLUSTER_FENCE.value()));
         byte[] body = page.asByteArray();
         Key key = BackupPage.decode(body).records().getFirst().key();
         node.reset();
-        for (String old : List.of("", "?stamp=0", "?stamp=" + (MemoryNode.FENCE - 1))) {
+        for (String old : List.of("", "?stamp=0", "?stamp=" + (MemoryNode.FENCE.value() - 1))) {
             restore(body, old)
                     .then()
                     .statusCode(409)

@@ -13,6 +13,7 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.coordinator.BundleSizes;
@@ -31,7 +32,8 @@ class GatheredPutsTest {
         Version document = new Version(new Dot(1, 1), 1, Content.value(Bytes.of(new byte[1 << 20]), ""));
         PutCommand delete = new PutCommand(
                         Key.of("b", "k"), CausalContext.EMPTY, 0, Content.delete(), RequestOptions.DEFAULT)
-                .withMode(new WriteMode.AfterRead(VersionSet.EMPTY.put(CausalContext.EMPTY, document), 0));
+                .withMode(
+                        new WriteMode.AfterRead(VersionSet.EMPTY.put(CausalContext.EMPTY, document), PurgeFence.NONE));
 
         List<PutOutcome> outcomes = new ArrayList<>();
         for (int i = 0; i < 100; i++) {

@@ -16,6 +16,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Phase;
 import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.message.Message;
@@ -195,7 +196,10 @@ class FallbacksInTransitionTest {
         NodeId absent = five.nodes.owners(kept).get(0);
         NodeId at = five.nodes.owners(kept).get(1);
         five.nodes.down(absent);
-        five.nodes.deliver(at, leavingNode, new Message.ReplicaPut(1, kept, stateOf(five.nodes, at, kept), absent, 0));
+        five.nodes.deliver(
+                at,
+                leavingNode,
+                new Message.ReplicaPut(1, kept, stateOf(five.nodes, at, kept), absent, PurgeFence.NONE));
         five.nodes.disks.forEach((id, disk) -> {
             if (!id.equals(leavingNode)) {
                 disk.hints.clear();

@@ -19,6 +19,7 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Now;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.node.DataPlane;
 import dev.gramme.protocol.node.Effect;
@@ -92,7 +93,7 @@ class LateForwardedPutsTest {
     }
 
     private static Event received(long id, long runId) {
-        return new Event.Received(PEER, new Message.CoordinatePut(id, PUT, 0, runId));
+        return new Event.Received(PEER, new Message.CoordinatePut(id, PUT, PurgeFence.NONE, runId));
     }
 
     private static Now now(long millis) {

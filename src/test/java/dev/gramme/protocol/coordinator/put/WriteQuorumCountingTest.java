@@ -1,6 +1,5 @@
 package dev.gramme.protocol.coordinator.put;
 
-import dev.gramme.protocol.core.WriteId;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
@@ -19,6 +18,8 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Now;
+import dev.gramme.model.version.PurgeFence;
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.node.DataPlane;
@@ -65,7 +66,8 @@ class WriteQuorumCountingTest {
 
     @Test
     void a_hint_and_the_copy_of_its_owner_count_once_for_w() {
-        List<Effect> begun = handle(new Event.Received(requester, new Message.CoordinatePut(5, putAtAll(), 0, 0)));
+        List<Effect> begun =
+                handle(new Event.Received(requester, new Message.CoordinatePut(5, putAtAll(), PurgeFence.NONE, 0)));
         WriteId writeId = begun.stream()
                 .filter(Effect.Persist.class::isInstance)
                 .map(e -> ((Effect.Persist) e).writeId())

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.message.RepairRequest;
 import java.util.List;
 import java.util.NoSuchElementException;
@@ -62,6 +63,6 @@ class DeferredRequestsTest {
     }
 
     private static RepairRequest.TreeNodes about(int partition, long id) {
-        return new RepairRequest.TreeNodes(id, partition, 7, 0, List.of(0), 0, 0);
+        return new RepairRequest.TreeNodes(id, partition, 7, 0, List.of(0), 0, PurgeFence.NONE);
     }
 }

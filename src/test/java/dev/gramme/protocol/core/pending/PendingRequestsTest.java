@@ -8,6 +8,7 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Now;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
@@ -104,7 +105,7 @@ class PendingRequestsTest {
         group.send(
                 PEER,
                 id,
-                new Message.ReplicaPut(id, Key.of("b", "k"), state, null, 0),
+                new Message.ReplicaPut(id, Key.of("b", "k"), state, null, PurgeFence.NONE),
                 TIMEOUT_MILLIS,
                 requester,
                 at(0));

@@ -7,6 +7,7 @@ import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.BackgroundWork;
@@ -38,7 +39,7 @@ class ForegroundLatencyTest {
     });
 
     private void receive(long id) {
-        Message put = new Message.ReplicaPut(id, Key.of("b", "k"), VersionSet.EMPTY, null, 0);
+        Message put = new Message.ReplicaPut(id, Key.of("b", "k"), VersionSet.EMPTY, null, PurgeFence.NONE);
         latency.eventBegins(new Event.Received(PEER, put), 0, id);
     }
 

@@ -15,6 +15,7 @@ import dev.gramme.model.ring.Phase;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Topologies;
 import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.node.MemoryDisk;
@@ -120,7 +121,7 @@ class DataAfterTransitionTest {
         nodes.deliver(
                 four.id(2).equals(formerOwner) ? four.id(1) : four.id(2),
                 formerOwner,
-                new Message.CoordinatePut(77, command, 0, 0));
+                new Message.CoordinatePut(77, command, PurgeFence.NONE, 0));
         assertEquals(VersionSet.EMPTY, nodes.disks.get(formerOwner).hint(key, absent), "a pointer");
         startTransition();
         completeTransition();
@@ -140,7 +141,7 @@ class DataAfterTransitionTest {
         nodes.deliver(
                 four.id(1),
                 joiningNode,
-                new Message.CoordinatePut(5, nodes.command(key, CausalContext.EMPTY, "old"), 0, 0));
+                new Message.CoordinatePut(5, nodes.command(key, CausalContext.EMPTY, "old"), PurgeFence.NONE, 0));
         nodes.pass(100);
         assertEquals(List.of("old"), texts(nodes.held(joiningNode, key)));
         four.propose(List.of(four.id(1), four.id(2), four.id(3)));
@@ -155,7 +156,7 @@ class DataAfterTransitionTest {
         nodes.deliver(
                 four.id(1),
                 joiningNode,
-                new Message.CoordinatePut(6, nodes.command(key, CausalContext.EMPTY, "new"), 0, 0));
+                new Message.CoordinatePut(6, nodes.command(key, CausalContext.EMPTY, "new"), PurgeFence.NONE, 0));
         nodes.pass(100);
         assertEquals(List.of("new"), texts(nodes.held(joiningNode, key)), "it has not taken the rest over yet");
         assertEquals(List.of("new", "old"), texts(nodes.get(four.id(1), key).versions()));
@@ -256,13 +257,13 @@ class DataAfterTransitionTest {
         nodes.deliver(
                 other,
                 formerOwner,
-                new Message.CoordinatePut(77, nodes.command(key, CausalContext.EMPTY, "first"), 0, 0));
+                new Message.CoordinatePut(77, nodes.command(key, CausalContext.EMPTY, "first"), PurgeFence.NONE, 0));
         startTransition();
         completeTransition();
         PutCommand more = nodes.command(key, CausalContext.EMPTY, "second");
-        nodes.deliver(formerOwner, other, new Message.CoordinatePut(78, more, 0, 0));
+        nodes.deliver(formerOwner, other, new Message.CoordinatePut(78, more, PurgeFence.NONE, 0));
         VersionSet second = nodes.held(other, key);
-        nodes.deliver(other, formerOwner, new Message.ReplicaPut(99, key, second, absent, 0));
+        nodes.deliver(other, formerOwner, new Message.ReplicaPut(99, key, second, absent, PurgeFence.NONE));
         assertEquals(
                 List.of("first", "second"), texts(nodes.disks.get(formerOwner).hint(key, absent)));
         nodes.heal();

@@ -19,6 +19,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Phase;
 import dev.gramme.model.ring.PreferenceList;
 import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
@@ -190,10 +191,10 @@ class RoutingInTransitionTest {
         List<Message> replies = new ArrayList<>();
         nodes.refused = f -> f.to().equals(gone) && replies.add(f.message());
         VersionSet state = nodes.held(four.id(1), key);
-        nodes.deliver(gone, four.id(1), new Message.ReplicaPut(1, key, state, null, 0));
+        nodes.deliver(gone, four.id(1), new Message.ReplicaPut(1, key, state, null, PurgeFence.NONE));
         nodes.deliver(gone, four.id(1), new Message.ReplicaGet(2, key, 0));
         PutCommand command = nodes.command(key, CausalContext.EMPTY, "late");
-        nodes.deliver(gone, four.id(1), new Message.CoordinatePut(3, command, 0, 0));
+        nodes.deliver(gone, four.id(1), new Message.CoordinatePut(3, command, PurgeFence.NONE, 0));
         assertEquals(ReplicaStatus.NOT_OWNER, ((Message.ReplicaPutReply) replies.get(0)).status());
         assertEquals(ReplicaStatus.NOT_OWNER, ((Message.ReplicaGetReply) replies.get(1)).status());
         assertEquals(
@@ -211,8 +212,11 @@ class RoutingInTransitionTest {
         List<Message> replies = new ArrayList<>();
         nodes.lost = f -> f.message() instanceof Message.ReplicaPutReply && replies.add(f.message());
         VersionSet state = nodes.held(four.id(1), key);
-        nodes.deliver(four.id(1), formerOwner, new Message.ReplicaPut(9, Key.of("b", "other"), state, four.id(2), 0));
-        nodes.deliver(four.id(1), formerOwner, new Message.ReplicaPut(8, key, state, null, 0));
+        nodes.deliver(
+                four.id(1),
+                formerOwner,
+                new Message.ReplicaPut(9, Key.of("b", "other"), state, four.id(2), PurgeFence.NONE));
+        nodes.deliver(four.id(1), formerOwner, new Message.ReplicaPut(8, key, state, null, PurgeFence.NONE));
         assertEquals(ReplicaStatus.NOT_OWNER, ((Message.ReplicaPutReply) replies.getLast()).status());
     }
 

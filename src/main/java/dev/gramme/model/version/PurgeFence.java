@@ -1,0 +1,99 @@
+package dev.gramme.model.version;
+
+/**
+ * A fencing token that orders the purges of one partition's tombstones, so that deleted values never come back.
+ *
+ * <p>Once a tombstone is gone, a delayed copy of the old value would look like a new write. So each purge has a fence
+ * that is newer than all before it. Requests, states and backups carry the fence under which they began, and a node
+ * that has purged refuses those with an older one. The package {@code protocol.tombstone} describes the protocol.
+ *
+ * <p>A fence begins with a time, which lets a restore tell whether a backup is recent enough. A purge forgets only
+ * tombstones that were written before the time of its fence, and its fence is newer than any that its leader has heard
+ * of. So every tombstone that was ever purged up to a fence is older than the time of that fence. If a partition has
+ * more than one purge a second, the times of its fences run ahead of the clock, which does no harm.
+ *
+ * @param value the form in messages, files and JSON: seconds since 1970, followed by {@link #UNIQUE_BITS} bits
+ */
+public record PurgeFence(long value) {
+    /** Older than any purge. It also stands for a fence that is unknown. */
+    public static final PurgeFence NONE = new PurgeFence(0);
+
+    /** Newer than any purge. As a minimum it refuses every other fence; as that of a state it passes every minimum. */
+    public static final PurgeFence HIGHEST = new PurgeFence(Long.MAX_VALUE);
+
+    /**
+     * The largest difference between two clocks of a cluster that backups allow for. Also, what was written so long ago
+     * is not only in a message or in a request in progress: it is on a disk, or lost.
+     */
+    public static final long CLOCK_MARGIN_MILLIS = HybridLogicalClock.MAX_DRIFT_MILLIS;
+
+    /** The bits below the seconds, which make the fence of each purge unique. */
+    public static final int UNIQUE_BITS = 27;
+
+    private static final int MILLIS_PER_SECOND = 1_000;
+
+    /** Returns the fence with this {@link #value}, without allocating for {@link #NONE}. */
+    public static PurgeFence of(long value) {
+        return value == 0 ? NONE : new PurgeFence(value);
+    }
+
+    /**
+     * Returns the fence of a backup to which all members gave what they had, while none of them had purged what another
+     * one still held. Such a backup has every tombstone that was written at least the clock margin before it, and so
+     * all that a purge up to that time can remove. It may carry the fence of that time even if no purge has used it.
+     *
+     * @param wallMillis the earliest time at which a member read its part, by that member's clock
+     */
+    public static PurgeFence ofBackup(long wallMillis) {
+        return of(Math.max(0, Math.floorDiv(wallMillis - CLOCK_MARGIN_MILLIS, MILLIS_PER_SECOND)) << UNIQUE_BITS);
+    }
+
+    public static PurgeFence max(PurgeFence a, PurgeFence b) {
+        return a.isAtLeast(b) ? a : b;
+    }
+
+    public static PurgeFence min(PurgeFence a, PurgeFence b) {
+        return a.isAtMost(b) ? a : b;
+    }
+
+    /**
+     * Returns the fence for the next purge round, if this is the newest one that the leader has heard of.
+     *
+     * @param latestMillis when the latest tombstone was written that the round may purge
+     * @param mixed a well mixed number that differs for each round; its first bits become the unique part
+     */
+    public PurgeFence next(long latestMillis, long mixed) {
+        long seconds = Math.max((value >> UNIQUE_BITS) + 1, Math.floorDiv(latestMillis, MILLIS_PER_SECOND) + 1);
+        return of(seconds << UNIQUE_BITS | mixed >>> (Long.SIZE - UNIQUE_BITS));
+    }
+
+    /** Returns the time of this fence, in milliseconds since the epoch. All that was purged up to it is older. */
+    public long millis() {
+        return (value >> UNIQUE_BITS) * MILLIS_PER_SECOND;
+    }
+
+    public boolean isNone() {
+        return value == 0;
+    }
+
+    public boolean isOlderThan(PurgeFence other) {
+        return value < other.value;
+    }
+
+    public boolean isNewerThan(PurgeFence other) {
+        return value > other.value;
+    }
+
+    public boolean isAtLeast(PurgeFence other) {
+        return value >= other.value;
+    }
+
+    public boolean isAtMost(PurgeFence other) {
+        return value <= other.value;
+    }
+
+    @Override
+    public String toString() {
+        return Long.toString(value);
+    }
+}
