@@ -63,7 +63,7 @@ class EntryDeliveryTest {
     @Test
     void a_state_that_has_only_missed_a_purge_is_sent_again_at_once_with_its_fence() {
         cluster = FiveNodes.without();
-        long fence = 7;
+        PurgeFence fence = PurgeFence.of(7);
         add(new EntryState(5, true, 0));
         tick(atSecond(1));
         for (IndexRequest request : sent) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.HybridLogicalClock;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.NoPurges;
 import dev.gramme.protocol.message.IndexReply;
@@ -44,7 +45,7 @@ class LateEntriesTest {
 
     private void deliver(EntryState state) {
         IndexRequest.Item item =
-                new IndexRequest.Item(0, nodes.ring.partitionOf(ENTRY), ENTRY, state.toVersionSet(), 0);
+                new IndexRequest.Item(0, nodes.ring.partitionOf(ENTRY), ENTRY, state.toVersionSet(), PurgeFence.NONE);
         IndexRequest request = new IndexRequest(1, EntryRequests.rings(NoPurges.cluster(nodes.view())), List.of(item));
         nodes.ids.forEach(node -> nodes.deliver(owner, node, request));
     }

@@ -8,12 +8,14 @@ import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.KeyPage;
 import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.version.Now;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.coordinator.FiveNodes;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.PartialEffects;
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.core.pending.PendingRequests;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.node.EmptyOutboxStore;
@@ -27,8 +29,7 @@ class PassesTest implements IndexStore {
     private final ClusterState cluster = FiveNodes.without();
     private final Passes passes = new Passes(
             FiveNodes.OWNERS.getFirst(),
-            0,
-            1,
+            LoopPartitions.ALL,
             cluster.view().ring().partitions(),
             this,
             new DeliveryQueue(new EmptyOutboxStore(), entry -> true),
@@ -84,7 +85,7 @@ class PassesTest implements IndexStore {
     }
 
     @Override
-    public List<Long> merge(List<Message.KeyState> states, EventContext event) {
+    public List<WriteId> merge(List<Message.KeyState> states, EventContext event) {
         throw new UnsupportedOperationException();
     }
 

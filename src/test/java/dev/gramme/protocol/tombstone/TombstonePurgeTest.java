@@ -1,5 +1,10 @@
 package dev.gramme.protocol.tombstone;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import dev.gramme.model.request.Action;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
@@ -25,10 +30,6 @@ import dev.gramme.protocol.node.background.Gates;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Tombstones are purged when all members have promised, and the deleted values do not return. */
 class TombstonePurgeTest {
@@ -173,7 +174,7 @@ class TombstonePurgeTest {
         PutCommand read =
                 new PutCommand(KEY, CausalContext.EMPTY, 0, new Action.Read(), RequestOptions.DEFAULT, 0, Terms.NONE);
 
-        nodes.deliver(nodes.nonOwner(KEY), owners.get(0), new Message.CoordinatePut(77, read, 0, 0));
+        nodes.deliver(nodes.nonOwner(KEY), owners.get(0), new Message.CoordinatePut(77, read, PurgeFence.NONE, 0));
 
         assertThat(answers).singleElement().extracting("outcome").isInstanceOf(PutOutcome.Written.class);
     }
