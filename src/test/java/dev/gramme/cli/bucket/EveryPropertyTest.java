@@ -6,10 +6,10 @@ import static org.awaitility.Awaitility.await;
 import dev.gramme.api.Json;
 import dev.gramme.cli.Terminal;
 import dev.gramme.http.RestServer;
-import dev.gramme.it.harness.TestCluster;
 import dev.gramme.model.bucket.BucketProperty;
 import dev.gramme.model.bucket.BucketProperty.Restore;
 import dev.gramme.model.bucket.PropertyType;
+import dev.gramme.testing.FreePorts;
 import io.vertx.core.json.JsonObject;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 class EveryPropertyTest {
     private static final List<String> BUCKETS = List.of("new", "empty", "used");
 
-    private final List<Integer> ports = TestCluster.freePorts(4);
+    private final List<Integer> ports = FreePorts.next(4);
     private final List<RestServer> nodes = new ArrayList<>();
 
     @TempDir
