@@ -5,6 +5,7 @@
  * machines, one package for each technique of the paper. Both only decide: given the same events and times they decide
  * the same, so a test can replay a whole cluster from one seed. The other packages act: {@code storage}, {@code
  * transport}, {@code http} and {@code cli} meet in {@code runtime}, and share {@code api} and {@code tls}.
+ * {@code tools} does the work of the commands that move data.
  *
  * <p>{@code ArchitectureTest} checks which package may use which, and {@code docs/internals/architecture.md} explains
  * it.

@@ -1,19 +1,19 @@
 package dev.gramme.cli;
 
-import dev.gramme.cli.location.Address;
 import dev.gramme.runtime.settings.LocalPath;
 import dev.gramme.runtime.settings.Settings;
 import dev.gramme.tls.BadCertificateException;
+import dev.gramme.tools.ErrorText;
+import dev.gramme.tools.location.Address;
+import dev.gramme.tools.rest.RestClient;
+import dev.gramme.tools.rest.UnusableSettingException;
 import io.quarkus.runtime.annotations.QuarkusMain;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.FileSystemException;
 import java.nio.file.InvalidPathException;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -96,7 +96,7 @@ public final class Main {
                             || failure instanceof IOException
                             || failure instanceof UncheckedIOException
                             || failure instanceof InvalidPathException) {
-                        command.getErr().println("gramme: " + describe(failure));
+                        command.getErr().println("gramme: " + ErrorText.describe(failure));
                     } else {
                         failure.printStackTrace(command.getErr());
                     }
@@ -110,7 +110,7 @@ public final class Main {
         try {
             return Path.of(LocalPath.require(name));
         } catch (IllegalArgumentException e) {
-            throw new TypeConversionException(describe(e));
+            throw new TypeConversionException(ErrorText.describe(e));
         }
     }
 
@@ -118,7 +118,7 @@ public final class Main {
         try {
             return new Address(text);
         } catch (IllegalArgumentException e) {
-            throw new TypeConversionException(describe(e));
+            throw new TypeConversionException(ErrorText.describe(e));
         }
     }
 
@@ -152,25 +152,5 @@ public final class Main {
                 .commandListHeading("%nCommands:%n")
                 .exitCodeListHeading(exits.isEmpty() ? "" : "%nExit status:%n");
         commandLine.getSubcommands().values().forEach(Main::configure);
-    }
-
-    /** Describes a failure in words. The exceptions of the file system have only a path as their message. */
-    public static String describe(Throwable failure) {
-        if (failure instanceof UncheckedIOException && failure.getCause() != null) {
-            return describe(failure.getCause());
-        }
-        if (failure instanceof NoSuchFileException missing) {
-            return missing.getFile() + ": no such file or directory";
-        }
-        if (failure instanceof AccessDeniedException denied) {
-            return denied.getFile() + ": permission denied";
-        }
-        if (failure instanceof InvalidPathException name) {
-            return "the file name '" + name.getInput() + "' is not valid in this locale. " + Utf8.REMEDY;
-        }
-        if (failure instanceof FileSystemException file && file.getReason() == null) {
-            return file.getFile() + ": " + failure.getClass().getSimpleName();
-        }
-        return failure.getMessage() == null ? failure.getClass().getSimpleName() : failure.getMessage();
     }
 }

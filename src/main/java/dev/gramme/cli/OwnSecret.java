@@ -3,6 +3,8 @@ package dev.gramme.cli;
 import dev.gramme.model.access.SecretText;
 import dev.gramme.runtime.security.SecretFiles;
 import dev.gramme.runtime.settings.LocalPath;
+import dev.gramme.tools.rest.RestClient;
+import dev.gramme.tools.rest.UnusableSettingException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;

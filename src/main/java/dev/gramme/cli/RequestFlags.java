@@ -1,5 +1,6 @@
 package dev.gramme.cli;
 
+import dev.gramme.tools.rest.RestClient;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -9,12 +10,7 @@ import picocli.CommandLine.Option;
  * request, and the deadline also determines how long the command waits for each node.
  */
 public final class RequestFlags {
-    private static final int SERVER_TIMEOUT_MILLIS = 5_000;
     private static final int MAX_TIMEOUT_MILLIS = 60_000;
-    private static final int SLACK_MILLIS = 3_000;
-
-    /** How long to wait for a response. A healthy node answers within its own, shorter deadline. */
-    public static final Duration DEFAULT_PATIENCE = Duration.ofMillis(SERVER_TIMEOUT_MILLIS + SLACK_MILLIS);
 
     @Option(
             names = "--r",
@@ -47,8 +43,8 @@ public final class RequestFlags {
     /** How long to wait for a node's response: the request's deadline, and some slack for the answer to arrive. */
     public Duration patience() {
         return timeout == null || timeout < 0
-                ? DEFAULT_PATIENCE
-                : Duration.ofMillis(Math.min(timeout, MAX_TIMEOUT_MILLIS) + SLACK_MILLIS);
+                ? RestClient.DEFAULT_PATIENCE
+                : Duration.ofMillis(Math.min(timeout, MAX_TIMEOUT_MILLIS) + RestClient.SLACK_MILLIS);
     }
 
     public String query() {

@@ -1,5 +1,6 @@
 package dev.gramme.cli;
 
+import dev.gramme.tools.ErrorText;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.ByteBuffer;
@@ -21,9 +22,6 @@ import org.jspecify.annotations.Nullable;
 final class Utf8 {
     /** The original bytes of the command line, on Linux. */
     private static final Path COMMAND_LINE = Path.of("/proc/self/cmdline");
-
-    /** The advice in error messages about the encoding. */
-    static final String REMEDY = "Set LC_ALL=C.UTF-8, or another UTF-8 locale that 'locale -a' lists";
 
     /** The commands whose arguments are keys and values. */
     private static final Set<String> WITH_KEYS = Set.of("get", "put", "update", "delete", "ls", "explain");
@@ -99,7 +97,7 @@ final class Utf8 {
             return word;
         }
         throw new IOException("can't read the argument '" + word + "' in the locale's encoding, "
-                + System.getProperty("sun.jnu.encoding") + ". " + REMEDY);
+                + System.getProperty("sun.jnu.encoding") + ". " + ErrorText.LOCALE_REMEDY);
     }
 
     private static String decode(byte[] word) throws IOException {
@@ -110,8 +108,8 @@ final class Utf8 {
                     .toString();
         } catch (CharacterCodingException e) {
             throw new IOException(
-                    "the argument '" + new String(word, StandardCharsets.UTF_8) + "' is not UTF-8. " + REMEDY
-                            + ", in the terminal or script that passes the argument",
+                    "the argument '" + new String(word, StandardCharsets.UTF_8) + "' is not UTF-8. "
+                            + ErrorText.LOCALE_REMEDY + ", in the terminal or script that passes the argument",
                     e);
         }
     }

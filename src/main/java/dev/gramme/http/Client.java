@@ -28,7 +28,7 @@ public final class Client {
     /**
      * The most requests of one client that a node works on at the same time. All of them may land in the same one of
      * the node's request queues (loops), so this is three quarters of what one can hold
-     * ({@link dev.gramme.protocol.node.DataPlaneSettings#maxRequestsPerLoop}). So others always find room.
+     * ({@link dev.gramme.protocol.dataplane.DataPlaneSettings#maxRequestsPerLoop}). So others always find room.
      */
     public static final int MAX_IN_FLIGHT = 3_072;
 

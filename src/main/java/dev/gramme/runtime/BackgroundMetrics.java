@@ -1,8 +1,8 @@
 package dev.gramme.runtime;
 
 import dev.gramme.protocol.core.BackgroundWork;
-import dev.gramme.protocol.node.background.BackgroundStatistics;
-import dev.gramme.protocol.node.background.LatencySignal;
+import dev.gramme.protocol.dataplane.background.BackgroundStatistics;
+import dev.gramme.protocol.dataplane.background.LatencySignal;
 import dev.gramme.runtime.metrics.NodeMetrics;
 import java.util.Locale;
 import java.util.function.ToDoubleFunction;

@@ -1,9 +1,9 @@
 package dev.gramme.runtime;
 
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.protocol.node.follow.FollowTimings;
-import dev.gramme.protocol.node.follow.ProcessStage;
-import dev.gramme.protocol.node.follow.StopWait;
+import dev.gramme.protocol.controlplane.follow.FollowTimings;
+import dev.gramme.protocol.controlplane.follow.ProcessStage;
+import dev.gramme.protocol.controlplane.follow.StopWait;
 import dev.gramme.runtime.beans.FollowedChange;
 import dev.gramme.runtime.beans.LocalNode;
 import dev.gramme.runtime.beans.NotReadyException;

@@ -6,7 +6,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.protocol.antientropy.RebuildStatus;
-import dev.gramme.protocol.node.Event;
+import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.runtime.beans.AntiEntropy;
 import dev.gramme.runtime.beans.RingAdmin;
 import dev.gramme.runtime.loops.DataLoops;
@@ -73,7 +73,7 @@ final class LocalAntiEntropy implements AntiEntropy {
             repairs().asked(number, exchanges[number]);
             loops.all()
                     .get(number)
-                    .execute(new Event.RepairNow(bucket), () -> repairs().begun(number));
+                    .execute(new DataEvent.RepairNow(bucket), () -> repairs().begun(number));
         }
     }
 

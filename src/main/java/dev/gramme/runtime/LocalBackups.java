@@ -4,14 +4,14 @@ import dev.gramme.api.backup.LastBackup;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.PurgeFence;
+import dev.gramme.protocol.backup.BackupReply;
+import dev.gramme.protocol.backup.BackupRequest;
+import dev.gramme.protocol.backup.restore.RestoreOptions;
+import dev.gramme.protocol.backup.restore.RestoreOutcome;
+import dev.gramme.protocol.backup.snapshot.SnapshotReply;
+import dev.gramme.protocol.backup.snapshot.SnapshotStep;
+import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.node.Event;
-import dev.gramme.protocol.node.admin.BackupReply;
-import dev.gramme.protocol.node.admin.BackupRequest;
-import dev.gramme.protocol.node.admin.RestoreOptions;
-import dev.gramme.protocol.node.admin.RestoreOutcome;
-import dev.gramme.protocol.snapshot.SnapshotReply;
-import dev.gramme.protocol.snapshot.SnapshotStep;
 import dev.gramme.runtime.beans.Backups;
 import dev.gramme.runtime.loops.DataLoop;
 import dev.gramme.runtime.loops.DataLoops;
@@ -67,7 +67,8 @@ final class LocalBackups implements Backups {
                 / HEAP_PER_SNAPSHOT
                 / loops.all().size();
         List<Uni<SnapshotReply>> asked = loops.all().stream()
-                .map(loop -> loop.<SnapshotReply>ask(request -> new Event.Snapshot(request, id, step, maxBytes), null))
+                .map(loop ->
+                        loop.<SnapshotReply>ask(request -> new DataEvent.Snapshot(request, id, step, maxBytes), null))
                 .toList();
         return transactions
                 .apply(step, id)
@@ -84,7 +85,7 @@ final class LocalBackups implements Backups {
 
     @Override
     public Uni<BackupReply> read(BackupRequest asked) {
-        return loops.ofPartition(asked.partition()).ask(request -> new Event.BackUp(request, asked), null);
+        return loops.ofPartition(asked.partition()).ask(request -> new DataEvent.BackUp(request, asked), null);
     }
 
     @Override
@@ -140,7 +141,7 @@ final class LocalBackups implements Backups {
         }
         List<Uni<RestoreOutcome>> asked = new ArrayList<>();
         byLoop.forEach((loop, states) ->
-                asked.add(loop.ask(request -> new Event.Restore(request, options, states), RestoreOutcome::new)));
+                asked.add(loop.ask(request -> new DataEvent.Restore(request, options, states), RestoreOutcome::new)));
         return Uni.join().all(asked).andFailFast().map(LocalBackups::worst);
     }
 

@@ -6,8 +6,8 @@ import dev.gramme.model.bucket.Index;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.catalogue.TableAgreement;
-import dev.gramme.protocol.node.Effect;
-import dev.gramme.protocol.node.Event;
+import dev.gramme.protocol.controlplane.ControlEffect;
+import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.runtime.beans.Buckets;
 import dev.gramme.runtime.beans.NotReadyException;
 import dev.gramme.runtime.loops.ControlLoop;
@@ -73,15 +73,16 @@ final class LocalBuckets implements Buckets {
         if (control.view().topology().settled().version() == 0) {
             throw new NotReadyException("the node has no ring yet");
         }
-        return ask(request -> new Event.SetBucket(request, properties, named)).map(answer -> {
-            if (!answer.error().isEmpty()) {
-                throw new IllegalArgumentException(answer.error());
-            }
-            return answer.properties();
-        });
+        return ask(request -> new ControlEvent.SetBucket(request, properties, named))
+                .map(answer -> {
+                    if (!answer.error().isEmpty()) {
+                        throw new IllegalArgumentException(answer.error());
+                    }
+                    return answer.properties();
+                });
     }
 
-    private Uni<Effect.BucketSet> ask(LongFunction<Event> event) {
+    private Uni<ControlEffect.BucketSet> ask(LongFunction<ControlEvent> event) {
         return LoopRequest.ask(done -> control.changeBuckets(event, done));
     }
 
@@ -92,7 +93,7 @@ final class LocalBuckets implements Buckets {
 
     @Override
     public void built(String bucket, Index index) {
-        control.execute(new Event.IndexBuilt(bucket, index));
+        control.execute(new ControlEvent.IndexBuilt(bucket, index));
     }
 
     @Override

@@ -10,11 +10,12 @@ import dev.gramme.model.ring.Topology;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.clock.ClusterTime;
 import dev.gramme.protocol.codec.AccessKeyCodec;
+import dev.gramme.protocol.controlplane.ControlEffect;
+import dev.gramme.protocol.controlplane.ControlEvent;
+import dev.gramme.protocol.controlplane.admin.ClusterSnapshot;
+import dev.gramme.protocol.controlplane.admin.SiteStatus;
 import dev.gramme.protocol.core.MetricEvent;
-import dev.gramme.protocol.node.Effect;
-import dev.gramme.protocol.node.Event;
-import dev.gramme.protocol.node.admin.ClusterSnapshot;
-import dev.gramme.protocol.node.admin.SiteStatus;
+import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.tombstone.TombstonePurge;
 import dev.gramme.runtime.log.ClusterLog;
 import dev.gramme.runtime.loops.ControlLoop;
@@ -174,7 +175,7 @@ final class NodeEnvironment implements LoopEnvironment, AutoCloseable {
     }
 
     @Override
-    public void persistTopology(Effect.PersistTopology keep) {
+    public void persistTopology(ControlEffect.PersistTopology keep) {
         topologyWriter.write(keep);
     }
 
@@ -193,7 +194,7 @@ final class NodeEnvironment implements LoopEnvironment, AutoCloseable {
         // leads.
         reports.repairs().retain((partition, peer) -> topology.owns(self, partition) && topology.owns(peer, partition));
         reports.purges().retain(partition -> TombstonePurge.isLeader(self, partition, ring));
-        connections().loops().executeOnAll(new Event.ViewChanged(published));
+        connections().loops().executeOnAll(new DataEvent.ViewChanged(published));
     }
 
     @Override
@@ -212,7 +213,7 @@ final class NodeEnvironment implements LoopEnvironment, AutoCloseable {
         buckets = published;
         persistedBuckets.changed(published, changed);
         afterWrites(this::saveBuckets);
-        connections().loops().executeOnAll(new Event.BucketsChanged(published));
+        connections().loops().executeOnAll(new DataEvent.BucketsChanged(published));
     }
 
     private void saveBuckets() {
@@ -241,7 +242,7 @@ final class NodeEnvironment implements LoopEnvironment, AutoCloseable {
             if (!isKnown) {
                 save(published);
             }
-            notifyControl(new Event.AccessKeysSaved(published));
+            notifyControl(new ControlEvent.AccessKeysSaved(published));
         });
     }
 
@@ -259,7 +260,7 @@ final class NodeEnvironment implements LoopEnvironment, AutoCloseable {
     }
 
     @Override
-    public void notifyControl(Event.ForControl event) {
+    public void notifyControl(ControlEvent event) {
         connections().control().execute(event);
     }
 
@@ -274,7 +275,7 @@ final class NodeEnvironment implements LoopEnvironment, AutoCloseable {
     }
 
     @Override
-    public void saveMarks(Effect.SaveMarks write) {
+    public void saveMarks(ControlEffect.SaveMarks write) {
         afterWrites(() -> notifyControl(persistedMarks.save(write)));
     }
 

@@ -2,7 +2,7 @@ package dev.gramme.runtime;
 
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
-import dev.gramme.protocol.node.transition.PersistedTopology;
+import dev.gramme.protocol.controlplane.transition.PersistedTopology;
 import dev.gramme.runtime.beans.LocalNode;
 import dev.gramme.runtime.loops.SerialLoop;
 import dev.gramme.runtime.settings.InitialMembership;

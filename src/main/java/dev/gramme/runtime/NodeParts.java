@@ -2,16 +2,16 @@ package dev.gramme.runtime;
 
 import dev.gramme.model.access.AccessKeyTable;
 import dev.gramme.model.access.StoredAccessKeys;
+import dev.gramme.protocol.controlplane.ControlEffect;
+import dev.gramme.protocol.controlplane.ControlEvent;
+import dev.gramme.protocol.controlplane.ControlPlane;
+import dev.gramme.protocol.controlplane.ControlSettings;
+import dev.gramme.protocol.controlplane.follow.FollowTimings;
+import dev.gramme.protocol.controlplane.transition.PersistedTopology;
 import dev.gramme.protocol.core.BackgroundWork;
-import dev.gramme.protocol.node.ControlPlane;
-import dev.gramme.protocol.node.ControlSettings;
-import dev.gramme.protocol.node.DataPlane;
-import dev.gramme.protocol.node.DataPlaneSettings;
-import dev.gramme.protocol.node.Effect;
-import dev.gramme.protocol.node.Event;
-import dev.gramme.protocol.node.background.BackgroundController;
-import dev.gramme.protocol.node.follow.FollowTimings;
-import dev.gramme.protocol.node.transition.PersistedTopology;
+import dev.gramme.protocol.dataplane.DataPlane;
+import dev.gramme.protocol.dataplane.DataPlaneSettings;
+import dev.gramme.protocol.dataplane.background.BackgroundController;
 import dev.gramme.runtime.beans.AntiEntropy;
 import dev.gramme.runtime.doctor.NodeFacts;
 import dev.gramme.runtime.follow.FollowLoop;
@@ -147,7 +147,8 @@ final class NodeParts {
 
         // Timers and background jobs.
         seeds = new SeedResolver(
-                settings.initialMembership().seeds(), addresses -> control.execute(new Event.SeedsResolved(addresses)));
+                settings.initialMembership().seeds(),
+                addresses -> control.execute(new ControlEvent.SeedsResolved(addresses)));
         antiEntropy = new LocalAntiEntropy(settings.self(), control, loops, storage, environment.reports());
         backupAge = new BackupAge(dataDirectory, vertx);
         storageWatch = new StorageWatch(dataDirectory, storage, antiEntropy, metrics, vertx);
@@ -226,7 +227,8 @@ final class NodeParts {
      * @param onStorageChange called on any thread when the disk fills up, recovers, fails or turns out to be damaged
      */
     void start(Supplier<NodeFacts> facts, Runnable onStorageChange) {
-        peerBridge.setPeers(new Effect.PublishPeers(settings.initialMembership().bridges()));
+        peerBridge.setPeers(
+                new ControlEffect.PublishPeers(settings.initialMembership().bridges()));
         loops.start();
         control.start();
         seeds.start(environment.stopOnFailureOf("looking up the seeds"));

@@ -2,9 +2,9 @@ package dev.gramme.runtime;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.protocol.controlplane.ControlEffect;
 import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.node.Effect;
 import dev.gramme.runtime.loops.Bridge;
 import dev.gramme.runtime.loops.MessageRouter;
 import dev.gramme.runtime.security.NodeCertificates;
@@ -97,7 +97,7 @@ final class PeerBridge implements Bridge, AutoCloseable {
     }
 
     @Override
-    public void setPeers(Effect.PublishPeers published) {
+    public void setPeers(ControlEffect.PublishPeers published) {
         SortedMap<NodeId, HostAndPort> addresses = new TreeMap<>();
         published.bridges().forEach((id, bridge) -> {
             HostAndPort parsed = parse(bridge);

@@ -2,9 +2,9 @@ package dev.gramme.runtime;
 
 import dev.gramme.model.encoding.MalformedException;
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.protocol.node.Effect;
-import dev.gramme.protocol.node.Event;
-import dev.gramme.protocol.node.rollback.SavedMarks;
+import dev.gramme.protocol.controlplane.ControlEffect;
+import dev.gramme.protocol.controlplane.ControlEvent;
+import dev.gramme.protocol.controlplane.rollback.SavedMarks;
 import dev.gramme.runtime.metrics.NodeMetrics;
 import dev.gramme.runtime.settings.StartRefusedException;
 import dev.gramme.storage.NodeStorage;
@@ -40,7 +40,7 @@ final class PersistedMarks {
     }
 
     /** Waits for the disk. Call it from one thread. */
-    Event.MarksSaved save(Effect.SaveMarks write) {
+    ControlEvent.MarksSaved save(ControlEffect.SaveMarks write) {
         boolean isRebuilding = false;
         try {
             NodeId witness = write.witness();
@@ -64,7 +64,7 @@ final class PersistedMarks {
             }
             isFailing = true;
         }
-        return new Event.MarksSaved(isRebuilding, !isFailing);
+        return new ControlEvent.MarksSaved(isRebuilding, !isFailing);
     }
 
     private void report(NodeId witness) {

@@ -1,7 +1,7 @@
 package dev.gramme.runtime;
 
-import dev.gramme.protocol.node.identity.Disputes;
-import dev.gramme.protocol.node.transition.RingStatus;
+import dev.gramme.protocol.controlplane.identity.Disputes;
+import dev.gramme.protocol.controlplane.transition.RingStatus;
 import dev.gramme.runtime.beans.AntiEntropy;
 import dev.gramme.runtime.doctor.NodeProblem;
 import dev.gramme.runtime.doctor.Rule;

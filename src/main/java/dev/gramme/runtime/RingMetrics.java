@@ -2,10 +2,10 @@ package dev.gramme.runtime;
 
 import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.controlplane.admin.ClusterSnapshot;
+import dev.gramme.protocol.controlplane.admin.ClusterSnapshot.MemberState;
 import dev.gramme.protocol.message.MemberRecord;
 import dev.gramme.protocol.message.TransitionProgress;
-import dev.gramme.protocol.node.admin.ClusterSnapshot;
-import dev.gramme.protocol.node.admin.ClusterSnapshot.MemberState;
 import dev.gramme.runtime.loops.ControlLoop;
 import dev.gramme.runtime.loops.DataLoop;
 import dev.gramme.runtime.loops.DataLoops;

@@ -2,10 +2,10 @@ package dev.gramme.runtime;
 
 import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.BackgroundWork;
-import dev.gramme.protocol.node.background.BackgroundAdmission;
-import dev.gramme.protocol.node.background.BackgroundController;
-import dev.gramme.protocol.node.background.BackgroundStatistics;
-import dev.gramme.protocol.node.background.LatencySignal;
+import dev.gramme.protocol.dataplane.background.BackgroundAdmission;
+import dev.gramme.protocol.dataplane.background.BackgroundController;
+import dev.gramme.protocol.dataplane.background.BackgroundStatistics;
+import dev.gramme.protocol.dataplane.background.LatencySignal;
 
 /**
  * Makes the node's one {@link BackgroundController} thread-safe. That controller decides how fast background work, such

@@ -1,10 +1,10 @@
 package dev.gramme.runtime;
 
 import dev.gramme.model.encoding.MalformedException;
-import dev.gramme.protocol.node.Effect;
-import dev.gramme.protocol.node.Event;
-import dev.gramme.protocol.node.transition.PersistedTopology;
-import dev.gramme.protocol.node.transition.PersistedTopologyCodec;
+import dev.gramme.protocol.controlplane.ControlEffect;
+import dev.gramme.protocol.controlplane.ControlEvent;
+import dev.gramme.protocol.controlplane.transition.PersistedTopology;
+import dev.gramme.protocol.controlplane.transition.PersistedTopologyCodec;
 import dev.gramme.runtime.settings.StartRefusedException;
 import dev.gramme.storage.NodeStorage;
 import java.util.concurrent.ExecutorService;
@@ -26,10 +26,10 @@ final class TopologyWriter implements AutoCloseable {
     private static final long CLOSE_TIMEOUT_SECONDS = 5;
 
     private final NodeStorage storage;
-    private final Consumer<Event.TopologyPersisted> done;
+    private final Consumer<ControlEvent.TopologyPersisted> done;
     private final ExecutorService thread;
 
-    TopologyWriter(NodeStorage storage, Consumer<Event.TopologyPersisted> done) {
+    TopologyWriter(NodeStorage storage, Consumer<ControlEvent.TopologyPersisted> done) {
         this.storage = storage;
         this.done = done;
         this.thread = Executors.newSingleThreadExecutor(
@@ -53,8 +53,8 @@ final class TopologyWriter implements AutoCloseable {
         }
     }
 
-    void write(Effect.PersistTopology keep) {
-        thread.execute(() -> done.accept(new Event.TopologyPersisted(keep.sequence(), tryWrite(keep))));
+    void write(ControlEffect.PersistTopology keep) {
+        thread.execute(() -> done.accept(new ControlEvent.TopologyPersisted(keep.sequence(), tryWrite(keep))));
     }
 
     /** Runs {@code task} after all writes so far. */
@@ -63,7 +63,7 @@ final class TopologyWriter implements AutoCloseable {
     }
 
     /** @return empty if the topology is on the disk, else the reason why not */
-    private String tryWrite(Effect.PersistTopology keep) {
+    private String tryWrite(ControlEffect.PersistTopology keep) {
         try {
             // The node has learnt of a ring in which it is already a member, so it has lost its disk. Its partitions
             // are marked for a rebuild first, so that a crash can't leave the ring without the marks.

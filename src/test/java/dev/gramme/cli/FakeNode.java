@@ -3,6 +3,7 @@ package dev.gramme.cli;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import dev.gramme.tools.rest.RestPaths;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -161,9 +162,9 @@ public final class FakeNode implements AutoCloseable {
                 headers.set(header, String.valueOf(operation.getValue(field)));
             }
         });
-        String key = KeyArguments.encode(Base64.getDecoder().decode(operation.getString("keyBase64")));
+        String key = RestPaths.encode(Base64.getDecoder().decode(operation.getString("keyBase64")));
         if (operation.containsKey("sortBase64")) {
-            key += "/" + KeyArguments.encode(Base64.getDecoder().decode(operation.getString("sortBase64")));
+            key += "/" + RestPaths.encode(Base64.getDecoder().decode(operation.getString("sortBase64")));
         }
         byte[] value = Base64.getDecoder().decode(operation.getString("base64", ""));
         return new Asked(

@@ -2,6 +2,7 @@ package dev.gramme.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gramme.tools.rest.RestPaths;
 import java.net.URI;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
@@ -14,7 +15,7 @@ class KeyArgumentsTest {
             all[i] = (byte) i;
         }
 
-        String segment = KeyArguments.encode(all);
+        String segment = RestPaths.encode(all);
 
         assertThat(segment).matches("([A-Za-z0-9_~-]|%[0-9A-F]{2})+");
         assertThat(decode(segment)).isEqualTo(all);
@@ -23,19 +24,19 @@ class KeyArgumentsTest {
 
     @Test
     void text_is_encoded_as_utf_8() {
-        assertThat(KeyArguments.encode("a/b?c=ü€%")).isEqualTo("a%2Fb%3Fc%3D%C3%BC%E2%82%AC%25");
+        assertThat(RestPaths.encode("a/b?c=ü€%")).isEqualTo("a%2Fb%3Fc%3D%C3%BC%E2%82%AC%25");
     }
 
     @Test
     void segments_of_dots_are_escaped() {
-        assertThat(KeyArguments.encode("..")).isEqualTo("%2E%2E");
+        assertThat(RestPaths.encode("..")).isEqualTo("%2E%2E");
     }
 
     @Test
     void dots_in_a_bucket_name_are_escaped_only_if_it_has_nothing_else() {
-        assertThat(KeyArguments.encodeBucket("v1.users_eu-1")).isEqualTo("v1.users_eu-1");
-        assertThat(KeyArguments.encodeBucket("a/b.c%2E")).isEqualTo("a%2Fb.c%252E");
-        assertThat(KeyArguments.encodeBucket("..")).isEqualTo("%2E%2E");
+        assertThat(RestPaths.encodeBucket("v1.users_eu-1")).isEqualTo("v1.users_eu-1");
+        assertThat(RestPaths.encodeBucket("a/b.c%2E")).isEqualTo("a%2Fb.c%252E");
+        assertThat(RestPaths.encodeBucket("..")).isEqualTo("%2E%2E");
     }
 
     private static byte[] decode(String segment) {

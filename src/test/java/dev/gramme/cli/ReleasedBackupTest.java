@@ -3,10 +3,10 @@ package dev.gramme.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.cli.Terminal.Run;
-import dev.gramme.cli.backup.BackupListing;
-import dev.gramme.cli.location.EncryptionKey;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.project.released.Release;
+import dev.gramme.tools.backup.BackupListing;
+import dev.gramme.tools.location.EncryptionKey;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,9 +2,9 @@ package dev.gramme.http;
 
 import dev.gramme.model.request.KeyRange;
 import dev.gramme.protocol.core.BackgroundWork;
+import dev.gramme.protocol.dataplane.background.BackgroundController;
+import dev.gramme.protocol.dataplane.background.BackgroundPace;
 import dev.gramme.protocol.deletion.DeleteAnswer;
-import dev.gramme.protocol.node.background.BackgroundController;
-import dev.gramme.protocol.node.background.BackgroundPace;
 import dev.gramme.runtime.beans.BulkDeletes;
 import dev.gramme.runtime.beans.RequestCoordinator;
 import dev.gramme.runtime.loops.BulkDeleteLoop;

@@ -42,29 +42,29 @@ import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.antientropy.RebuildStatus;
+import dev.gramme.protocol.backup.BackupReply;
+import dev.gramme.protocol.backup.BackupRequest;
+import dev.gramme.protocol.backup.BackupSection;
+import dev.gramme.protocol.backup.restore.RestoreOptions;
+import dev.gramme.protocol.backup.restore.RestoreOutcome;
+import dev.gramme.protocol.backup.snapshot.SnapshotReply;
+import dev.gramme.protocol.backup.snapshot.SnapshotStep;
 import dev.gramme.protocol.catalogue.TableAgreement;
 import dev.gramme.protocol.codec.BackupPage;
 import dev.gramme.protocol.codec.ContextToken;
 import dev.gramme.protocol.codec.StateDigest;
+import dev.gramme.protocol.controlplane.admin.ClusterCommand;
+import dev.gramme.protocol.controlplane.admin.ClusterCommandOutcome;
+import dev.gramme.protocol.controlplane.admin.ClusterSnapshot;
+import dev.gramme.protocol.controlplane.admin.KeyComparison;
+import dev.gramme.protocol.controlplane.admin.SiteStatus;
 import dev.gramme.protocol.core.ExchangeReport;
 import dev.gramme.protocol.core.ExchangeStatus;
+import dev.gramme.protocol.dataplane.DataEffect;
+import dev.gramme.protocol.dataplane.Explanation;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.NodeLoad;
 import dev.gramme.protocol.message.ReplicaStatus;
-import dev.gramme.protocol.node.Effect;
-import dev.gramme.protocol.node.admin.BackupReply;
-import dev.gramme.protocol.node.admin.BackupRequest;
-import dev.gramme.protocol.node.admin.BackupSection;
-import dev.gramme.protocol.node.admin.ClusterCommand;
-import dev.gramme.protocol.node.admin.ClusterCommandOutcome;
-import dev.gramme.protocol.node.admin.ClusterSnapshot;
-import dev.gramme.protocol.node.admin.Explanation;
-import dev.gramme.protocol.node.admin.KeyComparison;
-import dev.gramme.protocol.node.admin.RestoreOptions;
-import dev.gramme.protocol.node.admin.RestoreOutcome;
-import dev.gramme.protocol.node.admin.SiteStatus;
-import dev.gramme.protocol.snapshot.SnapshotReply;
-import dev.gramme.protocol.snapshot.SnapshotStep;
 import dev.gramme.runtime.beans.AccessKeys;
 import dev.gramme.runtime.beans.AntiEntropy;
 import dev.gramme.runtime.beans.Backups;
@@ -776,7 +776,7 @@ public class MemoryNode
         repairs.begun(0);
         ExchangeReport over = new ExchangeReport(
                 7, new NodeId("n2"), bucket, ExchangeStatus.REPAIRED, 1_700_000_000_000L, 30, 2, 1, 4_096, 12_000_000);
-        repairs.add(new Effect.ExchangeEnded(0, over, 1));
+        repairs.add(new DataEffect.ExchangeEnded(0, over, 1));
     }
 
     @Override

@@ -37,7 +37,7 @@ final class ArchitectureRules {
     private static final List<String> OUTER = List.of("storage", "transport", "http", "cli");
 
     /** Packages that outer packages share. */
-    private static final List<String> SHARED = List.of("tls", "api", "client");
+    private static final List<String> SHARED = List.of("tls", "api", "client", "tools");
 
     private static final List<String> FRONT_ENDS = List.of("http.rest", "http.dynamodb", "http.console", "http.health");
 
@@ -80,7 +80,7 @@ final class ArchitectureRules {
         rules.add(stateMachineUses("antientropy", "bulk"));
         rules.add(stateMachineUses("transfer", "hints", "bulk", "antientropy"));
         rules.add(stateMachineUses("transaction", "strong", "outbox"));
-        rules.add(stateMachineUses("snapshot", "transaction", "replica", "index"));
+        rules.add(stateMachineUses("backup.snapshot", "transaction", "replica", "index"));
         rules.add(stateMachineUses("index", "outbox"));
         rules.add(stateMachineUses("changes", "outbox"));
         rules.add(stateMachineUses("table", "catalogue", "deletion"));
@@ -92,7 +92,18 @@ final class ArchitectureRules {
         rules.add(usesOnly("api", List.of("model.json")));
         OUTER.forEach(name -> rules.add(meetsOuterPackagesOnlyInRuntime(name)));
         FRONT_ENDS.forEach(name -> rules.add(isUsedByNoOtherPackage(name)));
-        Stream.of(PURE, OUTER, List.of("runtime", "api", "protocol.coordinator", "protocol.node", "http.rest"))
+        Stream.of(
+                        PURE,
+                        OUTER,
+                        List.of(
+                                "runtime",
+                                "api",
+                                "protocol.coordinator",
+                                "protocol.controlplane",
+                                "protocol.dataplane",
+                                "protocol.backup",
+                                "tools",
+                                "http.rest"))
                 .flatMap(List::stream)
                 .forEach(name -> rules.add(hasNoCyclesWithin(name)));
         rules.add(isNotUsedByItsSubpackages("runtime"));

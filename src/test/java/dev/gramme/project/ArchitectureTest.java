@@ -51,8 +51,8 @@ class ArchitectureTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"src/main/java/dev/gramme", "src/test/java/dev/gramme"})
-    void there_are_at_most_12_packages_and_35_files_in_a_folder(Path root) throws IOException {
-        assertThat(root.toFile().listFiles(File::isDirectory)).hasSizeBetween(1, 12);
+    void there_are_at_most_13_packages_and_35_files_in_a_folder(Path root) throws IOException {
+        assertThat(root.toFile().listFiles(File::isDirectory)).hasSizeBetween(1, 13);
         try (Stream<Path> paths = Files.walk(root)) {
             assertThat(paths.map(Path::toFile).filter(File::isDirectory))
                     .filteredOn(folder -> folder.listFiles(File::isFile).length > 35)

@@ -20,11 +20,11 @@ import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.message.Vote;
 import dev.gramme.protocol.message.VoteRequest;
-import dev.gramme.protocol.node.Event;
 import dev.gramme.protocol.strong.Decision;
 import dev.gramme.runtime.loops.DataLoop;
 import dev.gramme.runtime.loops.DataLoops;
@@ -109,7 +109,7 @@ class StalledDiskTest {
                 NodeEnvironment environment = environment(settings, storage)) {
             DataLoop loop = new DataLoop(0, null, storage, environment);
             for (int i = 0; i < 2_000; i++) {
-                loop.offer(new Event.Received(new NodeId("n2"), message));
+                loop.offer(new DataEvent.Received(new NodeId("n2"), message));
             }
             assertThat((loop.queued() - 2L) << 20).isLessThan(storage.maxQueuedBytes());
         }

@@ -6,14 +6,16 @@ import dev.gramme.model.request.ListCommand;
 import dev.gramme.model.request.ListOutcome;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.protocol.backup.BackupReply;
+import dev.gramme.protocol.backup.restore.RestoreOutcome;
+import dev.gramme.protocol.backup.snapshot.SnapshotReply;
+import dev.gramme.protocol.controlplane.ControlEffect;
+import dev.gramme.protocol.controlplane.admin.ClusterCommandOutcome;
+import dev.gramme.protocol.core.Effect;
+import dev.gramme.protocol.dataplane.DataEffect;
+import dev.gramme.protocol.dataplane.DataEvent;
+import dev.gramme.protocol.dataplane.Explanation;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.node.Effect;
-import dev.gramme.protocol.node.Event;
-import dev.gramme.protocol.node.admin.BackupReply;
-import dev.gramme.protocol.node.admin.ClusterCommandOutcome;
-import dev.gramme.protocol.node.admin.Explanation;
-import dev.gramme.protocol.node.admin.RestoreOutcome;
-import dev.gramme.protocol.snapshot.SnapshotReply;
 import dev.gramme.sim.history.Bucket;
 import java.util.List;
 import java.util.SortedMap;
@@ -91,17 +93,17 @@ final class ClientRequests {
     }
 
     /** Records that a loop handles this event now, and the epoch of the loop's topology. */
-    void recordHandling(Event event, long epoch) {
-        if (event instanceof Event.Put put) {
+    void recordHandling(DataEvent event, long epoch) {
+        if (event instanceof DataEvent.Put put) {
             puts.recordStart(put.request(), epoch);
             idempotencyKeys.put(put.request(), put.command().action().idempotencyKey());
-        } else if (event instanceof Event.PutTogether batch) {
+        } else if (event instanceof DataEvent.PutTogether batch) {
             batch.puts().forEach(put -> recordHandling(put, epoch));
-        } else if (event instanceof Event.Get get
+        } else if (event instanceof DataEvent.Get get
                 && !Bucket.isStrong(get.command().key())) {
             // A read of a strong key may begin again under a newer topology, here or at its proposer.
             gets.recordStart(get.request(), epoch);
-        } else if (event instanceof Event.ListPage list && !(list.command() instanceof ListCommand.ExpiredItems)) {
+        } else if (event instanceof DataEvent.ListPage list && !(list.command() instanceof ListCommand.ExpiredItems)) {
             // A search for expired items reads only this node's disk, and counts no owners.
             lists.recordStart(list.request(), epoch);
         }
@@ -111,10 +113,10 @@ final class ClientRequests {
      * Records what a loop has done about an event. A change of a document that has written nothing yet may wait to
      * share the next version. It chooses its owners only then, so the topology at its arrival does not matter.
      */
-    void recordEffects(Event event, List<Effect> effects) {
-        if (event instanceof Event.Put put
+    void recordEffects(DataEvent event, List<DataEffect> effects) {
+        if (event instanceof DataEvent.Put put
                 && put.command().action() instanceof Action.Patch
-                && effects.stream().noneMatch(Effect.Persist.class::isInstance)) {
+                && effects.stream().noneMatch(DataEffect.Persist.class::isInstance)) {
             puts.recordWaiting(put.request());
         }
     }
@@ -123,38 +125,23 @@ final class ClientRequests {
         forwarded.add(put.command().action().idempotencyKey());
     }
 
-    void answer(Effect.PutDone done) {
-        idempotencyKeys.remove(done.request());
-        answer(done, puts.remove(done.request()), done.outcome());
+    void answer(DataEffect.Answer done) {
+        long request = done.request();
+        idempotencyKeys.remove(request);
+        switch (done.outcome()) {
+            case PutOutcome put -> answer(done, puts.remove(request), put);
+            case GetOutcome get -> answer(done, gets.remove(request), get);
+            case ListOutcome list -> answer(done, lists.remove(request), list);
+            case Explanation explanation -> answer(done, explanations.remove(request), explanation);
+            case BackupReply reply -> answer(done, backups.remove(request), reply);
+            case SnapshotReply reply -> answer(done, snapshots.remove(request), reply);
+            case RestoreOutcome restore -> answer(done, restores.remove(request), restore);
+            default -> throw new IllegalStateException("no request has such an outcome: " + done);
+        }
     }
 
-    void answer(Effect.GetDone done) {
-
-        answer(done, gets.remove(done.request()), done.outcome());
-    }
-
-    void answer(Effect.ListDone done) {
-        answer(done, lists.remove(done.request()), done.outcome());
-    }
-
-    void answer(Effect.ExplainDone done) {
-        answer(done, explanations.remove(done.request()), done.explanation());
-    }
-
-    void answer(Effect.Administered done) {
+    void answer(ControlEffect.Administered done) {
         answer(done, commands.remove(done.request()), done.answer());
-    }
-
-    void answer(Effect.BackedUp done) {
-        answer(done, backups.remove(done.request()), done.answer());
-    }
-
-    void answer(Effect.SnapshotDone done) {
-        answer(done, snapshots.remove(done.request()), done.answer());
-    }
-
-    void answer(Effect.RestoreDone done) {
-        answer(done, restores.remove(done.request()), done.outcome());
     }
 
     private <T> void answer(Effect done, @Nullable Consumer<T> requester, T outcome) {

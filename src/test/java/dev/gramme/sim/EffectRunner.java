@@ -4,14 +4,17 @@ import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
+import dev.gramme.protocol.controlplane.ControlEffect;
+import dev.gramme.protocol.controlplane.ControlEvent;
+import dev.gramme.protocol.core.Effect;
 import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.IncompletePartitions;
+import dev.gramme.protocol.dataplane.DataEffect;
+import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.message.IndexReply;
 import dev.gramme.protocol.message.IndexRequest;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ShardMessage;
-import dev.gramme.protocol.node.Effect;
-import dev.gramme.protocol.node.Event;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.stream.IntStream;
@@ -50,28 +53,30 @@ final class EffectRunner {
     }
 
     void run(int loop, Effect effect) {
-        switch (effect) {
-            case Effect.OfControl ofControl -> runControl(ofControl);
-            case Effect.OfData ofData -> runData(loop, ofData);
-            case Effect.Send send -> send(send);
-            case Effect.Observed observed -> cluster.count(observed.metricEvent(), observed.amount());
+        if (effect instanceof ControlEffect ofControl) {
+            runControl(ofControl);
+        } else {
+            runData(loop, (DataEffect) effect);
         }
     }
 
-    private void runControl(Effect.OfControl effect) {
+    private void runControl(ControlEffect effect) {
         switch (effect) {
-            case Effect.PublishView publish -> publish(publish.view());
-            case Effect.PublishBuckets publish -> {
+            case ControlEffect.Send send -> send(send.to(), send.message(), send.deadlineNanos());
+            case ControlEffect.Observed observed -> cluster.count(observed.metricEvent(), observed.amount());
+            case ControlEffect.PublishView publish -> publish(publish.view());
+            case ControlEffect.PublishBuckets publish -> {
                 node.saveBuckets(publish.buckets());
                 process.note("publishes " + publish.changed());
-                process.postToDataPlanes(new Event.BucketsChanged(publish.buckets()));
+                process.postToDataPlanes(new DataEvent.BucketsChanged(publish.buckets()));
             }
-            case Effect.BucketSet set -> process.answer(set);
-            case Effect.PublishAccessKeys publish -> process.note(publish);
-            case Effect.AccessKeysCompared compared -> process.note(compared);
-            case Effect.Contact contact -> cluster.network().contact(node.id(), contact.address(), contact.message());
-            case Effect.PublishPeers publish -> peers = publish.bridges();
-            case Effect.PersistTopology keep -> {
+            case ControlEffect.BucketSet set -> process.answer(set);
+            case ControlEffect.PublishAccessKeys publish -> process.note(publish);
+            case ControlEffect.AccessKeysCompared compared -> process.note(compared);
+            case ControlEffect.Contact contact ->
+                cluster.network().contact(node.id(), contact.address(), contact.message());
+            case ControlEffect.PublishPeers publish -> peers = publish.bridges();
+            case ControlEffect.PersistTopology keep -> {
                 if (keep.incompleteBefore() > 0) {
                     process.note(keep);
                     incompletePartitions.markAllIncomplete(keep.incompleteBefore());
@@ -79,18 +84,18 @@ final class EffectRunner {
                 node.topologyFile()
                         .replace(
                                 keep.topology(),
-                                error -> process.post(new Event.TopologyPersisted(keep.sequence(), error)));
+                                error -> process.post(new ControlEvent.TopologyPersisted(keep.sequence(), error)));
             }
-            case Effect.SaveMarks write -> saveMarks(write);
-            case Effect.ResumeActor ignored -> node.dots().resume();
-            case Effect.Administered done -> requests.answer(done);
-            case Effect.Followed followed ->
+            case ControlEffect.SaveMarks write -> saveMarks(write);
+            case ControlEffect.ResumeActor ignored -> node.dots().resume();
+            case ControlEffect.Administered done -> requests.answer(done);
+            case ControlEffect.Followed followed ->
                 cluster.statefulSet().orElseThrow().decided(node, process, followed.decision());
-            case Effect.Stop stop -> stop(stop);
+            case ControlEffect.Stop stop -> stop(stop);
         }
     }
 
-    private void saveMarks(Effect.SaveMarks write) {
+    private void saveMarks(ControlEffect.SaveMarks write) {
         boolean isRolledBack = write.witness() != null;
         if (isRolledBack) {
             process.note(write);
@@ -106,36 +111,32 @@ final class EffectRunner {
         node.disk()
                 .saveMarks(
                         write.marks(),
-                        isSaved -> process.post(new Event.MarksSaved(isRolledBack || write.isWiped(), isSaved)));
+                        isSaved -> process.post(new ControlEvent.MarksSaved(isRolledBack || write.isWiped(), isSaved)));
     }
 
-    private void runData(int loop, Effect.OfData effect) {
+    private void runData(int loop, DataEffect effect) {
         switch (effect) {
-            case Effect.Persist persist -> persist(loop, persist);
-            case Effect.Read read -> process.read(loop, read.read());
-            case Effect.Resume resume -> process.post(loop, new Event.Resumed(resume.id()));
-            case Effect.PutDone done -> requests.answer(done);
-            case Effect.GetDone done -> requests.answer(done);
-            case Effect.ListDone done -> requests.answer(done);
-            case Effect.ExplainDone done -> requests.answer(done);
-            case Effect.SnapshotDone done -> requests.answer(done);
-            case Effect.BackedUp done -> requests.answer(done);
-            case Effect.RestoreDone done -> requests.answer(done);
-            case Effect.CaughtUp report -> {
+            case DataEffect.Send send -> send(send.to(), send.message(), send.deadlineNanos());
+            case DataEffect.Observed observed -> cluster.count(observed.metricEvent(), observed.amount());
+            case DataEffect.Persist persist -> persist(loop, persist);
+            case DataEffect.Read read -> process.read(loop, read.read());
+            case DataEffect.Resume resume -> process.post(loop, new DataEvent.Resumed(resume.id()));
+            case DataEffect.Answer answer -> requests.answer(answer);
+            case DataEffect.CaughtUp report -> {
                 cluster.ringChangeRules()
                         .caughtUp(node.id(), loop, report.epoch(), requests.hasOlderThan(loop, report.epoch()));
-                process.post(new Event.LoopCaughtUp(loop, report.epoch()));
+                process.post(new ControlEvent.LoopCaughtUp(loop, report.epoch()));
             }
-            case Effect.TellControl told -> {
-                if (told.event() instanceof Event.PartitionReceived received) {
+            case DataEffect.TellControl told -> {
+                if (told.event() instanceof ControlEvent.PartitionReceived received) {
                     cluster.ringChangeRules().received(node.id(), received);
                 }
                 process.post(told.event());
             }
-            case Effect.Overdue overdue -> process.transactions().settle(overdue.key(), overdue.lock());
-            case Effect.ExchangeEnded report -> process.note(report);
-            case Effect.VersionAltered altered -> process.note(altered);
-            case Effect.PurgeRoundEnded report -> process.note(report);
+            case DataEffect.Overdue overdue -> process.transactions().settle(overdue.key(), overdue.lock());
+            case DataEffect.ExchangeEnded report -> process.note(report);
+            case DataEffect.VersionAltered altered -> process.note(altered);
+            case DataEffect.PurgeRoundEnded report -> process.note(report);
         }
     }
 
@@ -154,12 +155,12 @@ final class EffectRunner {
             }
         }
         process.note(next.liveness());
-        process.postToDataPlanes(new Event.ViewChanged(next));
+        process.postToDataPlanes(new DataEvent.ViewChanged(next));
         process.releaseHeldMessages();
     }
 
     /** Stops a node that is no longer a member, as the control plane asks. It must never stop a member. */
-    private void stop(Effect.Stop stop) {
+    private void stop(ControlEffect.Stop stop) {
         process.note(stop);
         if (cluster.rings().settled().members().containsKey(node.id())) {
             throw new IllegalStateException(node.id() + " is a member and stops: " + stop);
@@ -167,33 +168,32 @@ final class EffectRunner {
         cluster.timeline().after(0, () -> node.run(process, node::stopCleanly));
     }
 
-    private void send(Effect.Send send) {
-        if (send.message() instanceof Message.Exchange exchange && exchange.buckets() != null) {
+    private void send(NodeId to, Message message, long localDeadlineNanos) {
+        if (message instanceof Message.Exchange exchange && exchange.buckets() != null) {
             cluster.catalogue().sent(exchange.buckets());
         }
-        if (send.to().equals(node.id())) {
-            boolean isOfStreams = send.message() instanceof ShardMessage
-                    || ((send.message() instanceof Message.ReplicaPutReply
-                                    || send.message() instanceof Message.Progress)
+        if (to.equals(node.id())) {
+            boolean isOfStreams = message instanceof ShardMessage
+                    || ((message instanceof Message.ReplicaPutReply || message instanceof Message.Progress)
                             && Catalogue.of(node.buckets()).hasAny(Catalogue.Kind.STREAMED));
-            if (!(send.message() instanceof IndexRequest || send.message() instanceof IndexReply || isOfStreams)) {
-                throw new IllegalStateException(node.id() + " sends to itself: " + send.message());
+            if (!(message instanceof IndexRequest || message instanceof IndexReply || isOfStreams)) {
+                throw new IllegalStateException(node.id() + " sends to itself: " + message);
             }
-            process.receive(node.id(), send.message());
+            process.receive(node.id(), message);
             return;
         }
-        partsOf(send.message()).forEach(part -> record(send.to(), part));
-        String known = peers == null ? SimNode.address(send.to(), 0) : peers.get(send.to());
-        Message understood = cluster.olderPrograms().translate(node.id(), send.to(), send.message());
+        partsOf(message).forEach(part -> record(to, part));
+        String known = peers == null ? SimNode.address(to, 0) : peers.get(to);
+        Message understood = cluster.olderPrograms().translate(node.id(), to, message);
         if (known == null || understood == null) {
-            process.undeliverable(send.to(), send.message());
+            process.undeliverable(to, message);
         } else {
-            long deadlineNanos = send.deadlineNanos() == Effects.NO_DEADLINE
+            long deadlineNanos = localDeadlineNanos == Effects.NO_DEADLINE
                     ? Effects.NO_DEADLINE
                     : cluster.timeline().nowNanos()
-                            + send.deadlineNanos()
+                            + localDeadlineNanos
                             - node.now().nanos();
-            cluster.network().send(node.id(), send.to(), known, understood, deadlineNanos);
+            cluster.network().send(node.id(), to, known, understood, deadlineNanos);
         }
     }
 
@@ -217,15 +217,19 @@ final class EffectRunner {
         cluster.ringChangeRules().sent(node.id(), to, message);
     }
 
-    private void persist(int loop, Effect.Persist persist) {
+    private void persist(int loop, DataEffect.Persist persist) {
         cluster.ringChangeRules().checkDroppedHints(node, process.topologyOf(loop), persist.mutations());
         boolean accepted = node.disk()
-                .append(persist.mutations(), () -> process.post(loop, new Event.Persisted(persist.writeId())), () -> {
-                    process.post(loop, new Event.PersistFailed(persist.writeId(), false));
-                    cluster.timeline().after(NodeProcess.QUEUEING_NANOS * 2, () -> node.run(process, node::crash));
-                });
+                .append(
+                        persist.mutations(),
+                        () -> process.post(loop, new DataEvent.Persisted(persist.writeId())),
+                        () -> {
+                            process.post(loop, new DataEvent.PersistFailed(persist.writeId(), false));
+                            cluster.timeline()
+                                    .after(NodeProcess.QUEUEING_NANOS * 2, () -> node.run(process, node::crash));
+                        });
         if (!accepted) {
-            process.post(loop, new Event.PersistFailed(persist.writeId(), true));
+            process.post(loop, new DataEvent.PersistFailed(persist.writeId(), true));
             process.selfChanged();
         }
     }

@@ -14,37 +14,41 @@ import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.protocol.antientropy.RebuildStatus;
+import dev.gramme.protocol.backup.BackupReply;
+import dev.gramme.protocol.backup.BackupRequest;
+import dev.gramme.protocol.backup.BackupSection;
+import dev.gramme.protocol.backup.restore.RestoreOptions;
+import dev.gramme.protocol.backup.restore.RestoreOutcome;
+import dev.gramme.protocol.backup.snapshot.SnapshotReply;
+import dev.gramme.protocol.backup.snapshot.SnapshotStep;
 import dev.gramme.protocol.changes.ChangeStreams;
+import dev.gramme.protocol.controlplane.ControlEffect;
+import dev.gramme.protocol.controlplane.ControlEvent;
+import dev.gramme.protocol.controlplane.ControlPlane;
+import dev.gramme.protocol.controlplane.admin.ClusterCommand;
+import dev.gramme.protocol.controlplane.admin.ClusterCommandOutcome;
+import dev.gramme.protocol.controlplane.admin.ClusterSnapshot;
+import dev.gramme.protocol.controlplane.identity.HeldMessages;
 import dev.gramme.protocol.core.BackgroundWork;
+import dev.gramme.protocol.core.Effect;
+import dev.gramme.protocol.core.Event;
 import dev.gramme.protocol.core.IncompletePartitions;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.dataplane.DataEffect;
+import dev.gramme.protocol.dataplane.DataEvent;
+import dev.gramme.protocol.dataplane.DataPlane;
+import dev.gramme.protocol.dataplane.Explanation;
+import dev.gramme.protocol.dataplane.RequestIds;
+import dev.gramme.protocol.dataplane.background.BackgroundAdmission;
+import dev.gramme.protocol.dataplane.background.BackgroundController;
+import dev.gramme.protocol.dataplane.background.BackgroundPace;
+import dev.gramme.protocol.dataplane.reads.DiskRead;
 import dev.gramme.protocol.deletion.BackgroundDeletes;
 import dev.gramme.protocol.message.IndexRequest;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ShardMessage;
 import dev.gramme.protocol.message.TransactionMessage;
-import dev.gramme.protocol.node.ControlPlane;
-import dev.gramme.protocol.node.DataPlane;
-import dev.gramme.protocol.node.Effect;
-import dev.gramme.protocol.node.Event;
-import dev.gramme.protocol.node.RequestIds;
-import dev.gramme.protocol.node.admin.BackupReply;
-import dev.gramme.protocol.node.admin.BackupRequest;
-import dev.gramme.protocol.node.admin.BackupSection;
-import dev.gramme.protocol.node.admin.ClusterCommand;
-import dev.gramme.protocol.node.admin.ClusterCommandOutcome;
-import dev.gramme.protocol.node.admin.ClusterSnapshot;
-import dev.gramme.protocol.node.admin.Explanation;
-import dev.gramme.protocol.node.admin.RestoreOptions;
-import dev.gramme.protocol.node.admin.RestoreOutcome;
-import dev.gramme.protocol.node.background.BackgroundAdmission;
-import dev.gramme.protocol.node.background.BackgroundController;
-import dev.gramme.protocol.node.background.BackgroundPace;
-import dev.gramme.protocol.node.identity.HeldMessages;
-import dev.gramme.protocol.node.reads.DiskRead;
-import dev.gramme.protocol.snapshot.SnapshotReply;
-import dev.gramme.protocol.snapshot.SnapshotStep;
 import dev.gramme.protocol.transaction.Transactions;
 import dev.gramme.sim.changes.StreamsOfProcess;
 import dev.gramme.sim.clients.BulkDeleter;
@@ -57,6 +61,7 @@ import dev.gramme.sim.faults.pods.SimStatefulSet;
 import dev.gramme.sim.history.Bucket;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -72,8 +77,8 @@ import org.jspecify.annotations.Nullable;
  * events as {@code runtime} does in production. An {@link EffectRunner} carries out their effects.
  */
 public final class NodeProcess {
-    private static final Effect HINT_RETIRED = new Effect.Observed(MetricEvent.HINT_RETIRED, 1);
-    private static final Effect PARKED = new Effect.Observed(MetricEvent.REQUEST_WAITED_FOR_DISK, 1);
+    private static final Effect HINT_RETIRED = new DataEffect.Observed(MetricEvent.HINT_RETIRED, 1);
+    private static final Effect PARKED = new DataEffect.Observed(MetricEvent.REQUEST_WAITED_FOR_DISK, 1);
 
     /** How long an event waits in the queue of a loop. */
     static final long QUEUEING_NANOS = 5 * Timeline.MICRO;
@@ -106,7 +111,7 @@ public final class NodeProcess {
     private final long[] ticksAt;
 
     /** By the number of the request, from 2 on. Nobody waits for the answers to number 1. */
-    private final Map<Long, Consumer<Effect.BucketSet>> bucketRequests = new HashMap<>();
+    private final Map<Long, Consumer<ControlEffect.BucketSet>> bucketRequests = new HashMap<>();
 
     private long lastBucketRequest = 1;
     private long reportedForces;
@@ -150,10 +155,10 @@ public final class NodeProcess {
                     background));
         }
         this.streams = new StreamsOfProcess(
-                        node, this, (to, message) -> effectRunner.run(CONTROL, new Effect.Send(to, message)))
+                        node, this, (to, message) -> effectRunner.run(CONTROL, new DataEffect.Send(to, message)))
                 .start(runId);
         UnreliableClient commands = new UnreliableClient(
-                node, this, runId, (to, message) -> effectRunner.run(CONTROL, new Effect.Send(to, message)));
+                node, this, runId, (to, message) -> effectRunner.run(CONTROL, new DataEffect.Send(to, message)));
         this.transactions = new Transactions(node.id(), runId, tampering.transactions(commands), commands);
         BulkDeleter deleter = cluster.bulkDeleter();
         this.bulkDeletes = deleter == null ? null : deleter.startOn(node, this, background.of(BackgroundWork.DELETES));
@@ -163,7 +168,7 @@ public final class NodeProcess {
         cluster.rings().published(node, topology(), topology());
         cluster.ringChangeRules().published(node.id(), topology());
         for (int loop = 0; loop < planes.size(); loop++) {
-            post(loop, new Event.BucketsChanged(node.buckets()));
+            post(loop, new DataEvent.BucketsChanged(node.buckets()));
         }
         selfChanged();
         resolveSeeds();
@@ -192,7 +197,7 @@ public final class NodeProcess {
 
     private void resolveSeeds() {
         if (hasSeeds && !ended) {
-            post(CONTROL, new Event.SeedsResolved(cluster.pool().someAddresses(node.dice())));
+            post(CONTROL, new ControlEvent.SeedsResolved(cluster.pool().someAddresses(node.dice())));
             cluster.timeline().after(SEEDS_NANOS, this::resolveSeeds);
         }
     }
@@ -253,7 +258,7 @@ public final class NodeProcess {
 
     /** Tells the control plane that the node's record of itself changed, for example because its disk is full. */
     void selfChanged() {
-        post(CONTROL, new Event.SelfChanged(true, !node.disk().isKnownFull()));
+        post(CONTROL, new ControlEvent.SelfChanged(true, !node.disk().isKnownFull()));
     }
 
     public void put(PutCommand command, Consumer<PutOutcome> answer) {
@@ -262,12 +267,12 @@ public final class NodeProcess {
 
     /** @param puts of records beneath one key, with the receivers of their answers */
     public void putTogether(SequencedMap<PutCommand, Consumer<PutOutcome>> puts) {
-        List<Event.Put> events = new ArrayList<>();
+        List<DataEvent.Put> events = new ArrayList<>();
         puts.forEach((command, answer) -> events.add(putEvent(command, answer)));
-        post(loopOf(puts.firstEntry().getKey().key()), new Event.PutTogether(events));
+        post(loopOf(puts.firstEntry().getKey().key()), new DataEvent.PutTogether(events));
     }
 
-    private Event.Put putEvent(PutCommand command, Consumer<PutOutcome> answer) {
+    private DataEvent.Put putEvent(PutCommand command, Consumer<PutOutcome> answer) {
         // For older owners, each attempt at the write of an item puts what it has computed from its own read.
         if ((!cluster.scenario().hasItems() || !Bucket.isStrong(command.key()))
                 && !(command.action() instanceof Action.Repeatable)) {
@@ -283,35 +288,37 @@ public final class NodeProcess {
             }
             answer.accept(outcome);
         });
-        return new Event.Put(request, cluster.quorums().sent(command));
+        return new DataEvent.Put(request, cluster.quorums().sent(command));
     }
 
     public void renew(Renewal renewal, Consumer<PutOutcome> answer) {
         int loop = loopOf(renewal.key());
-        post(loop, new Event.Renew(requests.put(loop, answer), renewal));
+        post(loop, new DataEvent.Renew(requests.put(loop, answer), renewal));
     }
 
     public void get(GetCommand command, Consumer<GetOutcome> answer) {
         int loop = loopOf(command.key());
-        post(loop, new Event.Get(requests.get(loop, answer), cluster.quorums().sent(command)));
+        post(
+                loop,
+                new DataEvent.Get(requests.get(loop, answer), cluster.quorums().sent(command)));
     }
 
     public void list(ListCommand command, Consumer<ListOutcome> answer) {
         int loop = LoopPartitions.loopOf(command.partition(), planes.size());
         post(
                 loop,
-                new Event.ListPage(
+                new DataEvent.ListPage(
                         requests.list(loop, answer), cluster.quorums().sent(command)));
     }
 
     public void explain(Key key, Consumer<Explanation> answer) {
         int loop = loopOf(key);
-        post(loop, new Event.Explain(requests.explain(loop, answer), key));
+        post(loop, new DataEvent.Explain(requests.explain(loop, answer), key));
     }
 
     public void backUp(int partition, BackupSection section, @Nullable Key after, Consumer<BackupReply> answer) {
         int loop = LoopPartitions.loopOf(partition, planes.size());
-        post(loop, new Event.BackUp(requests.backUp(loop, answer), new BackupRequest(partition, section, after)));
+        post(loop, new DataEvent.BackUp(requests.backUp(loop, answer), new BackupRequest(partition, section, after)));
     }
 
     /** Takes a step of a snapshot in all loops. */
@@ -325,7 +332,7 @@ public final class NodeProcess {
             }
         };
         for (int loop = 0; loop < planes.size(); loop++) {
-            post(loop, new Event.Snapshot(requests.snapshot(loop, collect), id, step, maxBytes));
+            post(loop, new DataEvent.Snapshot(requests.snapshot(loop, collect), id, step, maxBytes));
         }
     }
 
@@ -333,20 +340,20 @@ public final class NodeProcess {
     public void restore(
             int partition, RestoreOptions options, List<Message.KeyState> records, Consumer<RestoreOutcome> answer) {
         int loop = LoopPartitions.loopOf(partition, planes.size());
-        post(loop, new Event.Restore(requests.restore(loop, answer), options, records));
+        post(loop, new DataEvent.Restore(requests.restore(loop, answer), options, records));
     }
 
     public void administer(ClusterCommand command, Consumer<ClusterCommandOutcome> answer) {
-        post(CONTROL, new Event.Administer(requests.administer(answer), command));
+        post(CONTROL, new ControlEvent.Administer(requests.administer(answer), command));
     }
 
     /** @param event makes the event from the number of the request */
-    public void changeBuckets(LongFunction<Event> event, Consumer<Effect.BucketSet> answer) {
+    public void changeBuckets(LongFunction<ControlEvent> event, Consumer<ControlEffect.BucketSet> answer) {
         bucketRequests.put(++lastBucketRequest, answer);
         post(CONTROL, event.apply(lastBucketRequest));
     }
 
-    void answer(Effect.BucketSet set) {
+    void answer(ControlEffect.BucketSet set) {
         note(set);
         Optional.ofNullable(bucketRequests.remove(set.request())).ifPresent(requester -> requester.accept(set));
     }
@@ -375,7 +382,7 @@ public final class NodeProcess {
         }
         if (message instanceof ShardMessage.Flush || message instanceof ShardMessage.Pace) {
             for (int loop = 0; loop < planes.size(); loop++) {
-                post(loop, new Event.Received(from, message));
+                post(loop, new DataEvent.Received(from, message));
             }
         } else if (message instanceof ShardMessage about) {
             cluster.timeline().after(QUEUEING_NANOS, () -> node.run(this, () -> streams.received(from, about)));
@@ -383,15 +390,19 @@ public final class NodeProcess {
             cluster.timeline().after(QUEUEING_NANOS, () -> node.run(this, () -> transactions.received(from, about)));
         } else if (message instanceof IndexRequest request) {
             request.byLoop(partition -> LoopPartitions.loopOf(partition, planes.size()))
-                    .forEach((loop, part) -> post(loop, new Event.Received(from, part)));
+                    .forEach((loop, part) -> post(loop, new DataEvent.Received(from, part)));
+        } else if (message instanceof Message.Control about) {
+            post(new ControlEvent.Received(from, about));
         } else {
-            post(loopFor(message), new Event.Received(from, message));
+            post(loopFor(message), new DataEvent.Received(from, message));
         }
     }
 
     void undeliverable(NodeId to, Message message) {
-        if (!(message instanceof ShardMessage || message instanceof TransactionMessage)) {
-            post(loopFor(message), new Event.Undeliverable(to, message));
+        if (message instanceof Message.Control about) {
+            post(new ControlEvent.Undeliverable(to, about));
+        } else if (!(message instanceof ShardMessage || message instanceof TransactionMessage)) {
+            post(loopFor(message), new DataEvent.Undeliverable(to, message));
         }
     }
 
@@ -407,7 +418,7 @@ public final class NodeProcess {
         return planes.stream().mapToInt(DataPlane::requestsInFlight).sum();
     }
 
-    public void post(Event event) {
+    public void post(ControlEvent event) {
         post(CONTROL, event);
     }
 
@@ -455,10 +466,10 @@ public final class NodeProcess {
         if (node.isPaused()) {
             tickAfter(loop, DataPlane.TICK_MILLIS * Timeline.MILLI);
         } else {
-            handle(loop, new Event.Tick());
+            handle(loop, loop == CONTROL ? new ControlEvent.Tick() : new DataEvent.Tick());
             if (loop == CONTROL && reportedForces != node.disk().forces()) {
                 reportedForces = node.disk().forces();
-                post(new Event.LogAdvanced());
+                post(new ControlEvent.LogAdvanced());
             }
         }
     }
@@ -477,47 +488,58 @@ public final class NodeProcess {
                         Timeline.MILLI,
                         () -> node.run(this, () -> {
                             read.run();
-                            post(loop, new Event.ReadEnded(read));
+                            post(loop, new DataEvent.ReadEnded(read));
                         }));
     }
 
     private void handle(int loop, Event arrived) {
         Event handled = cluster.tampering().event(node.id(), arrived);
-        Event event = loop == CONTROL ? arrived : planes.get(loop).unwrap(arrived);
-        List<Effect> effects;
         if (loop == CONTROL) {
-            effects = control.handle(handled, node.clock().machine());
+            carryOut(
+                    loop,
+                    arrived,
+                    control.handle((ControlEvent) handled, node.clock().machine()));
         } else {
-            if (event instanceof Event.ViewChanged changed) {
-                topologies[loop] = changed.view().topology();
-            }
-
-            if (event instanceof Event.Put || event instanceof Event.PutTogether) {
-                cluster.history().datings().record(node.id(), cluster.timeline().nowNanos(), node.clock());
-            }
-            long actor = node.dots().actor();
-            DataPlane plane = planes.get(loop);
-            boolean mayWait = cluster.tampering().hidesHints() || plane.mayWaitForDisk(handled);
-            effects = node.disk().quickEvents().handle(mayWait, () -> plane.handle(handled, node.now()));
-            if (!effects.contains(PARKED)) {
-                requests.recordHandling(event, topologies[loop].epoch());
-            }
-            requests.recordEffects(event, effects);
-            if (slowReads != null) {
-                slowReads.eventEnded();
-            }
-            if (effects.isEmpty()
-                    && event instanceof Event.Received(NodeId from, Message.CoordinatePut put)
-                    && Bucket.isStrong(put.key())
-                    && !put.command().action().idempotencyKey().isEmpty()) {
-                cluster.strongWriteWaits(node);
-            }
-            effects.forEach(effect -> record(effect, actor));
-            if (effects.contains(HINT_RETIRED)) {
-                effects.forEach(this::recordGivenUpHints);
-            }
+            DataEvent event = planes.get(loop).unwrap((DataEvent) arrived);
+            carryOut(loop, event, handleOnDataPlane(loop, event, (DataEvent) handled));
         }
-        for (Effect effect : cluster.tampering().effects(node.id(), event, effects)) {
+    }
+
+    /** @param handled what the plane gets in place of {@code event}, if that was parked or a mutant has changed it */
+    private List<DataEffect> handleOnDataPlane(int loop, DataEvent event, DataEvent handled) {
+        if (event instanceof DataEvent.ViewChanged changed) {
+            topologies[loop] = changed.view().topology();
+        }
+
+        if (event instanceof DataEvent.Put || event instanceof DataEvent.PutTogether) {
+            cluster.history().datings().record(node.id(), cluster.timeline().nowNanos(), node.clock());
+        }
+        long actor = node.dots().actor();
+        DataPlane plane = planes.get(loop);
+        boolean mayWait = cluster.tampering().hidesHints() || plane.mayWaitForDisk(handled);
+        List<DataEffect> effects = node.disk().quickEvents().handle(mayWait, () -> plane.handle(handled, node.now()));
+        if (!effects.contains(PARKED)) {
+            requests.recordHandling(event, topologies[loop].epoch());
+        }
+        requests.recordEffects(event, effects);
+        if (slowReads != null) {
+            slowReads.eventEnded();
+        }
+        if (effects.isEmpty()
+                && event instanceof DataEvent.Received(NodeId from, Message.CoordinatePut put)
+                && Bucket.isStrong(put.key())
+                && !put.command().action().idempotencyKey().isEmpty()) {
+            cluster.strongWriteWaits(node);
+        }
+        effects.forEach(effect -> record(effect, actor));
+        if (effects.contains(HINT_RETIRED)) {
+            effects.forEach(this::recordGivenUpHints);
+        }
+        return effects;
+    }
+
+    private void carryOut(int loop, Event event, List<? extends Effect> effects) {
+        for (Effect effect : cluster.tampering().effects(node.id(), event, Collections.unmodifiableList(effects))) {
             if (!ended) {
                 effectRunner.run(loop, effect);
             }
@@ -527,7 +549,7 @@ public final class NodeProcess {
 
     /** Records what the node itself did, before a mutant changes it. */
     private void record(Effect effect, long actor) {
-        if (effect instanceof Effect.Persist persist) {
+        if (effect instanceof DataEffect.Persist persist) {
             long now = cluster.timeline().nowNanos();
             cluster.ringChangeRules().recordDrops(persist, node.id(), actor);
             persist.mutations().forEach(m -> cluster.recordMutation(node.id(), m, now));
@@ -535,7 +557,7 @@ public final class NodeProcess {
     }
 
     private void recordGivenUpHints(Effect effect) {
-        if (effect instanceof Effect.Persist persist) {
+        if (effect instanceof DataEffect.Persist persist) {
             persist.mutations().forEach(m -> {
                 if (m instanceof Mutation.DropHint drop) {
                     cluster.acknowledgements().gaveUpHint(node.id(), drop.key());
@@ -544,7 +566,7 @@ public final class NodeProcess {
         }
     }
 
-    public void postToDataPlanes(Event event) {
+    public void postToDataPlanes(DataEvent event) {
         for (int loop = 0; loop < planes.size(); loop++) {
             post(loop, event);
         }

@@ -4,8 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.protocol.node.Effect;
-import dev.gramme.protocol.node.Event;
+import dev.gramme.protocol.core.Effect;
+import dev.gramme.protocol.core.Event;
+import dev.gramme.protocol.dataplane.DataEffect;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -56,7 +57,7 @@ class SameSeedTest {
         @Override
         public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
             List<Effect> sends = new ArrayList<>(effects);
-            boolean onlySends = sends.stream().allMatch(e -> e instanceof Effect.Send);
+            boolean onlySends = sends.stream().allMatch(e -> e instanceof DataEffect.Send);
             if (onlySends) {
                 Collections.reverse(sends);
             }

@@ -3,8 +3,8 @@ package dev.gramme.sim;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.protocol.core.MetricEvent;
-import dev.gramme.protocol.node.Event;
 import dev.gramme.sim.changes.StreamedBucket;
 import dev.gramme.sim.changes.StreamsShowEveryChange;
 import dev.gramme.sim.checks.CatalogueKeepsChanges;
@@ -258,7 +258,7 @@ public final class Simulation {
         SimNode first = cluster.nodes().getFirst();
         if (first.process() != null) {
             first.process()
-                    .post(new Event.SetBucket(
+                    .post(new ControlEvent.SetBucket(
                             1,
                             BucketProperties.builder(bucket)
                                     .policy(policy)

@@ -4,8 +4,8 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.core.reads.ReadLane;
-import dev.gramme.protocol.node.Event;
-import dev.gramme.protocol.node.reads.DiskRead;
+import dev.gramme.protocol.dataplane.DataEvent;
+import dev.gramme.protocol.dataplane.reads.DiskRead;
 import dev.gramme.protocol.replica.ReplicaStore;
 import dev.gramme.sim.disk.SimBulkStore;
 import dev.gramme.sim.engine.Randomness;
@@ -78,7 +78,7 @@ final class SlowReads {
                 if (node.cluster().tampering().cachesOvertakenReads()) {
                     keep.run();
                 }
-                process.post(loop, new Event.ReadEnded(read));
+                process.post(loop, new DataEvent.ReadEnded(read));
             });
         });
     }

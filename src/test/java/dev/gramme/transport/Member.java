@@ -8,15 +8,15 @@ import dev.gramme.model.ring.RingMember;
 import dev.gramme.model.ring.claim.Claim;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Now;
+import dev.gramme.protocol.controlplane.ControlEffect;
+import dev.gramme.protocol.controlplane.ControlEvent;
+import dev.gramme.protocol.controlplane.ControlPlane;
+import dev.gramme.protocol.controlplane.ControlSettings;
+import dev.gramme.protocol.controlplane.admin.ClusterCommandOutcome;
+import dev.gramme.protocol.controlplane.admin.ClusterSnapshot;
+import dev.gramme.protocol.controlplane.rollback.SavedMarks;
 import dev.gramme.protocol.membership.Timings;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.node.ControlPlane;
-import dev.gramme.protocol.node.ControlSettings;
-import dev.gramme.protocol.node.Effect;
-import dev.gramme.protocol.node.Event;
-import dev.gramme.protocol.node.admin.ClusterCommandOutcome;
-import dev.gramme.protocol.node.admin.ClusterSnapshot;
-import dev.gramme.protocol.node.rollback.SavedMarks;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import java.util.List;
@@ -60,7 +60,7 @@ final class Member implements AutoCloseable {
         transport = Node.join(PeerTransport.open(
                 vertx,
                 Node.bounded(TransportSettings.of(id, new HostAndPort("127.0.0.1", 0), origin.key()), Node.QUICK),
-                (from, message) -> happens(new Event.Received(from, message)),
+                (from, message) -> happens(new ControlEvent.Received(from, (Message.Control) message)),
                 this::undeliverable));
         Ring initial = founds ? Claim.first(origin.partitions(), REPLICAS, List.of(new RingMember(id, "", 100))) : null;
         plane = new ControlPlane(
@@ -83,7 +83,7 @@ final class Member implements AutoCloseable {
                 StoredAccessKeys.NONE,
                 SavedMarks.NONE,
                 null);
-        loop.scheduleWithFixedDelay(() -> handle(new Event.Tick()), 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
+        loop.scheduleWithFixedDelay(() -> handle(new ControlEvent.Tick()), 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** Creates a cluster of one node, which others may join. */
@@ -95,7 +95,7 @@ final class Member implements AutoCloseable {
         Member member = new Member(name, origin, false);
         List<String> addresses =
                 List.of(seeds).stream().map(HostAndPort::toString).toList();
-        member.happens(new Event.SeedsResolved(addresses));
+        member.happens(new ControlEvent.SeedsResolved(addresses));
         return member;
     }
 
@@ -103,7 +103,7 @@ final class Member implements AutoCloseable {
         return new HostAndPort("127.0.0.1", transport.port());
     }
 
-    void happens(Event event) {
+    void happens(ControlEvent event) {
         try {
             loop.execute(() -> handle(event));
         } catch (RejectedExecutionException closing) {
@@ -135,41 +135,42 @@ final class Member implements AutoCloseable {
 
     private void undeliverable(NodeId to, Message message) {
         if (message instanceof Message.Control) {
-            happens(new Event.Undeliverable(to, message));
+            happens(new ControlEvent.Undeliverable(to, (Message.Control) message));
         }
     }
 
-    private void handle(Event event) {
+    private void handle(ControlEvent event) {
         Now now = new Now(System.nanoTime(), System.currentTimeMillis());
         plane.handle(event, now).forEach(this::carryOut);
         snapshot = plane.snapshot(now);
     }
 
-    private void carryOut(Effect effect) {
+    private void carryOut(ControlEffect effect) {
         switch (effect) {
-            case Effect.Send send -> transport.send(send.to(), send.message());
-            case Effect.Contact contact -> transport.contact(HostAndPort.parse(contact.address()), contact.message());
-            case Effect.PublishPeers published -> {
+            case ControlEffect.Send send -> transport.send(send.to(), send.message());
+            case ControlEffect.Contact contact ->
+                transport.contact(HostAndPort.parse(contact.address()), contact.message());
+            case ControlEffect.PublishPeers published -> {
                 SortedMap<NodeId, HostAndPort> peers = new TreeMap<>();
                 published.bridges().forEach((peer, bridge) -> peers.put(peer, HostAndPort.parse(bridge)));
                 transport.peers(peers);
                 published.formats().forEach(transport::setPeerFormat);
                 formats = published.formats();
             }
-            case Effect.PersistTopology keep -> happens(new Event.TopologyPersisted(keep.sequence(), ""));
-            case Effect.PublishView published ->
-                happens(new Event.LoopCaughtUp(0, published.view().topology().epoch()));
-            case Effect.SaveMarks ignored -> {}
-            case Effect.ResumeActor ignored -> {}
-            case Effect.Followed ignored -> {}
-            case Effect.Stop stop -> stopped = stop.reason();
-            case Effect.Administered done -> answers.add(done.answer());
-            case Effect.PublishBuckets ignored -> {}
-            case Effect.BucketSet ignored -> {}
-            case Effect.PublishAccessKeys ignored -> {}
-            case Effect.AccessKeysCompared ignored -> {}
-            case Effect.Observed ignored -> {}
-            case Effect.OfData e -> throw new IllegalStateException("an effect of a data plane: " + e);
+            case ControlEffect.PersistTopology keep -> happens(new ControlEvent.TopologyPersisted(keep.sequence(), ""));
+            case ControlEffect.PublishView published ->
+                happens(new ControlEvent.LoopCaughtUp(
+                        0, published.view().topology().epoch()));
+            case ControlEffect.SaveMarks ignored -> {}
+            case ControlEffect.ResumeActor ignored -> {}
+            case ControlEffect.Followed ignored -> {}
+            case ControlEffect.Stop stop -> stopped = stop.reason();
+            case ControlEffect.Administered done -> answers.add(done.answer());
+            case ControlEffect.PublishBuckets ignored -> {}
+            case ControlEffect.BucketSet ignored -> {}
+            case ControlEffect.PublishAccessKeys ignored -> {}
+            case ControlEffect.AccessKeysCompared ignored -> {}
+            case ControlEffect.Observed ignored -> {}
         }
     }
 

@@ -2,16 +2,19 @@ package dev.gramme.cli.backup;
 
 import dev.gramme.api.backup.BackupList;
 import dev.gramme.api.backup.BackupResult;
+import dev.gramme.cli.ArchiveFlags;
 import dev.gramme.cli.ClientCommand;
 import dev.gramme.cli.ExitStatus;
-import dev.gramme.cli.Main;
-import dev.gramme.cli.RestClient;
 import dev.gramme.cli.Table;
-import dev.gramme.cli.location.Address;
-import dev.gramme.cli.location.Archive;
-import dev.gramme.cli.location.ArchiveFlags;
-import dev.gramme.cli.location.Location;
 import dev.gramme.model.text.Units;
+import dev.gramme.tools.ErrorText;
+import dev.gramme.tools.backup.BackupRun;
+import dev.gramme.tools.backup.Manifest;
+import dev.gramme.tools.backup.Pruning;
+import dev.gramme.tools.location.Address;
+import dev.gramme.tools.location.Archive;
+import dev.gramme.tools.location.Location;
+import dev.gramme.tools.rest.RestClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -123,7 +126,7 @@ public final class BackupCommand extends ClientCommand {
                 backUp(archive);
             } catch (IOException | UncheckedIOException | RestClient.RequestFailedException e) {
                 System.err.println(
-                        "gramme: the backup has failed, and the next one begins as planned: " + Main.describe(e));
+                        "gramme: the backup has failed, and the next one begins as planned: " + ErrorText.describe(e));
             }
             System.out.flush();
             TimeUnit.NANOSECONDS.sleep(nextNanos - System.nanoTime());
@@ -160,7 +163,9 @@ public final class BackupCommand extends ClientCommand {
             return new Pruning(archive, lock).run(made.ended().minus(keep));
         } catch (IOException e) {
             throw new IOException(
-                    "backup " + made.name() + " is complete, but old backups can't be removed: " + Main.describe(e), e);
+                    "backup " + made.name() + " is complete, but old backups can't be removed: "
+                            + ErrorText.describe(e),
+                    e);
         }
     }
 

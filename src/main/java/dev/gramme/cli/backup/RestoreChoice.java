@@ -1,10 +1,9 @@
 package dev.gramme.cli.backup;
 
-import dev.gramme.cli.location.Archive;
 import dev.gramme.model.table.TableBuckets;
-import dev.gramme.protocol.restore.BackupContents;
-import dev.gramme.protocol.restore.RestorePlan;
-import dev.gramme.protocol.restore.Selection;
+import dev.gramme.tools.backup.RestoreScope;
+import dev.gramme.tools.backup.StoredBackup;
+import dev.gramme.tools.location.Archive;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.DateTimeException;
@@ -96,31 +95,12 @@ final class RestoreChoice {
         return backup;
     }
 
-    /** Decides, for each bucket of the backup, whether it is restored, skipped or renamed. */
-    RestorePlan plan(BackupContents contents, RestoreTarget target, boolean returnsDeleted) {
-        String only = table == null ? bucket : table;
-        return only == null
-                ? new RestorePlan(contents, target, skipped, returnsDeleted)
-                : new RestorePlan(
-                        contents, target, new Selection(only, table != null, newName, beganMillis), returnsDeleted);
-    }
-
     /** Whether a flag is given that does not apply to quarantined files. */
     boolean needsBackup() {
         return name != null || at != null || newName != null;
     }
 
-    /** Null unless a copy is restored. */
-    @Nullable
-    String newName() {
-        return newName;
-    }
-
-    /** Returns, for example, {@code bucket orders}; empty for the whole backup. */
-    String part() {
-        if (table != null) {
-            return "table " + table;
-        }
-        return bucket == null ? "" : "bucket " + bucket;
+    RestoreScope scope() {
+        return new RestoreScope(bucket, table, skipped, newName, beganMillis);
     }
 }

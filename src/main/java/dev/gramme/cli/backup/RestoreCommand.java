@@ -1,13 +1,23 @@
 package dev.gramme.cli.backup;
 
+import dev.gramme.api.backup.MergeResult;
+import dev.gramme.api.backup.RestoreResult;
+import dev.gramme.cli.ArchiveFlags;
 import dev.gramme.cli.ClientCommand;
 import dev.gramme.cli.ExitStatus;
-import dev.gramme.cli.ProgressLine;
-import dev.gramme.cli.location.Address;
-import dev.gramme.cli.location.ArchiveFlags;
 import dev.gramme.model.text.Units;
-import dev.gramme.protocol.restore.BackupContents;
+import dev.gramme.protocol.backup.restore.BackupContents;
 import dev.gramme.runtime.QuarantinedFile;
+import dev.gramme.tools.ProgressLine;
+import dev.gramme.tools.backup.KeptKeys;
+import dev.gramme.tools.backup.Manifest;
+import dev.gramme.tools.backup.QuarantineMerge;
+import dev.gramme.tools.backup.ReaderMark;
+import dev.gramme.tools.backup.RestoreRun;
+import dev.gramme.tools.backup.RestoreScope;
+import dev.gramme.tools.backup.RestoreTarget;
+import dev.gramme.tools.backup.StoredBackup;
+import dev.gramme.tools.location.Address;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -126,8 +136,29 @@ public final class RestoreCommand extends ClientCommand {
             return ExitStatus.OK;
         }
         try (KeptKeys kept = new KeptKeys(backup.workDirectory(), keptFile)) {
-            return new RestoreRun(restClient, settings(), backup, contents, kept, line).run(output);
+            report(manifest, new RestoreRun(restClient, settings(), backup, contents, kept, line).run());
+            return ExitStatus.OK;
+        } catch (RestoreRun.FailedException e) {
+            System.err.println("gramme: " + e.getMessage());
+            return ExitStatus.FAILED;
         }
+    }
+
+    private void report(Manifest manifest, RestoreRun.Outcome outcome) {
+        RestoreScope scope = choice.scope();
+        RestoreResult.Kept keptKeys = outcome.keptKeys();
+        // Keys at which the cluster kept its value although the backup's is newer.
+        long older = keptKeys.reasons().getOrDefault("older", 0L);
+        if (older > 0) {
+            System.err.println("gramme: warning: " + Units.count(older, "key")
+                    + " kept an older value, because the backup's could be a write that failed. If the cluster has"
+                    + " lost data, copy these keys with 'gramme export --from' and 'gramme import'");
+        }
+        output.print(
+                outcome.result(),
+                "restored " + (scope.part().isEmpty() ? Units.count(manifest.records(), "record") : scope.part())
+                        + " of backup " + manifest.name() + (scope.newName() == null ? "" : " as " + scope.newName())
+                        + " into cluster " + outcome.result().cluster() + "\n" + KeptKeys.describe(keptKeys, "backup"));
     }
 
     private int merge(Path path) throws IOException, InterruptedException {
@@ -137,11 +168,17 @@ public final class RestoreCommand extends ClientCommand {
         Path directory =
                 Objects.requireNonNull(files.getFirst().toAbsolutePath().getParent());
         try (KeptKeys kept = new KeptKeys(directory, keptFile)) {
-            return new QuarantineMerge(RestoreTarget.of(restClient), settings(), kept).run(files, output);
+            MergeResult result = new QuarantineMerge(RestoreTarget.of(restClient), settings(), kept).run(files);
+            output.print(
+                    result,
+                    "merged " + Units.count(result.records(), "record") + " of "
+                            + Units.count(result.files().size(), "file") + " into cluster " + result.cluster() + "\n"
+                            + KeptKeys.describe(result.kept(), "file"));
+            return result.refused().isEmpty() ? ExitStatus.OK : ExitStatus.FAILED;
         }
     }
 
     private RestoreRun.Settings settings() {
-        return new RestoreRun.Settings(choice, returnDeleted, concurrency, Duration.ofSeconds(giveUpSeconds));
+        return new RestoreRun.Settings(choice.scope(), returnDeleted, concurrency, Duration.ofSeconds(giveUpSeconds));
     }
 }

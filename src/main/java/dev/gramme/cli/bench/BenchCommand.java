@@ -3,12 +3,12 @@ package dev.gramme.cli.bench;
 import dev.gramme.api.BenchReport;
 import dev.gramme.cli.ClientCommand;
 import dev.gramme.cli.ExitStatus;
-import dev.gramme.cli.KeyArguments;
 import dev.gramme.cli.OwnExecutable;
-import dev.gramme.cli.ProblemText;
 import dev.gramme.cli.RequestFlags;
-import dev.gramme.cli.RestClient;
 import dev.gramme.cli.Table;
+import dev.gramme.tools.rest.ProblemText;
+import dev.gramme.tools.rest.RestClient;
+import dev.gramme.tools.rest.RestPaths;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -215,8 +215,8 @@ public final class BenchCommand extends ClientCommand {
     /** Prepares a bucket for puts without a context, each of which would add a sibling under the default policy. */
     public static void makeLastWriteWins(RestClient restClient, String bucket) {
         HttpResponse<byte[]> response = restClient.send(
-                KeyArguments.bucketPath(bucket),
-                RequestFlags.DEFAULT_PATIENCE,
+                RestPaths.bucketPath(bucket),
+                RestClient.DEFAULT_PATIENCE,
                 r -> r.header("Content-Type", "application/json")
                         .PUT(HttpRequest.BodyPublishers.ofString("{\"conflictPolicy\":\"last-write-wins\"}")));
         if (response.statusCode() / 100 != 2) {

@@ -1,7 +1,7 @@
 package dev.gramme.cli.bench;
 
-import dev.gramme.cli.KeyArguments;
-import dev.gramme.cli.RestClient;
+import dev.gramme.tools.rest.RestClient;
+import dev.gramme.tools.rest.RestPaths;
 
 /**
  * The parameters of a benchmark.
@@ -34,7 +34,7 @@ record BenchPlan(
     }
 
     String path(int key) {
-        return "/v1/kv/" + KeyArguments.encodeBucket(bucket) + "/key-" + key + query;
+        return "/v1/kv/" + RestPaths.encodeBucket(bucket) + "/key-" + key + query;
     }
 
     /** Returns when the n-th request of an open loop is due, in nanoseconds after the start. */

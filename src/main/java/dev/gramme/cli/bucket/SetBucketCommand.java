@@ -5,8 +5,8 @@ import dev.gramme.api.BucketChange;
 import dev.gramme.api.Json;
 import dev.gramme.cli.ClientCommand;
 import dev.gramme.cli.ExitStatus;
-import dev.gramme.cli.KeyArguments;
 import dev.gramme.model.bucket.BucketProperty;
+import dev.gramme.tools.rest.RestPaths;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -125,7 +125,7 @@ public final class SetBucketCommand extends ClientCommand {
         fields.put("consistency", consistency);
         BucketChange change = Json.fromFields(fields, BucketChange.class);
         require(!Json.tree(change).isEmpty(), "Nothing to change. Name at least one property.");
-        Bucket properties = restClient.put(KeyArguments.bucketPath(bucket), change, Bucket.class);
+        Bucket properties = restClient.put(RestPaths.bucketPath(bucket), change, Bucket.class);
         output.print(properties, BucketGroup.text(properties));
         return ExitStatus.OK;
     }

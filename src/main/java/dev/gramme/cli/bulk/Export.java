@@ -1,9 +1,9 @@
 package dev.gramme.cli.bulk;
 
 import dev.gramme.api.KeyList;
-import dev.gramme.cli.KeyArguments;
-import dev.gramme.cli.RestClient;
-import dev.gramme.cli.Workers;
+import dev.gramme.tools.Workers;
+import dev.gramme.tools.rest.RestClient;
+import dev.gramme.tools.rest.RestPaths;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -50,7 +50,7 @@ final class Export {
      */
     @Nullable
     String run(DoubleConsumer show) throws InterruptedException {
-        String path = "/v1/kv/" + KeyArguments.encodeBucket(bucket) + query + "&parts=" + PARTS;
+        String path = "/v1/kv/" + RestPaths.encodeBucket(bucket) + query + "&parts=" + PARTS;
         parts.addAll(
                 Objects.requireNonNullElse(restClient.get(path, KeyList.class).parts(), List.<String>of()));
         double all = Math.max(1, parts.size());

@@ -2,19 +2,19 @@ package dev.gramme.cli.bulk;
 
 import dev.gramme.api.Bucket;
 import dev.gramme.api.ExportResult;
-import dev.gramme.cli.BucketProbe;
+import dev.gramme.cli.ArchiveFlags;
 import dev.gramme.cli.ClientCommand;
 import dev.gramme.cli.ExitStatus;
-import dev.gramme.cli.KeyArguments;
-import dev.gramme.cli.ProgressLine;
-import dev.gramme.cli.RestClient;
-import dev.gramme.cli.backup.ReaderMark;
-import dev.gramme.cli.backup.StoredBackup;
-import dev.gramme.cli.location.Address;
-import dev.gramme.cli.location.ArchiveFlags;
 import dev.gramme.model.table.Table;
 import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.text.Units;
+import dev.gramme.tools.ProgressLine;
+import dev.gramme.tools.backup.ReaderMark;
+import dev.gramme.tools.backup.StoredBackup;
+import dev.gramme.tools.location.Address;
+import dev.gramme.tools.rest.BucketProbe;
+import dev.gramme.tools.rest.RestClient;
+import dev.gramme.tools.rest.RestPaths;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.function.DoubleConsumer;
@@ -178,7 +178,7 @@ public final class ExportCommand extends ClientCommand {
                 throw new IOException(e.getMessage() + incomplete(out), e);
             }
         }
-        String query = "?values=true&prefix=" + KeyArguments.encode(wanted) + (sloppy ? "" : "&quorum=strict");
+        String query = "?values=true&prefix=" + RestPaths.encode(wanted) + (sloppy ? "" : "&quorum=strict");
         String failure = new Export(from, query, restClient, lines).run(show);
         if (failure != null) {
             throw new IOException(failure + incomplete(out));

@@ -1,8 +1,8 @@
 package dev.gramme.cli.bulk;
 
-import dev.gramme.cli.location.Address;
-import dev.gramme.cli.location.LocationFlags;
-import dev.gramme.cli.location.Upload;
+import dev.gramme.cli.LocationFlags;
+import dev.gramme.tools.location.Address;
+import dev.gramme.tools.location.Upload;
 import java.io.BufferedOutputStream;
 import java.io.Closeable;
 import java.io.IOException;

@@ -9,12 +9,12 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gramme.api.Bucket;
 import dev.gramme.api.BucketChange;
 import dev.gramme.api.Json;
-import dev.gramme.cli.BucketProbe;
-import dev.gramme.cli.KeyArguments;
-import dev.gramme.cli.RestClient;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.BucketProperty;
 import dev.gramme.model.text.Printable;
+import dev.gramme.tools.rest.BucketProbe;
+import dev.gramme.tools.rest.RestClient;
+import dev.gramme.tools.rest.RestPaths;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -82,7 +82,7 @@ record ExportedProperties(ObjectNode json) {
         if (isEmpty()) {
             return;
         }
-        String path = KeyArguments.bucketPath(bucket);
+        String path = RestPaths.bucketPath(bucket);
         ObjectNode change = JsonNodeFactory.instance.objectNode();
         try {
             Bucket target = nodes.get(path, Bucket.class);

@@ -2,12 +2,12 @@ package dev.gramme.cli.bulk;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import dev.gramme.cli.ProblemText;
-import dev.gramme.cli.RestClient;
-import dev.gramme.cli.UnusableSettingException;
-import dev.gramme.cli.Workers;
-import dev.gramme.cli.input.ImportRecord;
 import dev.gramme.tls.BadCertificateException;
+import dev.gramme.tools.Workers;
+import dev.gramme.tools.input.ImportRecord;
+import dev.gramme.tools.rest.ProblemText;
+import dev.gramme.tools.rest.RestClient;
+import dev.gramme.tools.rest.UnusableSettingException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;

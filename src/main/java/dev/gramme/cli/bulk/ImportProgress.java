@@ -1,9 +1,9 @@
 package dev.gramme.cli.bulk;
 
 import dev.gramme.api.ImportResult;
-import dev.gramme.cli.NewFile;
-import dev.gramme.cli.StateDirectory;
 import dev.gramme.model.text.Units;
+import dev.gramme.tools.NewFile;
+import dev.gramme.tools.StateDirectory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,10 +1,10 @@
 package dev.gramme.cli.bulk;
 
 import dev.gramme.api.BucketList;
-import dev.gramme.cli.KeyArguments;
-import dev.gramme.cli.RestClient;
 import dev.gramme.model.table.Table;
 import dev.gramme.model.table.TableBuckets;
+import dev.gramme.tools.rest.RestClient;
+import dev.gramme.tools.rest.RestPaths;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -69,7 +69,7 @@ final class ImportTarget {
     static @Nullable Found table(String table, RestClient nodes) {
         String prefix = TableBuckets.prefix(table);
         List<BucketList.BucketSize> following = nodes.get(
-                        "/v1/buckets?after=" + KeyArguments.encodeBucket(prefix), BucketList.class)
+                        "/v1/buckets?after=" + RestPaths.encodeBucket(prefix), BucketList.class)
                 .buckets();
         for (BucketList.BucketSize each : following.reversed()) {
             String definition = each.bucket().startsWith(prefix)

@@ -1,13 +1,13 @@
 package dev.gramme.cli.bulk;
 
 import dev.gramme.cli.SortAs;
-import dev.gramme.cli.input.InputFormat;
-import dev.gramme.cli.input.InputLayout;
-import dev.gramme.cli.input.KeyFields;
-import dev.gramme.cli.input.Omissions;
-import dev.gramme.cli.input.Quotes;
-import dev.gramme.cli.input.RecordReader;
-import dev.gramme.cli.input.Text;
+import dev.gramme.tools.input.InputFormat;
+import dev.gramme.tools.input.InputLayout;
+import dev.gramme.tools.input.KeyFields;
+import dev.gramme.tools.input.Omissions;
+import dev.gramme.tools.input.Quotes;
+import dev.gramme.tools.input.RecordReader;
+import dev.gramme.tools.input.Text;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package dev.gramme.cli.bulk;
 
-import dev.gramme.cli.BucketProbe;
-import dev.gramme.cli.RestClient;
+import dev.gramme.tools.rest.BucketProbe;
+import dev.gramme.tools.rest.RestClient;
 import org.jspecify.annotations.Nullable;
 
 /**

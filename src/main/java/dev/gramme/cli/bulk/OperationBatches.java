@@ -5,8 +5,8 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.gramme.cli.ProblemText;
-import dev.gramme.cli.RestClient;
+import dev.gramme.tools.rest.ProblemText;
+import dev.gramme.tools.rest.RestClient;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -48,7 +48,7 @@ final class OperationBatches {
      * Asks another node each time, because one that is cut off from the others keeps answering 503.
      *
      * @return the answers in the same order; if the node refused the whole batch, each is that refusal
-     * @throws dev.gramme.cli.RestClient.RequestFailedException if no node answered
+     * @throws dev.gramme.tools.rest.RestClient.RequestFailedException if no node answered
      */
     List<JsonNode> send(List<RecordWrite> writes) {
         byte[] body = body(writes);

@@ -1,7 +1,7 @@
 package dev.gramme.cli.bulk;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.gramme.cli.input.RecordValue;
+import dev.gramme.tools.input.RecordValue;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -2,8 +2,8 @@ package dev.gramme.cli.bulk;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.gramme.cli.input.ImportRecord;
-import dev.gramme.cli.input.RecordValue;
+import dev.gramme.tools.input.ImportRecord;
+import dev.gramme.tools.input.RecordValue;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,7 +1,7 @@
 package dev.gramme.cli.bulk;
 
-import dev.gramme.cli.input.ImportRecord;
 import dev.gramme.model.text.Units;
+import dev.gramme.tools.input.ImportRecord;
 
 /**
  * Counts the records of an import, that is, the rows of its input, that have the same key and sort key as an earlier

@@ -2,11 +2,11 @@ package dev.gramme.cli.bulk;
 
 import dev.gramme.api.KeyName;
 import dev.gramme.cli.OwnExecutable;
-import dev.gramme.cli.RestClient;
 import dev.gramme.cli.SortAs;
-import dev.gramme.cli.input.BadRecordException;
-import dev.gramme.cli.input.ImportRecord;
-import dev.gramme.cli.input.SortKeyOrder;
+import dev.gramme.tools.input.BadRecordException;
+import dev.gramme.tools.input.ImportRecord;
+import dev.gramme.tools.input.SortKeyOrder;
+import dev.gramme.tools.rest.RestClient;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;

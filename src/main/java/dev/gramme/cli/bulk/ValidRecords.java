@@ -1,8 +1,8 @@
 package dev.gramme.cli.bulk;
 
-import dev.gramme.cli.input.BadRecordException;
-import dev.gramme.cli.input.ImportRecord;
-import dev.gramme.cli.input.RecordReader;
+import dev.gramme.tools.input.BadRecordException;
+import dev.gramme.tools.input.ImportRecord;
+import dev.gramme.tools.input.RecordReader;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package dev.gramme.cli.capacity;
 
-import dev.gramme.cli.RestClient;
+import dev.gramme.tools.rest.RestClient;
 import java.net.http.HttpRequest;
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;

@@ -1,9 +1,10 @@
 package dev.gramme.cli.capacity;
 
+import dev.gramme.cli.ConnectionFlags;
 import dev.gramme.cli.ExitStatus;
 import dev.gramme.cli.OwnExecutable;
-import dev.gramme.cli.RestClient;
 import dev.gramme.cli.demo.DemoNode;
+import dev.gramme.tools.rest.RestClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.http.HttpClient;
@@ -43,7 +44,7 @@ final class MeasuredNode implements AutoCloseable {
 
     MeasuredNode(DemoNode node) {
         this.node = node;
-        this.client = new RestClient().to(node.url());
+        this.client = new ConnectionFlags().newClient().to(node.url());
     }
 
     RestClient client() {
@@ -57,7 +58,7 @@ final class MeasuredNode implements AutoCloseable {
     /** Starts the node, and waits until it is ready. */
     void start() throws IOException, InterruptedException {
         node.start();
-        client = new RestClient().to(node.url());
+        client = new ConnectionFlags().newClient().to(node.url());
         awaitReady();
     }
 

@@ -4,12 +4,13 @@ import dev.gramme.api.BenchReport;
 import dev.gramme.api.CapacityReport;
 import dev.gramme.api.CapacityReport.Row;
 import dev.gramme.api.cluster.Scrub;
+import dev.gramme.cli.ConnectionFlags;
 import dev.gramme.cli.OwnExecutable;
-import dev.gramme.cli.ProgressLine;
-import dev.gramme.cli.RestClient;
 import dev.gramme.cli.bench.BenchCommand;
 import dev.gramme.cli.demo.DemoName;
 import dev.gramme.cli.demo.DemoNode;
+import dev.gramme.tools.ProgressLine;
+import dev.gramme.tools.rest.RestClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -126,8 +127,9 @@ final class Measurements implements AutoCloseable {
     }
 
     private NumberedKeys numberedKeys(List<MeasuredNode> nodes, String what) {
-        RestClient client =
-                new RestClient().to(nodes.stream().map(MeasuredNode::url).toArray(String[]::new));
+        RestClient client = new ConnectionFlags()
+                .newClient()
+                .to(nodes.stream().map(MeasuredNode::url).toArray(String[]::new));
         return new NumberedKeys(client, valueBytes, done -> line.show(what + ": " + done + " keys"));
     }
 

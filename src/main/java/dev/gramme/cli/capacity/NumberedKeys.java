@@ -1,8 +1,8 @@
 package dev.gramme.cli.capacity;
 
-import dev.gramme.cli.ProblemText;
-import dev.gramme.cli.RestClient;
-import dev.gramme.cli.RestClient.RequestFailedException;
+import dev.gramme.tools.rest.ProblemText;
+import dev.gramme.tools.rest.RestClient;
+import dev.gramme.tools.rest.RestClient.RequestFailedException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;

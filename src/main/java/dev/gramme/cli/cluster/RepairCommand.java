@@ -5,11 +5,11 @@ import dev.gramme.api.cluster.RepairSums;
 import dev.gramme.api.cluster.Repairs;
 import dev.gramme.cli.ClientCommand;
 import dev.gramme.cli.ExitStatus;
-import dev.gramme.cli.MemberAddress;
-import dev.gramme.cli.ProgressLine;
-import dev.gramme.cli.RestClient;
 import dev.gramme.cli.Table;
 import dev.gramme.model.text.Units;
+import dev.gramme.tools.ProgressLine;
+import dev.gramme.tools.rest.MemberAddress;
+import dev.gramme.tools.rest.RestClient;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -71,7 +71,7 @@ public final class RepairCommand extends ClientCommand {
         final Set<Repairs.Exchange> failedBefore;
         Repairs report;
 
-        /** @throws dev.gramme.cli.RestClient.RequestFailedException if the node does not answer */
+        /** @throws dev.gramme.tools.rest.RestClient.RequestFailedException if the node does not answer */
         Node(String id, RestClient restClient) {
             this.id = id;
             this.restClient = restClient;

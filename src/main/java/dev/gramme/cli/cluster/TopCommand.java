@@ -3,7 +3,7 @@ package dev.gramme.cli.cluster;
 import dev.gramme.api.cluster.Top;
 import dev.gramme.cli.ClientCommand;
 import dev.gramme.cli.ExitStatus;
-import dev.gramme.cli.RestClient;
+import dev.gramme.tools.rest.RestClient;
 import java.time.Duration;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

@@ -2,11 +2,10 @@ package dev.gramme.cli.doctor;
 
 import dev.gramme.api.Json;
 import dev.gramme.api.cluster.SupportBundle;
-import dev.gramme.cli.NewFile;
-import dev.gramme.cli.ProblemText;
-import dev.gramme.cli.RequestFlags;
-import dev.gramme.cli.RestClient;
 import dev.gramme.model.text.Printable;
+import dev.gramme.tools.NewFile;
+import dev.gramme.tools.rest.ProblemText;
+import dev.gramme.tools.rest.RestClient;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.http.HttpResponse;
@@ -70,7 +69,7 @@ final class BundleFile {
 
     private void copy(String path, String name) {
         try {
-            HttpResponse<byte[]> response = restClient.send(path, RequestFlags.DEFAULT_PATIENCE, request -> request);
+            HttpResponse<byte[]> response = restClient.send(path, RestClient.DEFAULT_PATIENCE, request -> request);
             if (response.statusCode() == 200) {
                 files.put(name, response.body());
             } else {

@@ -5,11 +5,10 @@ import dev.gramme.api.cluster.Diagnosis;
 import dev.gramme.api.cluster.NodeLoads;
 import dev.gramme.cli.ClientCommand;
 import dev.gramme.cli.ExitStatus;
-import dev.gramme.cli.ProblemText;
-import dev.gramme.cli.RequestFlags;
-import dev.gramme.cli.RestClient;
 import dev.gramme.runtime.doctor.Evidence;
 import dev.gramme.runtime.doctor.Rule;
+import dev.gramme.tools.rest.ProblemText;
+import dev.gramme.tools.rest.RestClient;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -71,7 +70,7 @@ public final class DoctorCommand extends ClientCommand {
     }
 
     private Diagnosis diagnose() {
-        HttpResponse<byte[]> response = restClient.send(PATH, RequestFlags.DEFAULT_PATIENCE, request -> request);
+        HttpResponse<byte[]> response = restClient.send(PATH, RestClient.DEFAULT_PATIENCE, request -> request);
         return switch (response.statusCode()) {
             case 200 -> RestClient.read(response.body(), Diagnosis.class);
             case 404 -> diagnoseThroughOlderNode();

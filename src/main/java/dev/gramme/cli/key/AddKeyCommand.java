@@ -2,9 +2,10 @@ package dev.gramme.cli.key;
 
 import dev.gramme.api.access.AccessKeyRequest;
 import dev.gramme.api.access.NewKeySecret;
+import dev.gramme.cli.ConnectionFlags;
 import dev.gramme.cli.ExitStatus;
-import dev.gramme.cli.RestClient;
 import dev.gramme.cli.Subcommand;
+import dev.gramme.tools.rest.RestClient;
 import java.io.IOException;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
@@ -22,7 +23,9 @@ import picocli.CommandLine.Parameters;
         exitCodeList = {"0:created", "4:failed: no key was created, or its secret was lost; see the last message"})
 final class AddKeyCommand extends Subcommand {
     @Mixin
-    private RestClient restClient = new RestClient();
+    private ConnectionFlags connectionFlags = new ConnectionFlags();
+
+    private final RestClient restClient = connectionFlags.newClient();
 
     @Parameters(index = "0", paramLabel = "NAME", description = "Name of the key, as shown in lists and logs.")
     private String name = "";

@@ -1,8 +1,8 @@
 package dev.gramme.cli.key;
 
 import dev.gramme.api.access.NewKeySecret;
-import dev.gramme.cli.NewFile;
 import dev.gramme.cli.Output;
+import dev.gramme.tools.NewFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package dev.gramme.cli.key;
 import dev.gramme.api.access.RemovedKey;
 import dev.gramme.cli.ClientCommand;
 import dev.gramme.cli.ExitStatus;
-import dev.gramme.cli.KeyArguments;
+import dev.gramme.tools.rest.RestPaths;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -18,7 +18,7 @@ final class RemoveKeyCommand extends ClientCommand {
 
     @Override
     public Integer call() {
-        RemovedKey removed = restClient.delete(KeyGroup.PATH + "/" + KeyArguments.encode(name), RemovedKey.class);
+        RemovedKey removed = restClient.delete(KeyGroup.PATH + "/" + RestPaths.encode(name), RemovedKey.class);
         output.print(removed, "removed the key " + name + "\n");
         if (removed.unaware() != null && !removed.unaware().isEmpty()) {
             System.err.println(removed.unaware()

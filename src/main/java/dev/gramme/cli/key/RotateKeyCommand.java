@@ -2,10 +2,11 @@ package dev.gramme.cli.key;
 
 import dev.gramme.api.access.AccessKeyRequest;
 import dev.gramme.api.access.NewKeySecret;
+import dev.gramme.cli.ConnectionFlags;
 import dev.gramme.cli.ExitStatus;
-import dev.gramme.cli.KeyArguments;
-import dev.gramme.cli.RestClient;
 import dev.gramme.cli.Subcommand;
+import dev.gramme.tools.rest.RestClient;
+import dev.gramme.tools.rest.RestPaths;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -19,7 +20,9 @@ import picocli.CommandLine.Parameters;
         exitCodeList = {"0:done", "4:failed: the secret is unchanged, or the new one was lost; see the last message"})
 final class RotateKeyCommand extends Subcommand {
     @Mixin
-    private RestClient restClient = new RestClient();
+    private ConnectionFlags connectionFlags = new ConnectionFlags();
+
+    private final RestClient restClient = connectionFlags.newClient();
 
     @Parameters(index = "0", paramLabel = "NAME", description = "The key's name.")
     private String name = "";
@@ -38,7 +41,7 @@ final class RotateKeyCommand extends Subcommand {
     public Integer call() throws IOException {
         newSecret.checkOutFile();
         NewKeySecret made = restClient.post(
-                KeyGroup.PATH + "/" + KeyArguments.encode(name) + "/rotate",
+                KeyGroup.PATH + "/" + RestPaths.encode(name) + "/rotate",
                 new AccessKeyRequest.Rotate(keepSeconds),
                 NewKeySecret.class);
         newSecret.handOver(

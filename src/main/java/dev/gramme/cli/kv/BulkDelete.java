@@ -3,14 +3,14 @@ package dev.gramme.cli.kv;
 import dev.gramme.api.DeleteList;
 import dev.gramme.api.DeleteStatus;
 import dev.gramme.cli.ExitStatus;
-import dev.gramme.cli.KeyArguments;
 import dev.gramme.cli.Output;
 import dev.gramme.cli.OwnExecutable;
-import dev.gramme.cli.ProgressLine;
-import dev.gramme.cli.RestClient;
 import dev.gramme.cli.Table;
 import dev.gramme.model.text.Printable;
 import dev.gramme.model.text.Units;
+import dev.gramme.tools.ProgressLine;
+import dev.gramme.tools.rest.RestClient;
+import dev.gramme.tools.rest.RestPaths;
 import java.io.IOException;
 import java.net.URLDecoder;
 import java.net.http.HttpRequest;
@@ -47,8 +47,8 @@ final class BulkDelete {
 
     /** @param prefix null for the whole bucket */
     int deleteKeys(@Nullable String prefix) throws IOException, InterruptedException {
-        String path = "/v1/kv/" + KeyArguments.encodeBucket(bucket)
-                + (prefix == null ? "?all=true" : "?prefix=" + KeyArguments.encode(prefix));
+        String path = "/v1/kv/" + RestPaths.encodeBucket(bucket)
+                + (prefix == null ? "?all=true" : "?prefix=" + RestPaths.encode(prefix));
         return run(path, "keys of " + bucket + beginningWith(prefix));
     }
 
@@ -57,7 +57,7 @@ final class BulkDelete {
         StringJoiner query = new StringJoiner("&").setEmptyValue("all=true");
         range.parameters().forEach(query::add);
         if (prefix != null) {
-            query.add("prefix=" + KeyArguments.encode(prefix));
+            query.add("prefix=" + RestPaths.encode(prefix));
         }
         String what = "records of " + bucket + "/" + key + range.describe() + beginningWith(prefix);
         return run(RangeFlags.path(bucket, key) + "?" + query, what);
@@ -82,7 +82,7 @@ final class BulkDelete {
     }
 
     int list() {
-        DeleteList known = restClient.get("/v1/deletes/" + KeyArguments.encodeBucket(bucket), DeleteList.class);
+        DeleteList known = restClient.get("/v1/deletes/" + RestPaths.encodeBucket(bucket), DeleteList.class);
         Table table = new Table().row("ID", "STATE", "PREFIX", "DELETED", "BEGAN");
         for (DeleteStatus each : known.deletes()) {
             String prefix = isOfRecords(each)
@@ -118,7 +118,7 @@ final class BulkDelete {
     }
 
     private String path(String id) {
-        return "/v1/deletes/" + KeyArguments.encodeBucket(bucket) + "/" + KeyArguments.encode(id);
+        return "/v1/deletes/" + RestPaths.encodeBucket(bucket) + "/" + RestPaths.encode(id);
     }
 
     private int untilOver(DeleteStatus first) throws InterruptedException {

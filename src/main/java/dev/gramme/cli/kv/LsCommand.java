@@ -3,16 +3,17 @@ package dev.gramme.cli.kv;
 import dev.gramme.api.BucketList;
 import dev.gramme.api.Json;
 import dev.gramme.api.KeyList;
+import dev.gramme.cli.ConnectionFlags;
 import dev.gramme.cli.ExitStatus;
-import dev.gramme.cli.KeyArguments;
-import dev.gramme.cli.ProgressLine;
-import dev.gramme.cli.RestClient;
 import dev.gramme.cli.Subcommand;
 import dev.gramme.cli.Table;
 import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.text.Printable;
 import dev.gramme.model.text.Units;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.tools.ProgressLine;
+import dev.gramme.tools.rest.RestClient;
+import dev.gramme.tools.rest.RestPaths;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -44,7 +45,9 @@ public final class LsCommand extends Subcommand {
     private static final int PAGE = 1_000;
 
     @Mixin
-    private RestClient restClient = new RestClient();
+    private ConnectionFlags connectionFlags = new ConnectionFlags();
+
+    private final RestClient restClient = connectionFlags.newClient();
 
     @Parameters(index = "0", arity = "0..1", paramLabel = "BUCKET", description = "Name of the bucket.")
     private @Nullable String bucket;
@@ -117,9 +120,9 @@ public final class LsCommand extends Subcommand {
 
     private String firstPage(String name) {
         StringJoiner query = new StringJoiner("&", "?", "");
-        query.add("prefix=" + KeyArguments.encode(prefix == null ? "" : prefix));
+        query.add("prefix=" + RestPaths.encode(prefix == null ? "" : prefix));
         if (index != null && equal != null) {
-            query.add("index=" + KeyArguments.encode(index)).add("equals=" + KeyArguments.encode(equal));
+            query.add("index=" + RestPaths.encode(index)).add("equals=" + RestPaths.encode(equal));
         }
         range.parameters().forEach(query::add);
         if (reverse) {
@@ -132,9 +135,9 @@ public final class LsCommand extends Subcommand {
             query.add("quorum=strict");
         }
         if (quorum != null) {
-            query.add("quorum=" + KeyArguments.encodeBucket(quorum));
+            query.add("quorum=" + RestPaths.encodeBucket(quorum));
         }
-        return (key == null ? "/v1/kv/" + KeyArguments.encodeBucket(name) : RangeFlags.path(name, key)) + query;
+        return (key == null ? "/v1/kv/" + RestPaths.encodeBucket(name) : RangeFlags.path(name, key)) + query;
     }
 
     private void list(String firstPage, long most) {

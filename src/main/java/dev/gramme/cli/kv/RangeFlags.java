@@ -1,7 +1,7 @@
 package dev.gramme.cli.kv;
 
-import dev.gramme.cli.KeyArguments;
 import dev.gramme.cli.SortAsFlag;
+import dev.gramme.tools.rest.RestPaths;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -29,10 +29,10 @@ final class RangeFlags {
         String lower = sortAs.convert("--from", from);
         String upper = sortAs.convert("--to", to);
         if (lower != null) {
-            parameters.add("from=" + KeyArguments.encode(lower));
+            parameters.add("from=" + RestPaths.encode(lower));
         }
         if (upper != null) {
-            parameters.add("to=" + KeyArguments.encode(upper));
+            parameters.add("to=" + RestPaths.encode(upper));
         }
         return parameters;
     }
@@ -48,6 +48,6 @@ final class RangeFlags {
 
     /** The path of a key's records. */
     static String path(String bucket, String key) {
-        return "/v1/kv/" + KeyArguments.encodeBucket(bucket) + "/" + KeyArguments.encode(key) + "/";
+        return "/v1/kv/" + RestPaths.encodeBucket(bucket) + "/" + RestPaths.encode(key) + "/";
     }
 }

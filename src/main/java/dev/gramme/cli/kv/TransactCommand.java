@@ -1,9 +1,9 @@
 package dev.gramme.cli.kv;
 
-import dev.gramme.cli.input.Input;
-import dev.gramme.cli.input.OperationsFile;
-import dev.gramme.cli.location.Address;
-import dev.gramme.cli.location.LocationFlags;
+import dev.gramme.cli.LocationFlags;
+import dev.gramme.tools.input.Input;
+import dev.gramme.tools.input.OperationsFile;
+import dev.gramme.tools.location.Address;
 import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.nio.charset.Charset;

@@ -2,13 +2,14 @@ package dev.gramme.cli.kv;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.gramme.api.ChangeList;
+import dev.gramme.cli.ConnectionFlags;
 import dev.gramme.cli.ExitStatus;
-import dev.gramme.cli.KeyArguments;
-import dev.gramme.cli.ProblemText;
-import dev.gramme.cli.RestClient;
 import dev.gramme.cli.Subcommand;
 import dev.gramme.client.Attempts;
 import dev.gramme.protocol.changes.Position;
+import dev.gramme.tools.rest.ProblemText;
+import dev.gramme.tools.rest.RestClient;
+import dev.gramme.tools.rest.RestPaths;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -59,7 +60,9 @@ public final class WatchCommand extends Subcommand {
             int shard, List<WatchedEvent> events, @Nullable String end) {}
 
     @Mixin
-    private RestClient restClient = new RestClient();
+    private ConnectionFlags connectionFlags = new ConnectionFlags();
+
+    private final RestClient restClient = connectionFlags.newClient();
 
     @Parameters(index = "0", paramLabel = "BUCKET", description = "Name of the bucket.")
     private String bucket = "";
@@ -179,8 +182,7 @@ public final class WatchCommand extends Subcommand {
     }
 
     private String path(String position) {
-        return "/v1/changes/" + KeyArguments.encodeBucket(bucket) + "?values=json&after="
-                + KeyArguments.encode(position);
+        return "/v1/changes/" + RestPaths.encodeBucket(bucket) + "?values=json&after=" + RestPaths.encode(position);
     }
 
     /** Repeats a request as the Java client does, but without a deadline. */

@@ -1,14 +1,14 @@
 package dev.gramme.cli.migration;
 
 import dev.gramme.api.MigrationResult;
-import dev.gramme.cli.ProgressLine;
-import dev.gramme.cli.Workers;
 import dev.gramme.model.table.Item;
 import dev.gramme.model.table.Table;
 import dev.gramme.model.table.WireItems;
 import dev.gramme.model.text.Printable;
 import dev.gramme.model.text.Units;
 import dev.gramme.protocol.table.ImportPosition;
+import dev.gramme.tools.ProgressLine;
+import dev.gramme.tools.Workers;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;

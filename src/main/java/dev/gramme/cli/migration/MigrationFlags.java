@@ -2,13 +2,13 @@ package dev.gramme.cli.migration;
 
 import dev.gramme.api.MigrationResult;
 import dev.gramme.cli.ExitStatus;
+import dev.gramme.cli.LocationFlags;
 import dev.gramme.cli.Output;
-import dev.gramme.cli.RestClient;
-import dev.gramme.cli.input.Input;
-import dev.gramme.cli.location.Address;
-import dev.gramme.cli.location.LocationFlags;
 import dev.gramme.model.table.Table;
 import dev.gramme.model.text.Units;
+import dev.gramme.tools.input.Input;
+import dev.gramme.tools.location.Address;
+import dev.gramme.tools.rest.RestClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

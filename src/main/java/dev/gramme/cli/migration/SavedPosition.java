@@ -3,8 +3,8 @@ package dev.gramme.cli.migration;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gramme.api.Json;
-import dev.gramme.cli.KeyArguments;
 import dev.gramme.protocol.table.ImportPosition;
+import dev.gramme.tools.rest.RestPaths;
 import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -29,7 +29,7 @@ final class SavedPosition {
     /** @param bucket of the table. A table that is created again has another one */
     SavedPosition(TableClient client, String bucket) {
         this.client = client;
-        this.path = "/v1/kv/" + BUCKET + "/" + KeyArguments.encode(bucket);
+        this.path = "/v1/kv/" + BUCKET + "/" + RestPaths.encode(bucket);
     }
 
     /** Returns null if no export has been begun. */
@@ -56,7 +56,7 @@ final class SavedPosition {
     void write(ImportPosition position) throws IOException {
         if (tag == null) {
             succeeded(client.send(
-                    KeyArguments.bucketPath(BUCKET),
+                    RestPaths.bucketPath(BUCKET),
                     request -> put(request, TableClient.object().put("consistency", "strong"))));
         }
         ImportPosition.Export export = position.export();

@@ -2,11 +2,11 @@ package dev.gramme.cli.migration;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.gramme.cli.input.Input;
-import dev.gramme.cli.input.Text;
 import dev.gramme.model.table.StoredItems;
 import dev.gramme.model.table.Table;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.tools.input.Input;
+import dev.gramme.tools.input.Text;
 import java.io.IOException;
 import java.io.StringWriter;
 

@@ -1,10 +1,7 @@
 package dev.gramme.cli.migration;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.gramme.cli.input.ConcatenatedGzipStream;
-import dev.gramme.cli.location.Address;
-import dev.gramme.cli.location.Location;
-import dev.gramme.cli.location.LocationFlags;
+import dev.gramme.cli.LocationFlags;
 import dev.gramme.model.table.Item;
 import dev.gramme.model.table.Refusal;
 import dev.gramme.model.table.StoredItems;
@@ -13,6 +10,9 @@ import dev.gramme.model.table.WireItems;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Hashes;
 import dev.gramme.protocol.table.ImportPosition;
+import dev.gramme.tools.input.ConcatenatedGzipStream;
+import dev.gramme.tools.location.Address;
+import dev.gramme.tools.location.Location;
 import java.io.BufferedReader;
 import java.io.EOFException;
 import java.io.IOException;

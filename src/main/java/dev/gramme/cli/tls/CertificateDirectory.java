@@ -1,9 +1,9 @@
 package dev.gramme.cli.tls;
 
-import dev.gramme.cli.NewFile;
 import dev.gramme.tls.BadCertificateException;
 import dev.gramme.tls.CertificateAuthority;
 import dev.gramme.tls.CertificateFiles;
+import dev.gramme.tools.NewFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

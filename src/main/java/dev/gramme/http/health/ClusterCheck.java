@@ -2,9 +2,9 @@ package dev.gramme.http.health;
 
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.ring.ClusterView;
+import dev.gramme.protocol.controlplane.admin.ClusterSnapshot.MemberState;
+import dev.gramme.protocol.controlplane.transition.RingStatus;
 import dev.gramme.protocol.message.MemberRecord;
-import dev.gramme.protocol.node.admin.ClusterSnapshot.MemberState;
-import dev.gramme.protocol.node.transition.RingStatus;
 import dev.gramme.runtime.beans.AntiEntropy;
 import dev.gramme.runtime.beans.LocalNode;
 import dev.gramme.runtime.beans.RingAdmin;

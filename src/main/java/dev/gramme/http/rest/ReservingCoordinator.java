@@ -10,7 +10,7 @@ import dev.gramme.model.request.Renewal;
 import dev.gramme.model.request.Reservation;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Now;
-import dev.gramme.protocol.node.admin.Explanation;
+import dev.gramme.protocol.dataplane.Explanation;
 import dev.gramme.runtime.beans.RequestCoordinator;
 import io.smallrye.mutiny.Uni;
 import java.util.List;

@@ -12,7 +12,7 @@
  * a year resurrects nothing, and a revoked key takes no space.
  *
  * <p>A node that was down does not know yet what was revoked. So it asks a majority of the members before it does
- * anything that needs the {@code admin} permission: {@code node.admin.KeyAgreement}.
+ * anything that needs the {@code admin} permission: {@code controlplane.admin.KeyAgreement}.
  *
  * <p>A secret lives inside its key. If a key is removed at one node while another gives it a new secret, the new secret
  * is removed with it.

@@ -90,7 +90,7 @@
  * <h2>What is not covered</h2>
  *
  * <ul>
- *   <li>A disk that is rolled back while no member that could tell is reachable (see {@code node.rollback}). The node
+ *   <li>A disk that is rolled back while no member that could tell is reachable (see {@code controlplane.rollback}). The node
  *       has then forgotten votes without knowing it.
  *   <li>A copy of a write to a busy key that is delayed for longer than the key remembers, where no node can notice it:
  *       in the network, or in a suspended machine whose monotonic clock stands still.

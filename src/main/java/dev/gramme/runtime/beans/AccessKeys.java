@@ -2,8 +2,8 @@ package dev.gramme.runtime.beans;
 
 import dev.gramme.model.access.AccessKeyChange;
 import dev.gramme.model.access.AccessKeyTable;
-import dev.gramme.protocol.node.admin.ClusterCommandOutcome;
-import dev.gramme.protocol.node.admin.KeyComparison;
+import dev.gramme.protocol.controlplane.admin.ClusterCommandOutcome;
+import dev.gramme.protocol.controlplane.admin.KeyComparison;
 import io.smallrye.mutiny.Uni;
 
 /** The access keys that authenticate clients. They are the same on all members. */

@@ -1,13 +1,13 @@
 package dev.gramme.runtime.beans;
 
 import dev.gramme.api.backup.LastBackup;
+import dev.gramme.protocol.backup.BackupReply;
+import dev.gramme.protocol.backup.BackupRequest;
+import dev.gramme.protocol.backup.restore.RestoreOptions;
+import dev.gramme.protocol.backup.restore.RestoreOutcome;
+import dev.gramme.protocol.backup.snapshot.SnapshotReply;
+import dev.gramme.protocol.backup.snapshot.SnapshotStep;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.node.admin.BackupReply;
-import dev.gramme.protocol.node.admin.BackupRequest;
-import dev.gramme.protocol.node.admin.RestoreOptions;
-import dev.gramme.protocol.node.admin.RestoreOutcome;
-import dev.gramme.protocol.snapshot.SnapshotReply;
-import dev.gramme.protocol.snapshot.SnapshotStep;
 import io.smallrye.mutiny.Uni;
 import java.util.List;
 import java.util.SortedMap;

@@ -8,7 +8,7 @@ import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.Renewal;
 import dev.gramme.model.ring.Key;
-import dev.gramme.protocol.node.admin.Explanation;
+import dev.gramme.protocol.dataplane.Explanation;
 import io.smallrye.mutiny.Uni;
 import java.util.List;
 

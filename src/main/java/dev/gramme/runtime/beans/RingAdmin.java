@@ -1,10 +1,10 @@
 package dev.gramme.runtime.beans;
 
 import dev.gramme.model.ring.ClusterView;
-import dev.gramme.protocol.node.admin.ClusterCommand;
-import dev.gramme.protocol.node.admin.ClusterCommandOutcome;
-import dev.gramme.protocol.node.admin.ClusterSnapshot;
-import dev.gramme.protocol.node.admin.SiteStatus;
+import dev.gramme.protocol.controlplane.admin.ClusterCommand;
+import dev.gramme.protocol.controlplane.admin.ClusterCommandOutcome;
+import dev.gramme.protocol.controlplane.admin.ClusterSnapshot;
+import dev.gramme.protocol.controlplane.admin.SiteStatus;
 import io.smallrye.mutiny.Uni;
 import java.util.List;
 

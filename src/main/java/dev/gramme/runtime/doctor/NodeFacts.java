@@ -4,7 +4,7 @@ import dev.gramme.api.backup.LastBackup;
 import dev.gramme.api.cluster.ClusterStatus;
 import dev.gramme.api.cluster.Site;
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.protocol.node.admin.SiteStatus;
+import dev.gramme.protocol.controlplane.admin.SiteStatus;
 import dev.gramme.runtime.beans.ClusterReports;
 import dev.gramme.runtime.metrics.DiskSpeed;
 import dev.gramme.runtime.metrics.PurgeStatistics;

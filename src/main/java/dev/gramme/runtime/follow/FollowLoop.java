@@ -1,13 +1,13 @@
 package dev.gramme.runtime.follow;
 
+import dev.gramme.protocol.controlplane.ControlEvent;
+import dev.gramme.protocol.controlplane.admin.ClusterCommand;
+import dev.gramme.protocol.controlplane.admin.RingPlan;
+import dev.gramme.protocol.controlplane.follow.FollowDecision;
+import dev.gramme.protocol.controlplane.follow.PodObservation;
+import dev.gramme.protocol.controlplane.follow.RingStep;
+import dev.gramme.protocol.controlplane.follow.WantedSize;
 import dev.gramme.protocol.message.PodStatus;
-import dev.gramme.protocol.node.Event;
-import dev.gramme.protocol.node.admin.ClusterCommand;
-import dev.gramme.protocol.node.admin.RingPlan;
-import dev.gramme.protocol.node.follow.FollowDecision;
-import dev.gramme.protocol.node.follow.PodObservation;
-import dev.gramme.protocol.node.follow.RingStep;
-import dev.gramme.protocol.node.follow.WantedSize;
 import dev.gramme.runtime.beans.FollowedChange;
 import dev.gramme.runtime.loops.ControlLoop;
 import dev.gramme.runtime.metrics.NodeMetrics;
@@ -71,7 +71,7 @@ public final class FollowLoop implements AutoCloseable {
             boolean wasTerminating = isTerminating;
             WantedSize read = source.read();
             size = read.pods();
-            control.execute(new Event.PodObserved(observer.observe(read, wasTerminating)));
+            control.execute(new ControlEvent.PodObserved(observer.observe(read, wasTerminating)));
         } catch (InterruptedException closed) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException | Error e) {

@@ -1,8 +1,8 @@
 package dev.gramme.runtime.follow;
 
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.protocol.node.follow.PodObservation;
-import dev.gramme.protocol.node.follow.WantedSize;
+import dev.gramme.protocol.controlplane.follow.PodObservation;
+import dev.gramme.protocol.controlplane.follow.WantedSize;
 import dev.gramme.runtime.beans.AntiEntropy;
 import dev.gramme.runtime.beans.RingAdmin;
 import dev.gramme.runtime.loops.DataLoops;

@@ -1,6 +1,6 @@
 package dev.gramme.runtime.follow;
 
-import dev.gramme.protocol.node.follow.WantedSize;
+import dev.gramme.protocol.controlplane.follow.WantedSize;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

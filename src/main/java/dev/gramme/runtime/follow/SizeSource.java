@@ -1,8 +1,8 @@
 package dev.gramme.runtime.follow;
 
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.protocol.node.follow.PodSet;
-import dev.gramme.protocol.node.follow.WantedSize;
+import dev.gramme.protocol.controlplane.follow.PodSet;
+import dev.gramme.protocol.controlplane.follow.WantedSize;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Map;

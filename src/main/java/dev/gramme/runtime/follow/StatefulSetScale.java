@@ -1,6 +1,6 @@
 package dev.gramme.runtime.follow;
 
-import dev.gramme.protocol.node.follow.WantedSize;
+import dev.gramme.protocol.controlplane.follow.WantedSize;
 import dev.gramme.tls.BadCertificateException;
 import dev.gramme.tls.ClientTls;
 import io.vertx.core.json.DecodeException;

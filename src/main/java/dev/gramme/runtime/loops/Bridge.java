@@ -1,8 +1,8 @@
 package dev.gramme.runtime.loops;
 
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.controlplane.ControlEffect;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.node.Effect;
 import dev.gramme.transport.PeerTransport;
 
 /**
@@ -22,5 +22,5 @@ public interface Bridge {
     void contact(String address, Message message);
 
     /** Sets the nodes to keep connections to. */
-    void setPeers(Effect.PublishPeers published);
+    void setPeers(ControlEffect.PublishPeers published);
 }

@@ -1,7 +1,7 @@
 package dev.gramme.runtime.loops;
 
 import dev.gramme.model.ring.Ring;
-import dev.gramme.protocol.node.admin.ClaimRequest;
+import dev.gramme.protocol.controlplane.admin.ClaimRequest;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;

@@ -5,19 +5,19 @@ import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.protocol.codec.MessageCodec;
+import dev.gramme.protocol.controlplane.ControlEffect;
+import dev.gramme.protocol.controlplane.ControlEvent;
+import dev.gramme.protocol.controlplane.ControlPlane;
+import dev.gramme.protocol.controlplane.admin.ClaimRequest;
+import dev.gramme.protocol.controlplane.admin.ClusterCommand;
+import dev.gramme.protocol.controlplane.admin.ClusterCommandOutcome;
+import dev.gramme.protocol.controlplane.admin.ClusterSnapshot;
+import dev.gramme.protocol.controlplane.admin.KeyComparison;
+import dev.gramme.protocol.controlplane.admin.SiteStatus;
+import dev.gramme.protocol.controlplane.follow.FollowDecision;
+import dev.gramme.protocol.controlplane.identity.Disputes;
+import dev.gramme.protocol.controlplane.identity.HeldMessages;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.node.ControlPlane;
-import dev.gramme.protocol.node.Effect;
-import dev.gramme.protocol.node.Event;
-import dev.gramme.protocol.node.admin.ClaimRequest;
-import dev.gramme.protocol.node.admin.ClusterCommand;
-import dev.gramme.protocol.node.admin.ClusterCommandOutcome;
-import dev.gramme.protocol.node.admin.ClusterSnapshot;
-import dev.gramme.protocol.node.admin.KeyComparison;
-import dev.gramme.protocol.node.admin.SiteStatus;
-import dev.gramme.protocol.node.follow.FollowDecision;
-import dev.gramme.protocol.node.identity.Disputes;
-import dev.gramme.protocol.node.identity.HeldMessages;
 import dev.gramme.runtime.beans.NodeClock;
 import dev.gramme.runtime.beans.NotReadyException;
 import dev.gramme.runtime.beans.RingAdmin;
@@ -105,8 +105,8 @@ public final class ControlLoop implements RingAdmin, AutoCloseable {
     }
 
     /** Takes an event about a message from or to another node. It may be lost without harm. */
-    void offer(Event event, Message message) {
-        if (event instanceof Event.Received) {
+    void offer(ControlEvent event, Message message) {
+        if (event instanceof ControlEvent.Received) {
             received.increment();
         }
         loop.offer(() -> handle(event), MessageCodec.sizeHint(message), MAX_QUEUED_BYTES);
@@ -126,16 +126,16 @@ public final class ControlLoop implements RingAdmin, AutoCloseable {
     }
 
     /** Takes an event that must not be lost. */
-    public void execute(Event event) {
+    public void execute(ControlEvent event) {
         loop.execute(() -> handle(event));
     }
 
     /**
-     * Hands over an event that an {@link Effect.BucketSet} answers, and calls back when its result is on the disk.
+     * Hands over an event that an {@link ControlEffect.BucketSet} answers, and calls back when its result is on the disk.
      *
      * @param event makes the event from the number of the request
      */
-    public void changeBuckets(LongFunction<Event> event, Consumer<Effect.BucketSet> done) {
+    public void changeBuckets(LongFunction<ControlEvent> event, Consumer<ControlEffect.BucketSet> done) {
         if (!loop.hasRoom()) {
             throw new NotReadyException(OVERLOADED);
         }
@@ -160,7 +160,7 @@ public final class ControlLoop implements RingAdmin, AutoCloseable {
             // A claim assigns the partitions to the members of a new ring. It is null if the command needs none.
             ClaimRequest claim = plane.claimRequest(command, NodeClock.machine());
             if (claim == null) {
-                ask(request -> new Event.Administer(request, command), done);
+                ask(request -> new ControlEvent.Administer(request, command), done);
             } else if (!claims.compute(claim, ring -> claimed(claim, ring, command, done))) {
                 done.accept(ClusterCommandOutcome.refused(OVERLOADED));
             }
@@ -172,7 +172,7 @@ public final class ControlLoop implements RingAdmin, AutoCloseable {
             done.accept(ClusterCommandOutcome.refused(OVERLOADED));
             return;
         }
-        loop.execute(() -> ask(request -> new Event.ChangeAccessKeys(request, change), afterWrites(done)));
+        loop.execute(() -> ask(request -> new ControlEvent.ChangeAccessKeys(request, change), afterWrites(done)));
     }
 
     /**
@@ -185,19 +185,19 @@ public final class ControlLoop implements RingAdmin, AutoCloseable {
             done.accept(new KeyComparison(/* isMajority= */ false, List.of()));
             return;
         }
-        loop.execute(() -> ask(request -> new Event.CompareAccessKeys(request, toAll), done));
+        loop.execute(() -> ask(request -> new ControlEvent.CompareAccessKeys(request, toAll), done));
     }
 
     /** Gives the plane the ring that the other thread has computed, and then the command, which finds it cached. */
     private void claimed(ClaimRequest claim, Ring ring, ClusterCommand command, Consumer<ClusterCommandOutcome> done) {
         loop.execute(() -> {
             plane.cacheClaim(claim, ring);
-            ask(request -> new Event.Administer(request, command), done);
+            ask(request -> new ControlEvent.Administer(request, command), done);
         });
     }
 
     /** @param done receives the answer of the kind that the event has */
-    private void ask(LongFunction<Event> event, Consumer<?> done) {
+    private void ask(LongFunction<ControlEvent> event, Consumer<?> done) {
         long request = nextRequest++;
         waiting.put(request, done);
         handle(event.apply(request));
@@ -216,7 +216,7 @@ public final class ControlLoop implements RingAdmin, AutoCloseable {
     }
 
     public void selfChanged(boolean ready, boolean writable) {
-        execute(new Event.SelfChanged(ready, writable));
+        execute(new ControlEvent.SelfChanged(ready, writable));
     }
 
     @Override
@@ -258,7 +258,7 @@ public final class ControlLoop implements RingAdmin, AutoCloseable {
 
         @Override
         public void tick() {
-            handle(new Event.Tick());
+            handle(new ControlEvent.Tick());
             reportFsyncs();
             long nowNanos = System.nanoTime();
             if (nowNanos - storedBytesNanos >= STORED_BYTES_INTERVAL_NANOS) {
@@ -293,7 +293,7 @@ public final class ControlLoop implements RingAdmin, AutoCloseable {
         long fsyncs = environment.logFsyncs();
         if (fsyncs != reportedFsyncs) {
             reportedFsyncs = fsyncs;
-            handle(new Event.LogAdvanced());
+            handle(new ControlEvent.LogAdvanced());
         }
     }
 
@@ -301,52 +301,52 @@ public final class ControlLoop implements RingAdmin, AutoCloseable {
         long bytes = environment.storedBytes();
         if (bytes != reportedBytes) {
             reportedBytes = bytes;
-            handle(new Event.StoredBytesChanged(bytes));
+            handle(new ControlEvent.StoredBytesChanged(bytes));
         }
     }
 
-    private void handle(Event event) {
-        List<Effect> effects = plane.handle(event, NodeClock.machine());
+    private void handle(ControlEvent event) {
+        List<ControlEffect> effects = plane.handle(event, NodeClock.machine());
         environment.publishTime(plane.time());
-        for (Effect effect : effects) {
+        for (ControlEffect effect : effects) {
             carryOut(effect);
         }
     }
 
-    private void carryOut(Effect effect) {
+    private void carryOut(ControlEffect effect) {
         switch (effect) {
-            case Effect.Send send -> {
+            case ControlEffect.Send send -> {
                 sent.increment();
                 environment.bridge().transport().send(send.to(), send.message());
             }
-            case Effect.Contact contact -> {
+            case ControlEffect.Contact contact -> {
                 contacts.increment();
                 environment.bridge().contact(contact.address(), contact.message());
             }
-            case Effect.PublishPeers peers -> environment.bridge().setPeers(peers);
-            case Effect.PublishView view -> {
+            case ControlEffect.PublishPeers peers -> environment.bridge().setPeers(peers);
+            case ControlEffect.PublishView view -> {
                 snapshotChanges = -1;
                 environment.publishView(view.view());
                 held.release(view.view(), System.nanoTime());
                 // The regular snapshots would miss a member that is suspected only briefly.
                 environment.updateMembers(plane.snapshot(NodeClock.machine()));
             }
-            case Effect.PublishBuckets buckets -> environment.publishBuckets(buckets.buckets(), buckets.changed());
-            case Effect.PublishAccessKeys keys -> environment.publishAccessKeys(keys.accessKeys());
-            case Effect.PersistTopology keep -> environment.persistTopology(keep);
-            case Effect.SaveMarks write -> environment.saveMarks(write);
-            case Effect.ResumeActor ignored -> environment.resumeActor();
-            case Effect.BucketSet set -> answer(set.request(), set);
-            case Effect.Administered administered -> {
+            case ControlEffect.PublishBuckets buckets ->
+                environment.publishBuckets(buckets.buckets(), buckets.changed());
+            case ControlEffect.PublishAccessKeys keys -> environment.publishAccessKeys(keys.accessKeys());
+            case ControlEffect.PersistTopology keep -> environment.persistTopology(keep);
+            case ControlEffect.SaveMarks write -> environment.saveMarks(write);
+            case ControlEffect.ResumeActor ignored -> environment.resumeActor();
+            case ControlEffect.BucketSet set -> answer(set.request(), set);
+            case ControlEffect.Administered administered -> {
                 // An operator who now asks for the status must see the result of the command.
                 snapshot = plane.snapshot(NodeClock.machine());
                 answer(administered.request(), administered.answer());
             }
-            case Effect.AccessKeysCompared compared -> answer(compared.request(), compared.result());
-            case Effect.Followed followed -> onFollowed.accept(followed.decision());
-            case Effect.Stop stop -> environment.stop(stop.reason(), null);
-            case Effect.Observed observed -> environment.observed(observed.metricEvent(), observed.amount());
-            case Effect.OfData other -> throw new IllegalStateException("only a data plane has this effect: " + other);
+            case ControlEffect.AccessKeysCompared compared -> answer(compared.request(), compared.result());
+            case ControlEffect.Followed followed -> onFollowed.accept(followed.decision());
+            case ControlEffect.Stop stop -> environment.stop(stop.reason(), null);
+            case ControlEffect.Observed observed -> environment.observed(observed.metricEvent(), observed.amount());
         }
     }
 

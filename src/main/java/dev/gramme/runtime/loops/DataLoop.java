@@ -6,16 +6,17 @@ import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.codec.MessageCodec;
+import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.protocol.coordinator.Wait;
 import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.core.reads.ReadLane;
+import dev.gramme.protocol.dataplane.DataEffect;
+import dev.gramme.protocol.dataplane.DataEvent;
+import dev.gramme.protocol.dataplane.DataPlane;
+import dev.gramme.protocol.dataplane.reads.DiskRead;
 import dev.gramme.protocol.message.BulkPiece;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.TreeReply;
-import dev.gramme.protocol.node.DataPlane;
-import dev.gramme.protocol.node.Effect;
-import dev.gramme.protocol.node.Event;
-import dev.gramme.protocol.node.reads.DiskRead;
 import dev.gramme.runtime.beans.NotReadyException;
 import dev.gramme.runtime.traffic.LoopTraffic;
 import dev.gramme.runtime.traffic.RequestTrace;
@@ -97,7 +98,7 @@ public final class DataLoop implements AutoCloseable {
 
         @Override
         public void tick() {
-            new EventTask(new Event.Tick(queued())).run();
+            new EventTask(new DataEvent.Tick(queued())).run();
             changesLagMillis = plane.changesLagMillis(now().wallMillis());
         }
     }
@@ -112,18 +113,18 @@ public final class DataLoop implements AutoCloseable {
 
     /** Lets the plane handle one event. */
     private final class EventTask implements SerialLoop.Task {
-        private final Event event;
+        private final DataEvent event;
         private final long request;
         private final @Nullable Consumer<?> client;
         private final long queuedNanos = System.nanoTime();
 
         /** For an event that no client waits for. */
-        EventTask(Event event) {
+        EventTask(DataEvent event) {
             this(event, 0, null);
         }
 
         /** @param client receives the answer to {@code request}, which the event names */
-        EventTask(Event event, long request, @Nullable Consumer<?> client) {
+        EventTask(DataEvent event, long request, @Nullable Consumer<?> client) {
             this.event = event;
             this.request = request;
             this.client = client;
@@ -145,7 +146,7 @@ public final class DataLoop implements AutoCloseable {
                 traced.waited(Wait.QUEUE, now.nanos());
             }
             pending.eventBegins(event, queuedNanos, now.nanos());
-            List<Effect> effects = plane.handle(event, now);
+            List<DataEffect> effects = plane.handle(event, now);
             for (int i = 0; i < effects.size(); i++) {
                 carryOut(effects.get(i));
             }
@@ -159,13 +160,13 @@ public final class DataLoop implements AutoCloseable {
      * @param refusal makes the answer if too many events wait; null for rare requests, which the loop always takes: the
      *     number of connections limits them
      */
-    public <T> Uni<T> ask(LongFunction<Event> event, @Nullable BiFunction<Failure, String, T> refusal) {
+    public <T> Uni<T> ask(LongFunction<DataEvent> event, @Nullable BiFunction<Failure, String, T> refusal) {
         return ask(event, refusal, RequestTrace::of);
     }
 
     /** @param traceOf finds the trace of the HTTP request on whose behalf a context asks, if there is one */
     <T> Uni<T> ask(
-            LongFunction<Event> event,
+            LongFunction<DataEvent> event,
             @Nullable BiFunction<Failure, String, T> refusal,
             Function<@Nullable Context, @Nullable RequestTrace> traceOf) {
         return Uni.createFrom().emitter(caller -> {
@@ -177,7 +178,7 @@ public final class DataLoop implements AutoCloseable {
     }
 
     private <T> void enqueue(
-            LongFunction<Event> event,
+            LongFunction<DataEvent> event,
             @Nullable BiFunction<Failure, String, T> refusal,
             UniEmitter<? super T> caller,
             @Nullable RequestTrace trace,
@@ -187,7 +188,7 @@ public final class DataLoop implements AutoCloseable {
             return;
         }
         long request = lastRequest.incrementAndGet();
-        Event asked = event.apply(request);
+        DataEvent asked = event.apply(request);
         Consumer<T> answer = LoopRequest.answerTo(caller);
         if (refusal == null) {
             loop.execute(new EventTask(asked, request, answer));
@@ -198,7 +199,7 @@ public final class DataLoop implements AutoCloseable {
                 : new TracedRequest<>(trace, asked, answer, environment.traffic(), traffic, askedNanos);
         if (loop.hasRoom()) {
             EventTask task = new EventTask(asked, request, client);
-            long endNanos = task.queuedNanos + TimeUnit.MILLISECONDS.toNanos(Event.timeoutMillis(asked));
+            long endNanos = task.queuedNanos + TimeUnit.MILLISECONDS.toNanos(DataEvent.timeoutMillis(asked));
             loop.execute(new ExpiringTask(
                     task, endNanos, () -> refuse(client, refusal.apply(Failure.OVERLOADED, WAITED_TOO_LONG))));
         } else {
@@ -217,16 +218,16 @@ public final class DataLoop implements AutoCloseable {
     Uni<List<PutOutcome>> putTogether(List<PutCommand> commands) {
         int size = commands.size();
         long first = lastRequest.getAndAdd(size) + 1;
-        List<Event.Put> puts = IntStream.range(0, size)
-                .mapToObj(i -> new Event.Put(first + i, commands.get(i)))
+        List<DataEvent.Put> puts = IntStream.range(0, size)
+                .mapToObj(i -> new DataEvent.Put(first + i, commands.get(i)))
                 .toList();
         return ask(
-                request -> new Event.PutTogether(puts),
+                request -> new DataEvent.PutTogether(puts),
                 (failure, detail) -> Collections.nCopies(size, new PutOutcome.Failed(failure, detail)));
     }
 
     /** Takes an event that may be lost without harm, such as a message from another node. */
-    public void offer(Event event) {
+    public void offer(DataEvent event) {
         int bytes = valueBytes(event);
         if (!loop.hasRoom()) {
             return;
@@ -244,24 +245,24 @@ public final class DataLoop implements AutoCloseable {
      * Returns the size that counts against the limit for queued messages. The data of partition transfers and of
      * anti-entropy does not count, because this node asks for only a few pieces at a time.
      */
-    private static int valueBytes(Event event) {
+    private static int valueBytes(DataEvent event) {
         return switch (event) {
-            case Event.Received(NodeId from, Message.StatesPage page) -> 0;
-            case Event.Received(NodeId from, TreeReply reply) -> 0;
-            case Event.Received(NodeId from, BulkPiece piece) -> 0;
-            case Event.Received(NodeId from, Message.KeyRequest request) -> MessageCodec.sizeHint(request);
-            case Event.Received(NodeId from, Message.KeyReply reply) -> MessageCodec.sizeHint(reply);
+            case DataEvent.Received(NodeId from, Message.StatesPage page) -> 0;
+            case DataEvent.Received(NodeId from, TreeReply reply) -> 0;
+            case DataEvent.Received(NodeId from, BulkPiece piece) -> 0;
+            case DataEvent.Received(NodeId from, Message.KeyRequest request) -> MessageCodec.sizeHint(request);
+            case DataEvent.Received(NodeId from, Message.KeyReply reply) -> MessageCodec.sizeHint(reply);
             default -> 0;
         };
     }
 
     /** Takes an event that must not be lost. */
-    void execute(Event event) {
+    void execute(DataEvent event) {
         loop.execute(new EventTask(event));
     }
 
     /** Takes an event that must not be lost, and runs {@code first} just before the plane handles it. */
-    public void execute(Event event, Runnable first) {
+    public void execute(DataEvent event, Runnable first) {
         loop.execute(() -> {
             first.run();
             new EventTask(event).run();
@@ -307,35 +308,27 @@ public final class DataLoop implements AutoCloseable {
         }
     }
 
-    private void carryOut(Effect effect) {
+    private void carryOut(DataEffect effect) {
         switch (effect) {
-            case Effect.Send send -> environment.bridge().send(send.to(), send.message(), send.deadlineNanos());
-            case Effect.Persist persist -> {
+            case DataEffect.Send send -> environment.bridge().send(send.to(), send.message(), send.deadlineNanos());
+            case DataEffect.Persist persist -> {
                 storage.persist(persist.mutations(), outcome -> persisted(persist.writeId(), outcome));
                 traffic.stored(persist.mutations());
             }
-            case Effect.Read read -> read(read.read());
-            case Effect.Resume resume -> execute(new Event.Resumed(resume.id()));
-            case Effect.PutDone done -> pending.answer(done.request(), done.outcome());
-            case Effect.GetDone done -> pending.answer(done.request(), done.outcome());
-            case Effect.ListDone done -> pending.answer(done.request(), done.outcome());
-            case Effect.ExplainDone done -> pending.answer(done.request(), done.explanation());
-            case Effect.SnapshotDone done -> pending.answer(done.request(), done.answer());
-            case Effect.BackedUp done -> pending.answer(done.request(), done.answer());
-            case Effect.RestoreDone done -> pending.answer(done.request(), done.outcome());
-            case Effect.Observed observed -> environment.observed(observed.metricEvent(), observed.amount());
-            case Effect.CaughtUp caught -> {
+            case DataEffect.Read read -> read(read.read());
+            case DataEffect.Resume resume -> execute(new DataEvent.Resumed(resume.id()));
+            case DataEffect.Answer answer -> pending.answer(answer.request(), answer.outcome());
+            case DataEffect.Observed observed -> environment.observed(observed.metricEvent(), observed.amount());
+            case DataEffect.CaughtUp caught -> {
                 caughtUpEpoch = caught.epoch();
-                environment.notifyControl(new Event.LoopCaughtUp(number, caught.epoch()));
+                environment.notifyControl(new ControlEvent.LoopCaughtUp(number, caught.epoch()));
             }
             // A transaction has held a lock for too long, and may have been abandoned.
-            case Effect.Overdue overdue -> environment.transactions().settle(overdue);
-            case Effect.TellControl told -> environment.notifyControl(told.event());
-            case Effect.ExchangeEnded ended -> environment.reports().exchangeEnded(ended);
-            case Effect.VersionAltered altered -> environment.reports().versionAltered(altered.key());
-            case Effect.PurgeRoundEnded ended -> environment.reports().purgeRoundEnded(ended.purgeReport());
-            case Effect.OfControl other ->
-                throw new IllegalStateException("only a control plane has this effect: " + other);
+            case DataEffect.Overdue overdue -> environment.transactions().settle(overdue);
+            case DataEffect.TellControl told -> environment.notifyControl(told.event());
+            case DataEffect.ExchangeEnded ended -> environment.reports().exchangeEnded(ended);
+            case DataEffect.VersionAltered altered -> environment.reports().versionAltered(altered.key());
+            case DataEffect.PurgeRoundEnded ended -> environment.reports().purgeRoundEnded(ended.purgeReport());
         }
     }
 
@@ -348,7 +341,7 @@ public final class DataLoop implements AutoCloseable {
         ReadLane lane = read.lane();
         readers.submit(lane, () -> {
             read.run();
-            loop.execute(new CountedTask(new EventTask(new Event.ReadEnded(read)), () -> readers.release(lane)));
+            loop.execute(new CountedTask(new EventTask(new DataEvent.ReadEnded(read)), () -> readers.release(lane)));
         });
     }
 
@@ -359,9 +352,9 @@ public final class DataLoop implements AutoCloseable {
     private void persisted(WriteId writeId, PersistCallback.Outcome outcome) {
         execute(
                 switch (outcome) {
-                    case DURABLE -> new Event.Persisted(writeId);
-                    case FULL -> new Event.PersistFailed(writeId, /* full= */ true);
-                    case BROKEN -> new Event.PersistFailed(writeId, /* full= */ false);
+                    case DURABLE -> new DataEvent.Persisted(writeId);
+                    case FULL -> new DataEvent.PersistFailed(writeId, /* full= */ true);
+                    case BROKEN -> new DataEvent.PersistFailed(writeId, /* full= */ false);
                 });
     }
 

@@ -10,9 +10,9 @@ import dev.gramme.model.request.Renewal;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.version.Now;
-import dev.gramme.protocol.node.Event;
-import dev.gramme.protocol.node.RequestIds;
-import dev.gramme.protocol.node.admin.Explanation;
+import dev.gramme.protocol.dataplane.DataEvent;
+import dev.gramme.protocol.dataplane.Explanation;
+import dev.gramme.protocol.dataplane.RequestIds;
 import dev.gramme.runtime.beans.RequestCoordinator;
 import dev.gramme.runtime.traffic.RequestTrace;
 import io.smallrye.mutiny.Uni;
@@ -35,12 +35,12 @@ public final class DataLoops implements RequestCoordinator {
 
     @Override
     public Uni<GetOutcome> get(GetCommand command) {
-        return ofKey(command.key()).ask(request -> new Event.Get(request, command), GetOutcome.Failed::new);
+        return ofKey(command.key()).ask(request -> new DataEvent.Get(request, command), GetOutcome.Failed::new);
     }
 
     @Override
     public Uni<PutOutcome> put(PutCommand command) {
-        return ofKey(command.key()).ask(request -> new Event.Put(request, command), PutOutcome.Failed::new);
+        return ofKey(command.key()).ask(request -> new DataEvent.Put(request, command), PutOutcome.Failed::new);
     }
 
     /**
@@ -49,7 +49,7 @@ public final class DataLoops implements RequestCoordinator {
      */
     Uni<PutOutcome> put(PutCommand command, RequestTrace trace) {
         return ofKey(command.key())
-                .ask(request -> new Event.Put(request, command), PutOutcome.Failed::new, context -> trace);
+                .ask(request -> new DataEvent.Put(request, command), PutOutcome.Failed::new, context -> trace);
     }
 
     @Override
@@ -59,18 +59,18 @@ public final class DataLoops implements RequestCoordinator {
 
     @Override
     public Uni<PutOutcome> renew(Renewal renewal) {
-        return ofKey(renewal.key()).ask(request -> new Event.Renew(request, renewal), PutOutcome.Failed::new);
+        return ofKey(renewal.key()).ask(request -> new DataEvent.Renew(request, renewal), PutOutcome.Failed::new);
     }
 
     @Override
     public Uni<ListOutcome> list(ListCommand command) {
         return ofPartition(command.partition())
-                .ask(request -> new Event.ListPage(request, command), ListOutcome.Failed::new);
+                .ask(request -> new DataEvent.ListPage(request, command), ListOutcome.Failed::new);
     }
 
     @Override
     public Uni<Explanation> explain(Key key) {
-        return ofKey(key).ask(request -> new Event.Explain(request, key), /* refusal= */ null);
+        return ofKey(key).ask(request -> new DataEvent.Explain(request, key), /* refusal= */ null);
     }
 
     public DataLoop ofKey(Key key) {
@@ -101,7 +101,7 @@ public final class DataLoops implements RequestCoordinator {
     }
 
     /** Gives every loop an event that must not be lost. */
-    public void executeOnAll(Event event) {
+    public void executeOnAll(DataEvent event) {
         loops.forEach(loop -> loop.execute(event));
     }
 

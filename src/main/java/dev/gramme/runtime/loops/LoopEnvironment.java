@@ -6,11 +6,11 @@ import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.clock.ClusterTime;
+import dev.gramme.protocol.controlplane.ControlEffect;
+import dev.gramme.protocol.controlplane.ControlEvent;
+import dev.gramme.protocol.controlplane.admin.ClusterSnapshot;
+import dev.gramme.protocol.controlplane.admin.SiteStatus;
 import dev.gramme.protocol.core.MetricEvent;
-import dev.gramme.protocol.node.Effect;
-import dev.gramme.protocol.node.Event;
-import dev.gramme.protocol.node.admin.ClusterSnapshot;
-import dev.gramme.protocol.node.admin.SiteStatus;
 import dev.gramme.runtime.metrics.OperatorReports;
 import dev.gramme.runtime.traffic.NodeTraffic;
 import java.util.List;
@@ -50,9 +50,9 @@ public interface LoopEnvironment {
 
     /**
      * Writes the topology, that is, the ring and any change in progress, to the disk. An
-     * {@link Event.TopologyPersisted} follows.
+     * {@link ControlEvent.TopologyPersisted} follows.
      */
-    void persistTopology(Effect.PersistTopology keep);
+    void persistTopology(ControlEffect.PersistTopology keep);
 
     /** Hands a new <em>view</em>, the topology and which members are up, to all data loops. */
     void publishView(ClusterView published);
@@ -69,7 +69,7 @@ public interface LoopEnvironment {
     void publishAccessKeys(AccessKeyTable published);
 
     /** Passes an event from a data loop to the control plane. The event is never lost. */
-    void notifyControl(Event.ForControl event);
+    void notifyControl(ControlEvent event);
 
     /** The approximate size of all keys and values that this node stores. */
     long storedBytes();
@@ -77,10 +77,10 @@ public interface LoopEnvironment {
     /** How often the commit log has been fsynced. */
     long logFsyncs();
 
-    /** Writes on another thread. {@link Event.MarksSaved} follows. */
-    void saveMarks(Effect.SaveMarks write);
+    /** Writes on another thread. {@link ControlEvent.MarksSaved} follows. */
+    void saveMarks(ControlEffect.SaveMarks write);
 
-    /** See {@link Effect.ResumeActor}. */
+    /** See {@link ControlEffect.ResumeActor}. */
     void resumeActor();
 
     /** Brings {@link #sites} up to date. Call this on the control loop. */

@@ -1,12 +1,13 @@
 package dev.gramme.runtime.loops;
 
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.controlplane.ControlEvent;
+import dev.gramme.protocol.controlplane.identity.HeldMessages;
+import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.message.IndexRequest;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ShardMessage;
 import dev.gramme.protocol.message.TransactionMessage;
-import dev.gramme.protocol.node.Event;
-import dev.gramme.protocol.node.identity.HeldMessages;
 
 /**
  * Hands each message from another node to the part of this node that handles it. Each part runs on a <em>loop</em>, a
@@ -47,24 +48,25 @@ public final class MessageRouter {
 
     private void route(NodeId from, Message message) {
         switch (message) {
-            case Message.KeyRequest request -> loops.ofKey(request.key()).offer(new Event.Received(from, message));
-            case Message.KeyReply reply -> loops.ofRequestId(reply.id()).offer(new Event.Received(from, message));
+            case Message.KeyRequest request -> loops.ofKey(request.key()).offer(new DataEvent.Received(from, message));
+            case Message.KeyReply reply -> loops.ofRequestId(reply.id()).offer(new DataEvent.Received(from, message));
             case Message.PartitionRequest request -> {
                 // A partition outside this range comes from a node of a cluster with another Q, which is ignored.
                 if (loops.hasPartition(request.partition())) {
-                    loops.ofPartition(request.partition()).offer(new Event.Received(from, message));
+                    loops.ofPartition(request.partition()).offer(new DataEvent.Received(from, message));
                 }
             }
             case IndexRequest request ->
                 request.byLoop(loops::numberOf)
-                        .forEach((loop, part) -> loops.all().get(loop).offer(new Event.Received(from, part)));
+                        .forEach((loop, part) -> loops.all().get(loop).offer(new DataEvent.Received(from, part)));
             // A stream has keys of all data loops, so all are told to slow its writers down (Pace), or to report its
             // pending changes (Flush).
-            case ShardMessage.Pace pace -> loops.all().forEach(loop -> loop.offer(new Event.Received(from, pace)));
-            case ShardMessage.Flush flush -> loops.all().forEach(loop -> loop.offer(new Event.Received(from, flush)));
+            case ShardMessage.Pace pace -> loops.all().forEach(loop -> loop.offer(new DataEvent.Received(from, pace)));
+            case ShardMessage.Flush flush ->
+                loops.all().forEach(loop -> loop.offer(new DataEvent.Received(from, flush)));
             case ShardMessage about -> changes.received(from, about);
             case TransactionMessage about -> transactions.received(from, about);
-            case Message.Control ignored -> control.offer(new Event.Received(from, message), message);
+            case Message.Control about -> control.offer(new ControlEvent.Received(from, about), message);
             case Message.Fragment fragment -> throw new IllegalArgumentException("a fragment has left the transport");
             case Message.Load load -> reports.received(from, load);
         }
@@ -76,10 +78,11 @@ public final class MessageRouter {
     public void undeliverable(NodeId to, Message message) {
         switch (message) {
             case Message.KeyRequest request ->
-                loops.ofRequestId(request.id()).offer(new Event.Undeliverable(to, message));
+                loops.ofRequestId(request.id()).offer(new DataEvent.Undeliverable(to, message));
             case Message.PartitionRequest request ->
-                loops.ofRequestId(request.id()).offer(new Event.Undeliverable(to, message));
-            case IndexRequest request -> loops.ofRequestId(request.id()).offer(new Event.Undeliverable(to, message));
+                loops.ofRequestId(request.id()).offer(new DataEvent.Undeliverable(to, message));
+            case IndexRequest request ->
+                loops.ofRequestId(request.id()).offer(new DataEvent.Undeliverable(to, message));
             case TransactionMessage ignored -> {
                 // These only help to recover abandoned transactions, and are repeated for as long as they apply.
             }
@@ -89,7 +92,7 @@ public final class MessageRouter {
             case Message.KeyReply ignored -> {
                 // The node that asked notices by its own deadline, and asks again if it needs to.
             }
-            case Message.Control ignored -> control.offer(new Event.Undeliverable(to, message), message);
+            case Message.Control about -> control.offer(new ControlEvent.Undeliverable(to, about), message);
             case Message.Fragment fragment -> throw new IllegalArgumentException("a fragment has left the transport");
             case Message.Load load -> reports.undeliverable(load);
         }

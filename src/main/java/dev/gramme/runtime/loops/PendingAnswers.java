@@ -1,8 +1,8 @@
 package dev.gramme.runtime.loops;
 
 import dev.gramme.model.request.PutOutcome;
-import dev.gramme.protocol.node.DataPlane;
-import dev.gramme.protocol.node.Event;
+import dev.gramme.protocol.dataplane.DataEvent;
+import dev.gramme.protocol.dataplane.DataPlane;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,17 +31,17 @@ final class PendingAnswers {
     }
 
     /** Registers the client of a request that the plane is about to handle. */
-    void add(long request, Event event, Consumer<?> client) {
+    void add(long request, DataEvent event, Consumer<?> client) {
         clients.put(request, client);
-        if (event instanceof Event.PutTogether batch) {
+        if (event instanceof DataEvent.PutTogether batch) {
             collect(batch, request);
         }
     }
 
     /** Answers {@code request} when all puts of the batch have ended. */
-    private void collect(Event.PutTogether batch, long request) {
+    private void collect(DataEvent.PutTogether batch, long request) {
         SortedMap<Long, PutOutcome> outcomes = new TreeMap<>();
-        for (Event.Put put : batch.puts()) {
+        for (DataEvent.Put put : batch.puts()) {
             Consumer<PutOutcome> client = outcome -> {
                 outcomes.put(put.request(), outcome);
                 if (outcomes.size() == batch.puts().size()) {
@@ -53,7 +53,7 @@ final class PendingAnswers {
     }
 
     /** Must be called before the plane handles any event, because that event may end the wait of a request. */
-    void eventBegins(Event event, long queuedNanos, long nowNanos) {
+    void eventBegins(DataEvent event, long queuedNanos, long nowNanos) {
         waits.eventBegins(event, queuedNanos, nowNanos);
     }
 

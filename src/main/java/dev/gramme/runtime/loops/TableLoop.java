@@ -4,10 +4,10 @@ import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.catalogue.TableAgreement;
+import dev.gramme.protocol.controlplane.ControlEffect;
+import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.protocol.core.InternalClient;
 import dev.gramme.protocol.deletion.BackgroundDeletes;
-import dev.gramme.protocol.node.Effect;
-import dev.gramme.protocol.node.Event;
 import dev.gramme.protocol.table.TableUpkeep;
 import dev.gramme.runtime.beans.NotReadyException;
 import io.smallrye.mutiny.Uni;
@@ -90,16 +90,18 @@ public final class TableLoop {
         /** Checks the properties against the cluster's limits and timestamps them, without storing them. */
         @Override
         public void draft(BucketProperties bucket, BiConsumer<BucketProperties, String> then) {
-            ask(request -> new Event.DraftBucket(request, bucket), set -> then.accept(set.properties(), set.error()));
+            ask(
+                    request -> new ControlEvent.DraftBucket(request, bucket),
+                    set -> then.accept(set.properties(), set.error()));
         }
 
         /** Merges properties on which the nodes have agreed into the catalogue. */
         @Override
         public void learn(List<BucketProperties> buckets, Runnable then) {
-            ask(request -> new Event.LearnBuckets(request, buckets), set -> then.run());
+            ask(request -> new ControlEvent.LearnBuckets(request, buckets), set -> then.run());
         }
 
-        private void ask(LongFunction<Event> event, Consumer<Effect.BucketSet> then) {
+        private void ask(LongFunction<ControlEvent> event, Consumer<ControlEffect.BucketSet> then) {
             try {
                 control.changeBuckets(event, set -> loop.run(() -> then.accept(set)));
             } catch (NotReadyException overloaded) {

@@ -4,8 +4,8 @@ import dev.gramme.model.request.Action;
 import dev.gramme.model.request.ListCommand;
 import dev.gramme.model.ring.Key;
 import dev.gramme.protocol.coordinator.Wait;
-import dev.gramme.protocol.node.Event;
-import dev.gramme.protocol.node.KeyWaits;
+import dev.gramme.protocol.dataplane.DataEvent;
+import dev.gramme.protocol.dataplane.KeyWaits;
 import dev.gramme.runtime.traffic.LoopTraffic;
 import dev.gramme.runtime.traffic.NodeTraffic;
 import dev.gramme.runtime.traffic.RequestTrace;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class TracedRequest<T> implements Consumer<T> {
     private final RequestTrace trace;
-    private final Event request;
+    private final DataEvent request;
     private final Consumer<T> client;
     private final LoopTraffic traffic;
     private final long askedNanos;
@@ -36,7 +36,7 @@ final class TracedRequest<T> implements Consumer<T> {
 
     TracedRequest(
             RequestTrace trace,
-            Event request,
+            DataEvent request,
             Consumer<T> client,
             NodeTraffic node,
             LoopTraffic traffic,
@@ -54,18 +54,21 @@ final class TracedRequest<T> implements Consumer<T> {
         }
     }
 
-    private static @Nullable Key keyOf(Event request) {
+    private static @Nullable Key keyOf(DataEvent request) {
         return switch (request) {
-            case Event.Get get -> get.command().key();
-            case Event.Put put -> put.command().key();
-            case Event.PutTogether batch -> batch.puts().getFirst().command().key();
-            case Event.Renew renew -> renew.renewal().key();
+            case DataEvent.Get get -> get.command().key();
+            case DataEvent.Put put -> put.command().key();
+            case DataEvent.PutTogether batch ->
+                batch.puts().getFirst().command().key();
+            case DataEvent.Renew renew -> renew.renewal().key();
             default -> null;
         };
     }
 
-    private static @Nullable Target listedBy(Event request) {
-        return request instanceof Event.ListPage(long number, ListCommand.Keys keys) ? Target.of(keys.range()) : null;
+    private static @Nullable Target listedBy(DataEvent request) {
+        return request instanceof DataEvent.ListPage(long number, ListCommand.Keys keys)
+                ? Target.of(keys.range())
+                : null;
     }
 
     long askedNanos() {
@@ -99,7 +102,7 @@ final class TracedRequest<T> implements Consumer<T> {
      * read that needs the owners to agree first, and the release of a lock.
      */
     private boolean mayWaitForLock() {
-        return request instanceof Event.Put put
+        return request instanceof DataEvent.Put put
                 && !(put.command().action() instanceof Action.Read
                         || put.command().action() instanceof Action.Release);
     }

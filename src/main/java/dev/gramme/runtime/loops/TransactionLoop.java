@@ -3,10 +3,10 @@ package dev.gramme.runtime.loops;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Now;
+import dev.gramme.protocol.backup.snapshot.SnapshotStep;
 import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.dataplane.DataEffect;
 import dev.gramme.protocol.message.TransactionMessage;
-import dev.gramme.protocol.node.Effect;
-import dev.gramme.protocol.snapshot.SnapshotStep;
 import dev.gramme.protocol.transaction.Sweep;
 import dev.gramme.protocol.transaction.Transaction;
 import dev.gramme.protocol.transaction.Transactions;
@@ -90,7 +90,7 @@ public final class TransactionLoop implements TransactionCoordinator {
         return LoopRequest.ask(done -> client.run(() -> done.accept(step.applyTo(transactions, snapshot))));
     }
 
-    void settle(Effect.Overdue overdue) {
+    void settle(DataEffect.Overdue overdue) {
         noteUnfinished();
         client.run(() -> transactions.settle(overdue.key(), overdue.lock()));
     }

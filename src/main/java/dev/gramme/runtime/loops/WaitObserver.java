@@ -3,9 +3,9 @@ package dev.gramme.runtime.loops;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.protocol.coordinator.Wait;
-import dev.gramme.protocol.node.DataPlane;
-import dev.gramme.protocol.node.Event;
-import dev.gramme.protocol.node.KeyWaits;
+import dev.gramme.protocol.dataplane.DataEvent;
+import dev.gramme.protocol.dataplane.DataPlane;
+import dev.gramme.protocol.dataplane.KeyWaits;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -64,7 +64,7 @@ final class WaitObserver {
     }
 
     /** Must be called before the plane handles the event. */
-    void eventBegins(Event event, long queuedNanos, long now) {
+    void eventBegins(DataEvent event, long queuedNanos, long now) {
         if (clients.isEmpty()) {
             return;
         }
@@ -74,7 +74,7 @@ final class WaitObserver {
         // The earlier of the two: an overdue tick shows that the loop was held up even before the event was queued.
         readyNanos = heldUpNanos - queuedNanos < 0 ? heldUpNanos : queuedNanos;
         endedWait = waitEndedBy(event);
-        if (event instanceof Event.Tick) {
+        if (event instanceof DataEvent.Tick) {
             // Ticks jump the queue, in which the reply that a request seems to wait for may already lie.
             hasBacklog &= !wasIdle;
             if (hasBacklog) {
@@ -86,30 +86,30 @@ final class WaitObserver {
         hasBacklog = now - queuedNanos > LATE_TICK_NANOS;
         backlogNanos = queuedNanos;
         // A request that was put aside to wait for the disk continues now.
-        if (event instanceof Event.Resumed && clientOf(plane.unwrap(event)) instanceof TracedRequest<?> resumed) {
+        if (event instanceof DataEvent.Resumed && clientOf(plane.unwrap(event)) instanceof TracedRequest<?> resumed) {
             attribute(resumed, Wait.DISK);
         }
     }
 
-    private static @Nullable Wait waitEndedBy(Event event) {
-        if (event instanceof Event.Received received) {
+    private static @Nullable Wait waitEndedBy(DataEvent event) {
+        if (event instanceof DataEvent.Received received) {
             return Wait.forReplica(received.from());
         }
-        if (event instanceof Event.Undeliverable lost) {
+        if (event instanceof DataEvent.Undeliverable lost) {
             return Wait.forReplica(lost.to());
         }
-        boolean isOfDisk = event instanceof Event.Persisted
-                || event instanceof Event.PersistFailed
-                || event instanceof Event.ReadEnded
-                || event instanceof Event.Resumed;
+        boolean isOfDisk = event instanceof DataEvent.Persisted
+                || event instanceof DataEvent.PersistFailed
+                || event instanceof DataEvent.ReadEnded
+                || event instanceof DataEvent.Resumed;
         return isOfDisk ? Wait.DISK : null;
     }
 
-    private @Nullable Consumer<?> clientOf(Event event) {
+    private @Nullable Consumer<?> clientOf(DataEvent event) {
         return switch (event) {
-            case Event.Get get -> clients.get(get.request());
-            case Event.Put put -> clients.get(put.request());
-            case Event.Renew renew -> clients.get(renew.request());
+            case DataEvent.Get get -> clients.get(get.request());
+            case DataEvent.Put put -> clients.get(put.request());
+            case DataEvent.Renew renew -> clients.get(renew.request());
             default -> null;
         };
     }

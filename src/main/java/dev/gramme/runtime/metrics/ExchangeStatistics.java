@@ -3,7 +3,7 @@ package dev.gramme.runtime.metrics;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.core.ExchangeReport;
 import dev.gramme.protocol.core.ExchangeStatus;
-import dev.gramme.protocol.node.Effect;
+import dev.gramme.protocol.dataplane.DataEffect;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -76,7 +76,7 @@ public final class ExchangeStatistics {
         hasBegun[loop] = true;
     }
 
-    public synchronized void add(Effect.ExchangeEnded ended) {
+    public synchronized void add(DataEffect.ExchangeEnded ended) {
         ExchangeReport report = ended.exchangeReport();
         last.put(new Place(report.partition(), report.peer()), report);
         outcomes.merge(report.status(), 1L, Long::sum);

@@ -2,7 +2,7 @@ package dev.gramme.runtime.metrics;
 
 import dev.gramme.model.ring.Key;
 import dev.gramme.protocol.core.PurgeReport;
-import dev.gramme.protocol.node.Effect;
+import dev.gramme.protocol.dataplane.DataEffect;
 import dev.gramme.transport.RateLimitedLog;
 import java.util.HexFormat;
 import org.jboss.logging.Logger;
@@ -29,7 +29,7 @@ public final class OperatorReports {
         this.repairs = new ExchangeStatistics(loops);
     }
 
-    public void exchangeEnded(Effect.ExchangeEnded ended) {
+    public void exchangeEnded(DataEffect.ExchangeEnded ended) {
         repairs.add(ended);
     }
 

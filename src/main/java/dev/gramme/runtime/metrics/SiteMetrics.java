@@ -1,6 +1,6 @@
 package dev.gramme.runtime.metrics;
 
-import dev.gramme.protocol.node.admin.SiteStatus;
+import dev.gramme.protocol.controlplane.admin.SiteStatus;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

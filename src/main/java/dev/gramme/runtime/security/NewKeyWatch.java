@@ -1,7 +1,7 @@
 package dev.gramme.runtime.security;
 
 import dev.gramme.model.access.AccessKeyChange;
-import dev.gramme.protocol.node.admin.KeyComparison;
+import dev.gramme.protocol.controlplane.admin.KeyComparison;
 import dev.gramme.runtime.loops.ControlLoop;
 import io.vertx.core.Vertx;
 import java.io.UncheckedIOException;

@@ -4,7 +4,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
 import dev.gramme.model.ring.claim.Claim;
-import dev.gramme.protocol.node.transition.PersistedTopology;
+import dev.gramme.protocol.controlplane.transition.PersistedTopology;
 import dev.gramme.transport.HostAndPort;
 import java.io.IOException;
 import java.net.InetAddress;

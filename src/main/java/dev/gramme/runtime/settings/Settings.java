@@ -14,7 +14,7 @@ import static dev.gramme.runtime.settings.SettingType.text;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
-import dev.gramme.protocol.node.background.BackgroundPace;
+import dev.gramme.protocol.dataplane.background.BackgroundPace;
 import dev.gramme.storage.Durability;
 import dev.gramme.transport.HostAndPort;
 import io.quarkus.runtime.configuration.MemorySize;

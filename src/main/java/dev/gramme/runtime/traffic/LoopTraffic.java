@@ -12,10 +12,10 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.backup.restore.BackupContents;
 import dev.gramme.protocol.core.InternalClient;
 import dev.gramme.protocol.core.Mutation;
-import dev.gramme.protocol.node.Event;
-import dev.gramme.protocol.restore.BackupContents;
+import dev.gramme.protocol.dataplane.DataEvent;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -43,20 +43,20 @@ public final class LoopTraffic {
     }
 
     /** Counts a request that the loop has answered or refused for a client of this node. */
-    public synchronized void count(Target target, Event request, Object outcome) {
-        if (request instanceof Event.Get get) {
+    public synchronized void count(Target target, DataEvent request, Object outcome) {
+        if (request instanceof DataEvent.Get get) {
             add(
                     target,
                     false,
                     outcome instanceof GetOutcome.Read read ? note(get.command().key(), read.replicaState()) : 0);
-        } else if (request instanceof Event.Put put) {
+        } else if (request instanceof DataEvent.Put put) {
             // A transaction asks for a lock until it gets it.
             if (!(outcome instanceof PutOutcome.Failed failed && failed.failure() == Failure.LOCKED)) {
                 count(target, put.command().action());
             }
-        } else if (request instanceof Event.PutTogether batch) {
+        } else if (request instanceof DataEvent.PutTogether batch) {
             batch.puts().forEach(put -> count(target, put.command().action()));
-        } else if (request instanceof Event.Renew) {
+        } else if (request instanceof DataEvent.Renew) {
             add(target, true, 0);
         } else if (outcome instanceof ListOutcome.Keys page && !page.entries().isEmpty()) {
             add(target, false, valueBytes(page));

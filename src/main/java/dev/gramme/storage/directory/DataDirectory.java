@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>A restored image of the whole disk does match. Only the other members can reveal that: see
- * {@link dev.gramme.protocol.node.rollback}.
+ * {@link dev.gramme.protocol.controlplane.rollback}.
  *
  * <p>An <em>actor</em> is the name under which this node numbers its writes in version vectors; a node that may have
  * forgotten some of them needs a new one. An <em>incomplete</em> partition may lack acknowledged writes, and is rebuilt

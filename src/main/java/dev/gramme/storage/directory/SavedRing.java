@@ -1,8 +1,8 @@
 package dev.gramme.storage.directory;
 
 import dev.gramme.model.encoding.MalformedException;
+import dev.gramme.protocol.controlplane.transition.PersistedTopologyCodec;
 import dev.gramme.protocol.message.RingSnapshot;
-import dev.gramme.protocol.node.transition.PersistedTopologyCodec;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 

@@ -3,12 +3,13 @@ package dev.gramme.cli.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.gramme.cli.ConnectionFlags;
 import dev.gramme.cli.ExitStatus;
 import dev.gramme.cli.FakeNode;
 import dev.gramme.cli.FakeNode.Reply;
-import dev.gramme.cli.RestClient;
 import dev.gramme.cli.Terminal;
 import dev.gramme.cli.Terminal.Run;
+import dev.gramme.tools.rest.RestClient;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -179,7 +180,8 @@ class BenchCommandTest {
 
     @Test
     void due_times_follow_the_rate_without_drift() {
-        BenchPlan plan = new BenchPlan(new RestClient(), "b", new KeyChooser.Uniform(2), 0, 1, 1, 3, 0, 1, "", 1);
+        BenchPlan plan = new BenchPlan(
+                new ConnectionFlags().newClient(), "b", new KeyChooser.Uniform(2), 0, 1, 1, 3, 0, 1, "", 1);
 
         assertThat(plan.dueNanos(0)).isZero();
         assertThat(plan.dueNanos(1)).isEqualTo(333_333_333);

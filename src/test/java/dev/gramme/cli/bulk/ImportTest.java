@@ -2,16 +2,16 @@ package dev.gramme.cli.bulk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gramme.cli.RestClient;
-import dev.gramme.cli.input.ImportRecord;
-import dev.gramme.cli.input.Input;
-import dev.gramme.cli.input.InputFormat;
-import dev.gramme.cli.input.InputLayout;
-import dev.gramme.cli.input.Omissions;
-import dev.gramme.cli.input.Quotes;
-import dev.gramme.cli.input.Text;
-import dev.gramme.cli.location.Address;
-import dev.gramme.cli.location.LocationFlags;
+import dev.gramme.cli.ConnectionFlags;
+import dev.gramme.cli.LocationFlags;
+import dev.gramme.tools.input.ImportRecord;
+import dev.gramme.tools.input.Input;
+import dev.gramme.tools.input.InputFormat;
+import dev.gramme.tools.input.InputLayout;
+import dev.gramme.tools.input.Omissions;
+import dev.gramme.tools.input.Quotes;
+import dev.gramme.tools.input.Text;
+import dev.gramme.tools.location.Address;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,7 +28,8 @@ class ImportTest {
         try (Text text = Text.open(Input.of(new Address(file.toString()), new LocationFlags()), null)) {
             ValidRecords records = new ValidRecords(
                     InputLayout.of(text, "words", options).read(text, options, new Omissions()), false, 0);
-            OperationBatches batches = new OperationBatches(new RestClient(), "", Duration.ofSeconds(1));
+            OperationBatches batches =
+                    new OperationBatches(new ConnectionFlags().newClient(), "", Duration.ofSeconds(1));
             Import run = new Import(
                     records, batches, ImportTest::fail, Duration.ZERO, 1, new ImportProgress("words", List.of()));
 

@@ -2,9 +2,9 @@ package dev.gramme.cli.bulk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gramme.cli.ConnectionFlags;
 import dev.gramme.cli.FakeNode;
 import dev.gramme.cli.FakeNode.Reply;
-import dev.gramme.cli.RestClient;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
@@ -19,7 +19,7 @@ class NewKeysTest {
                     asked.uri().startsWith("/v1/buckets/")
                             ? "{\"bucket\":\"b\",\"conflictPolicy\":\"" + policy + "\"}"
                             : asked.uri().contains("cursor") ? secondPage : firstPage));
-            return NewKeys.in("b", new RestClient().to(node.url()));
+            return NewKeys.in("b", new ConnectionFlags().newClient().to(node.url()));
         }
     }
 

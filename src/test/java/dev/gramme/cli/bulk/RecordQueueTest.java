@@ -3,8 +3,8 @@ package dev.gramme.cli.bulk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.cli.bulk.RecordWrite.OtherValues;
-import dev.gramme.cli.input.ImportRecord;
-import dev.gramme.cli.input.RecordValue;
+import dev.gramme.tools.input.ImportRecord;
+import dev.gramme.tools.input.RecordValue;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;

@@ -2,9 +2,9 @@ package dev.gramme.cli.capacity;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gramme.cli.ConnectionFlags;
 import dev.gramme.cli.FakeNode;
 import dev.gramme.cli.FakeNode.Reply;
-import dev.gramme.cli.RestClient;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -19,7 +19,8 @@ class LatencyProbeTest {
                 enough.countDown();
                 return asked.getAndIncrement() == 0 ? Reply.of(503, "") : Reply.of(204, "");
             });
-            try (LatencyProbe clients = new LatencyProbe(new RestClient().to(node.url()), 100)) {
+            try (LatencyProbe clients =
+                    new LatencyProbe(new ConnectionFlags().newClient().to(node.url()), 100)) {
                 enough.await();
                 assertThat(clients.p99Micros()).isGreaterThan(1_000_000);
             }

@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpServer;
-import dev.gramme.cli.RestClient;
+import dev.gramme.cli.ConnectionFlags;
+import dev.gramme.tools.rest.RestClient;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -55,7 +56,7 @@ class NumberedKeysTest {
 
     private NumberedKeys keys() {
         String url = "http://127.0.0.1:" + server.getAddress().getPort();
-        return new NumberedKeys(new RestClient().to(url), 10, done -> {});
+        return new NumberedKeys(new ConnectionFlags().newClient().to(url), 10, done -> {});
     }
 
     @Test

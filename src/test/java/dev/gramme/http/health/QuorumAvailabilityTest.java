@@ -2,7 +2,7 @@ package dev.gramme.http.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gramme.protocol.node.MiniCluster;
+import dev.gramme.protocol.dataplane.MiniCluster;
 import org.junit.jupiter.api.Test;
 
 class QuorumAvailabilityTest {

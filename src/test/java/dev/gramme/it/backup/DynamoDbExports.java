@@ -1,9 +1,9 @@
 package dev.gramme.it.backup;
 
-import dev.gramme.cli.location.Location;
-import dev.gramme.cli.location.Upload;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Hashes;
+import dev.gramme.tools.location.Location;
+import dev.gramme.tools.location.Upload;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -5,11 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import com.github.davidmoten.aws.lw.client.Client;
 import com.github.davidmoten.aws.lw.client.HttpMethod;
-import dev.gramme.cli.location.Address;
-import dev.gramme.cli.location.Location;
-import dev.gramme.cli.location.S3Prefix;
 import dev.gramme.testing.FreePorts;
 import dev.gramme.testing.Prerequisites;
+import dev.gramme.tools.location.Address;
+import dev.gramme.tools.location.Location;
+import dev.gramme.tools.location.S3Prefix;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -8,7 +8,7 @@ import dev.gramme.it.harness.Retries;
 import dev.gramme.it.harness.TestCluster;
 import dev.gramme.it.harness.TestNode;
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.protocol.node.rollback.SavedMarks;
+import dev.gramme.protocol.controlplane.rollback.SavedMarks;
 import dev.gramme.storage.Fixture;
 import dev.gramme.storage.directory.AtomicFile;
 import java.io.IOException;

@@ -2,7 +2,6 @@ package dev.gramme.project.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gramme.cli.backup.BackupListing;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.document.DocumentState;
@@ -19,6 +18,7 @@ import dev.gramme.model.version.Register;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.index.Entries;
 import dev.gramme.storage.NodeStorage;
+import dev.gramme.tools.backup.BackupListing;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

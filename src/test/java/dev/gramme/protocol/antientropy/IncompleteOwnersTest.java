@@ -1,7 +1,7 @@
 package dev.gramme.protocol.antientropy;
 
-import static dev.gramme.protocol.node.MiniCluster.options;
-import static dev.gramme.protocol.node.MiniCluster.texts;
+import static dev.gramme.protocol.dataplane.MiniCluster.options;
+import static dev.gramme.protocol.dataplane.MiniCluster.texts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -20,18 +20,18 @@ import dev.gramme.model.ring.RingMember;
 import dev.gramme.model.ring.Topologies;
 import dev.gramme.model.ring.claim.Claim;
 import dev.gramme.model.version.CausalContext;
+import dev.gramme.protocol.backup.BackupSection;
+import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.dataplane.DataPlane;
+import dev.gramme.protocol.dataplane.MemoryDisk;
+import dev.gramme.protocol.dataplane.MiniCluster;
+import dev.gramme.protocol.dataplane.PlaneSettings;
+import dev.gramme.protocol.dataplane.TransitionCluster;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.RepairRequest;
 import dev.gramme.protocol.message.ReplicaStatus;
-import dev.gramme.protocol.node.DataPlane;
-import dev.gramme.protocol.node.Event;
-import dev.gramme.protocol.node.MemoryDisk;
-import dev.gramme.protocol.node.MiniCluster;
-import dev.gramme.protocol.node.PlaneSettings;
-import dev.gramme.protocol.node.TransitionCluster;
-import dev.gramme.protocol.node.admin.BackupSection;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Set;
@@ -246,7 +246,7 @@ class IncompleteOwnersTest {
         nodes.pass(20_000);
         assertEquals(
                 four.gainedPartitions(joiningNode).cardinality(),
-                nodes.reports(joiningNode, Event.PartitionReceived.class).size());
+                nodes.reports(joiningNode, ControlEvent.PartitionReceived.class).size());
         four.settle();
         nodes.pass(20_000);
         NodeId one = nodes.owners(KEY).get(0);

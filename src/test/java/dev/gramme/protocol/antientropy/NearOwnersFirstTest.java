@@ -17,7 +17,7 @@ import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.ExchangeStatus;
 import dev.gramme.protocol.core.NoPurges;
 import dev.gramme.protocol.core.pending.PendingRequests;
-import dev.gramme.protocol.node.InMemoryIncompletePartitions;
+import dev.gramme.protocol.dataplane.InMemoryIncompletePartitions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

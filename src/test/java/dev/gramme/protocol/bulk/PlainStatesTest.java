@@ -15,7 +15,7 @@ import dev.gramme.model.version.KeyLock;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
-import dev.gramme.protocol.node.PlainStates;
+import dev.gramme.protocol.dataplane.PlainStates;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 

@@ -13,7 +13,7 @@ import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.CausalContext;
-import dev.gramme.protocol.node.MiniCluster;
+import dev.gramme.protocol.dataplane.MiniCluster;
 import org.junit.jupiter.api.Test;
 
 /** A ring with N = 6 that has three members, as after the removal of a site. */

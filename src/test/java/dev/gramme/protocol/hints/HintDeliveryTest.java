@@ -1,6 +1,6 @@
 package dev.gramme.protocol.hints;
 
-import static dev.gramme.protocol.node.MiniCluster.texts;
+import static dev.gramme.protocol.dataplane.MiniCluster.texts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,12 +13,12 @@ import dev.gramme.model.ring.claim.Claim;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.protocol.core.BackgroundWork;
 import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.dataplane.MiniCluster;
+import dev.gramme.protocol.dataplane.background.BackgroundController;
+import dev.gramme.protocol.dataplane.background.BackgroundPace;
+import dev.gramme.protocol.dataplane.background.BackgroundStatistics;
+import dev.gramme.protocol.dataplane.background.Gates;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.node.MiniCluster;
-import dev.gramme.protocol.node.background.BackgroundController;
-import dev.gramme.protocol.node.background.BackgroundPace;
-import dev.gramme.protocol.node.background.BackgroundStatistics;
-import dev.gramme.protocol.node.background.Gates;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

@@ -1,8 +1,8 @@
 package dev.gramme.protocol.hints;
 
-import static dev.gramme.protocol.node.MiniCluster.options;
-import static dev.gramme.protocol.node.MiniCluster.texts;
-import static dev.gramme.protocol.node.MiniCluster.with;
+import static dev.gramme.protocol.dataplane.MiniCluster.options;
+import static dev.gramme.protocol.dataplane.MiniCluster.texts;
+import static dev.gramme.protocol.dataplane.MiniCluster.with;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,9 +13,9 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.MetricEvent;
-import dev.gramme.protocol.node.DataPlane;
-import dev.gramme.protocol.node.MiniCluster;
-import dev.gramme.protocol.node.PlaneSettings;
+import dev.gramme.protocol.dataplane.DataPlane;
+import dev.gramme.protocol.dataplane.MiniCluster;
+import dev.gramme.protocol.dataplane.PlaneSettings;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import dev.gramme.model.ring.Key;
 import dev.gramme.protocol.core.WriteId;
+import dev.gramme.protocol.dataplane.EmptyOutboxStore;
 import dev.gramme.protocol.message.ReplicaStatus;
-import dev.gramme.protocol.node.EmptyOutboxStore;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 

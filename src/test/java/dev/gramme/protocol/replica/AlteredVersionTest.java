@@ -13,8 +13,8 @@ import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.Mutation;
-import dev.gramme.protocol.node.Effect;
-import dev.gramme.protocol.node.MiniCluster;
+import dev.gramme.protocol.dataplane.DataEffect;
+import dev.gramme.protocol.dataplane.MiniCluster;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -53,8 +53,8 @@ class AlteredVersionTest {
         }
         assertTrue(three.metrics.get(MetricEvent.VERSION_ALTERED) >= 1);
         assertTrue(three.ids.stream()
-                .anyMatch(node ->
-                        three.reports(node, Effect.VersionAltered.class).contains(new Effect.VersionAltered(KEY))));
+                .anyMatch(node -> three.reports(node, DataEffect.VersionAltered.class)
+                        .contains(new DataEffect.VersionAltered(KEY))));
     }
 
     @Test

@@ -1,7 +1,7 @@
 package dev.gramme.protocol.replica;
 
-import static dev.gramme.protocol.node.MiniCluster.texts;
-import static dev.gramme.protocol.node.MiniCluster.with;
+import static dev.gramme.protocol.dataplane.MiniCluster.texts;
+import static dev.gramme.protocol.dataplane.MiniCluster.with;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -18,7 +18,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.VersionSet;
-import dev.gramme.protocol.node.MiniCluster;
+import dev.gramme.protocol.dataplane.MiniCluster;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

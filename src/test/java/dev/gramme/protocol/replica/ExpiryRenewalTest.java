@@ -1,8 +1,8 @@
 package dev.gramme.protocol.replica;
 
-import static dev.gramme.protocol.node.MiniCluster.options;
-import static dev.gramme.protocol.node.MiniCluster.texts;
-import static dev.gramme.protocol.node.MiniCluster.with;
+import static dev.gramme.protocol.dataplane.MiniCluster.options;
+import static dev.gramme.protocol.dataplane.MiniCluster.texts;
+import static dev.gramme.protocol.dataplane.MiniCluster.with;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -21,9 +21,9 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.dataplane.MiniCluster;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
-import dev.gramme.protocol.node.MiniCluster;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;

@@ -1,7 +1,7 @@
 package dev.gramme.protocol.tombstone;
 
-import static dev.gramme.protocol.node.MiniCluster.options;
-import static dev.gramme.protocol.node.MiniCluster.texts;
+import static dev.gramme.protocol.dataplane.MiniCluster.options;
+import static dev.gramme.protocol.dataplane.MiniCluster.texts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
@@ -16,7 +16,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
-import dev.gramme.protocol.node.MiniCluster;
+import dev.gramme.protocol.dataplane.MiniCluster;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

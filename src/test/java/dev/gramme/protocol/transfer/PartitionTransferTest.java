@@ -1,6 +1,6 @@
 package dev.gramme.protocol.transfer;
 
-import static dev.gramme.protocol.node.MiniCluster.texts;
+import static dev.gramme.protocol.dataplane.MiniCluster.texts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,12 +10,12 @@ import dev.gramme.model.ring.Phase;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.dataplane.MemoryDisk;
+import dev.gramme.protocol.dataplane.MiniCluster;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
-import dev.gramme.protocol.node.Event;
-import dev.gramme.protocol.node.MemoryDisk;
-import dev.gramme.protocol.node.MiniCluster;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -37,8 +37,8 @@ class PartitionTransferTest extends TransferFixture {
                         > four.gainedPartitions(joiningNode).cardinality(),
                 "more than one page for each partition");
         assertEquals(0, asked(Message.PullKeys.class));
-        long bytes = nodes.reports(joiningNode, Event.PartitionReceived.class).stream()
-                .mapToLong(Event.PartitionReceived::bytes)
+        long bytes = nodes.reports(joiningNode, ControlEvent.PartitionReceived.class).stream()
+                .mapToLong(ControlEvent.PartitionReceived::bytes)
                 .sum();
         assertEquals(bytes, pulled());
     }
@@ -55,7 +55,7 @@ class PartitionTransferTest extends TransferFixture {
         nodes.pass(2_000);
         assertEquals(
                 received().cardinality(),
-                nodes.reports(joiningNode, Event.PartitionReceived.class).size(),
+                nodes.reports(joiningNode, ControlEvent.PartitionReceived.class).size(),
                 "each is reported once");
     }
 
@@ -76,8 +76,8 @@ class PartitionTransferTest extends TransferFixture {
         four.gainedPartitions(joiningNode).stream()
                 .forEach(p -> assertEquals(
                         PurgeFence.of(9), nodes.disks.get(joiningNode).promisedFence(p)));
-        long keys = nodes.reports(joiningNode, Event.PartitionReceived.class).stream()
-                .mapToLong(Event.PartitionReceived::keys)
+        long keys = nodes.reports(joiningNode, ControlEvent.PartitionReceived.class).stream()
+                .mapToLong(ControlEvent.PartitionReceived::keys)
                 .sum();
         assertEquals(nodes.disks.get(joiningNode).owned.size(), keys, "no key was sent twice");
     }
@@ -213,7 +213,7 @@ class PartitionTransferTest extends TransferFixture {
         begin();
         nodes.pass(200);
         assertHoldsAll();
-        nodes.reports(joiningNode, Event.PartitionReceived.class)
+        nodes.reports(joiningNode, ControlEvent.PartitionReceived.class)
                 .forEach(r -> assertEquals(four.proposal.id(), r.proposal()));
     }
 

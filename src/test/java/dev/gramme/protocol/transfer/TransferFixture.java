@@ -8,11 +8,11 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Phase;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.controlplane.ControlEvent;
+import dev.gramme.protocol.dataplane.MiniCluster;
+import dev.gramme.protocol.dataplane.PlaneSettings;
+import dev.gramme.protocol.dataplane.TransitionCluster;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.node.Event;
-import dev.gramme.protocol.node.MiniCluster;
-import dev.gramme.protocol.node.PlaneSettings;
-import dev.gramme.protocol.node.TransitionCluster;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -44,7 +44,7 @@ abstract class TransferFixture {
 
     BitSet received() {
         BitSet received = new BitSet();
-        nodes.reports(joiningNode, Event.PartitionReceived.class).forEach(r -> received.set(r.partition()));
+        nodes.reports(joiningNode, ControlEvent.PartitionReceived.class).forEach(r -> received.set(r.partition()));
         return received;
     }
 
@@ -70,8 +70,8 @@ abstract class TransferFixture {
     }
 
     long pulled() {
-        return nodes.reports(joiningNode, Event.TransferProgressed.class).stream()
-                .mapToLong(Event.TransferProgressed::bytes)
+        return nodes.reports(joiningNode, ControlEvent.TransferProgressed.class).stream()
+                .mapToLong(ControlEvent.TransferProgressed::bytes)
                 .sum();
     }
 

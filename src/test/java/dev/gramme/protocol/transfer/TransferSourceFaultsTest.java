@@ -8,11 +8,11 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Phase;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.dataplane.MemoryDisk;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
-import dev.gramme.protocol.node.Event;
-import dev.gramme.protocol.node.MemoryDisk;
 import java.util.BitSet;
 import java.util.List;
 import java.util.SortedMap;
@@ -74,7 +74,7 @@ class TransferSourceFaultsTest extends TransferFixture {
         begin();
         nodes.pass(10_000);
         assertFalse(received().equals(four.gainedPartitions(joiningNode)), "its store may recover soon");
-        List<Event.TransferRefused> refusals = nodes.reports(joiningNode, Event.TransferRefused.class);
+        List<ControlEvent.TransferRefused> refusals = nodes.reports(joiningNode, ControlEvent.TransferRefused.class);
         assertTrue(refusals.stream()
                 .allMatch(u -> u.source().equals(broken)
                         && u.proposal().equals(four.proposal.id())
@@ -105,7 +105,7 @@ class TransferSourceFaultsTest extends TransferFixture {
         assertFalse(received().equals(four.gainedPartitions(joiningNode)), "it may soon be complete");
         nodes.pass(200_000);
         assertHolds(all);
-        List<Event.TransferRefused> refusals = nodes.reports(joiningNode, Event.TransferRefused.class);
+        List<ControlEvent.TransferRefused> refusals = nodes.reports(joiningNode, ControlEvent.TransferRefused.class);
         assertFalse(refusals.isEmpty());
         assertTrue(refusals.stream().allMatch(r -> r.source().equals(full) && r.why() == ReplicaStatus.LACKING));
         assertTrue(nodes.disks.get(full).losses.isIncomplete(0));

@@ -8,10 +8,10 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.protocol.coordinator.Wait;
+import dev.gramme.protocol.dataplane.DataEvent;
+import dev.gramme.protocol.dataplane.DataPlane;
+import dev.gramme.protocol.dataplane.MiniCluster;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.node.DataPlane;
-import dev.gramme.protocol.node.Event;
-import dev.gramme.protocol.node.MiniCluster;
 import dev.gramme.runtime.traffic.LoopTraffic;
 import dev.gramme.runtime.traffic.NodeTraffic;
 import dev.gramme.runtime.traffic.RequestTrace;
@@ -38,10 +38,11 @@ final class BookkeepingBench {
             new NodeTraffic(self, () -> Catalogue.EMPTY, Duration.ofSeconds(1), new SimpleMeterRegistry(), 0);
     private final LoopTraffic traffic = node.addLoop();
     private final WaitObserver observer;
-    private final Event reply = new Event.Received(self, new Message.Progress(1));
+    private final DataEvent reply = new DataEvent.Received(self, new Message.Progress(1));
     private final GetOutcome found;
-    private final List<Event.Get> gets = IntStream.range(0, 2_000)
-            .mapToObj(i -> new Event.Get(i, new GetCommand(Key.of("bench", "customer-" + i), RequestOptions.DEFAULT)))
+    private final List<DataEvent.Get> gets = IntStream.range(0, 2_000)
+            .mapToObj(i ->
+                    new DataEvent.Get(i, new GetCommand(Key.of("bench", "customer-" + i), RequestOptions.DEFAULT)))
             .toList();
 
     private BookkeepingBench() {
@@ -74,7 +75,7 @@ final class BookkeepingBench {
     }
 
     /** Reads the clock three times, which is how much more often a node does for this. */
-    private void get(Event.Get get) {
+    private void get(DataEvent.Get get) {
         long asked = System.nanoTime();
         RequestTrace.begin(asked);
         RequestTrace trace = RequestTrace.of(Vertx.currentContext());

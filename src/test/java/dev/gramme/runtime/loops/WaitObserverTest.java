@@ -15,11 +15,11 @@ import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Dot;
 import dev.gramme.protocol.coordinator.Wait;
 import dev.gramme.protocol.core.WriteId;
+import dev.gramme.protocol.dataplane.DataEvent;
+import dev.gramme.protocol.dataplane.DataPlane;
+import dev.gramme.protocol.dataplane.MiniCluster;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
-import dev.gramme.protocol.node.DataPlane;
-import dev.gramme.protocol.node.Event;
-import dev.gramme.protocol.node.MiniCluster;
 import dev.gramme.runtime.traffic.NodeTraffic;
 import dev.gramme.runtime.traffic.RequestTrace;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -50,7 +50,7 @@ class WaitObserverTest {
         return plane.dueNanos(0) - DataPlane.TICK_MILLIS * MILLI;
     }
 
-    private void observe(NodeId at, Event asked) {
+    private void observe(NodeId at, DataEvent asked) {
         cluster.pass(DataPlane.TICK_MILLIS);
         plane = cluster.planes.get(at);
         NodeTraffic node = new NodeTraffic(at, () -> Catalogue.EMPTY, Duration.ZERO, new SimpleMeterRegistry(), 0);
@@ -62,17 +62,17 @@ class WaitObserverTest {
     private void put(NodeId at) {
         PutCommand put = MiniCluster.with(
                 cluster.command(KEY, CausalContext.EMPTY, "v"), MiniCluster.options(2, 3, false, 5_000));
-        observe(at, new Event.Put(cluster.send(at, put), put));
+        observe(at, new DataEvent.Put(cluster.send(at, put), put));
     }
 
     private void pass(int millis) {
         for (int passed = 0; passed < millis; passed += DataPlane.TICK_MILLIS) {
             cluster.pass(DataPlane.TICK_MILLIS);
-            observer.eventBegins(new Event.Tick(), now(), now());
+            observer.eventBegins(new DataEvent.Tick(), now(), now());
         }
     }
 
-    private void answerBy(Event event, int arrivedMillis, int handledMillis) {
+    private void answerBy(DataEvent event, int arrivedMillis, int handledMillis) {
         observer.eventBegins(event, now() + arrivedMillis * MILLI, now() + handledMillis * MILLI);
         observer.answered(request, "an outcome");
     }
@@ -85,7 +85,7 @@ class WaitObserverTest {
     @Test
     void a_quick_request_has_waited_for_the_event_that_answers_it() {
         put(owners.getFirst());
-        answerBy(new Event.Persisted(new WriteId(1)), 3, 4);
+        answerBy(new DataEvent.Persisted(new WriteId(1)), 3, 4);
 
         assertThat(millis()).isEqualTo(Map.of(Wait.DISK, 3L, Wait.QUEUE, 1L));
     }
@@ -95,7 +95,7 @@ class WaitObserverTest {
         cluster.silentlyDown(owners.getLast());
         put(owners.getFirst());
         pass(100);
-        answerBy(new Event.Received(cluster.nonOwner(KEY), REPLY), 1, 1);
+        answerBy(new DataEvent.Received(cluster.nonOwner(KEY), REPLY), 1, 1);
 
         assertThat(millis())
                 .isEqualTo(Map.of(Wait.forReplica(owners.getLast()), 100L, Wait.forReplica(cluster.nonOwner(KEY)), 1L));
@@ -107,8 +107,8 @@ class WaitObserverTest {
         put(owners.getFirst());
         for (int passed = 0; passed < 50; passed += DataPlane.TICK_MILLIS) {
             cluster.pass(DataPlane.TICK_MILLIS);
-            observer.eventBegins(new Event.Received(owners.getLast(), REPLY), now() - 100 * MILLI, now());
-            observer.eventBegins(new Event.Tick(), now(), now());
+            observer.eventBegins(new DataEvent.Received(owners.getLast(), REPLY), now() - 100 * MILLI, now());
+            observer.eventBegins(new DataEvent.Tick(), now(), now());
         }
         assertThat(millis()).isEqualTo(Map.of(Wait.QUEUE, 50L));
     }
@@ -116,7 +116,7 @@ class WaitObserverTest {
     @Test
     void a_pause_of_this_node_is_not_blamed_on_a_replica() {
         put(owners.getFirst());
-        answerBy(new Event.Received(owners.getLast(), REPLY), 500, 500);
+        answerBy(new DataEvent.Received(owners.getLast(), REPLY), 500, 500);
 
         assertThat(millis()).containsEntry(Wait.QUEUE, 485L);
     }
@@ -138,7 +138,7 @@ class WaitObserverTest {
         cluster.bucket(KEY.bucket(), policy);
         owners.subList(1, 3).forEach(cluster::silentlyDown);
         GetCommand get = new GetCommand(KEY, MiniCluster.options(3, 2, true, 5_000));
-        observe(owners.getFirst(), new Event.Get(cluster.send(owners.getFirst(), get), get));
+        observe(owners.getFirst(), new DataEvent.Get(cluster.send(owners.getFirst(), get), get));
         pass(100);
 
         assertThat(trace.waits().getLast().cause().nodes()).hasSameElementsAs(owners.subList(1, 3));

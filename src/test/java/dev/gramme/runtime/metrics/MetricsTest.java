@@ -12,9 +12,9 @@ import dev.gramme.protocol.core.ExchangeReport;
 import dev.gramme.protocol.core.ExchangeStatus;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.PurgeReport;
-import dev.gramme.protocol.node.Effect;
-import dev.gramme.protocol.node.background.BackgroundController;
-import dev.gramme.protocol.node.background.BackgroundPace;
+import dev.gramme.protocol.dataplane.DataEffect;
+import dev.gramme.protocol.dataplane.background.BackgroundController;
+import dev.gramme.protocol.dataplane.background.BackgroundPace;
 import dev.gramme.runtime.BackgroundMetrics;
 import dev.gramme.runtime.SharedBackgroundController;
 import io.micrometer.core.instrument.Gauge;
@@ -90,7 +90,7 @@ class MetricsTest {
     void an_exchange_with_a_former_owner_is_forgotten() {
         NodeId gone = new NodeId("n3");
         ExchangeStatistics repairs = new ExchangeStatistics(1);
-        repairs.add(new Effect.ExchangeEnded(
+        repairs.add(new DataEffect.ExchangeEnded(
                 0, new ExchangeReport(4, gone, null, ExchangeStatus.SILENT, 0, 0, 0, 0, 0, 0), 0));
         repairs.retain((partition, peer) -> !peer.equals(gone));
         assertThat(repairs.last()).isEmpty();
@@ -99,7 +99,7 @@ class MetricsTest {
     @Test
     void an_exchange_that_ends_before_a_repair_begins_does_not_end_it() {
         ExchangeStatistics repairs = new ExchangeStatistics(1);
-        Effect.ExchangeEnded ended = new Effect.ExchangeEnded(
+        DataEffect.ExchangeEnded ended = new DataEffect.ExchangeEnded(
                 0, new ExchangeReport(4, new NodeId("n2"), null, ExchangeStatus.EQUAL, 0, 0, 0, 0, 0, 0), 0);
         repairs.asked(0, 5);
         repairs.add(ended);

@@ -18,7 +18,7 @@ import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.coordinator.Wait;
 import dev.gramme.protocol.core.Mutation;
-import dev.gramme.protocol.node.Event;
+import dev.gramme.protocol.dataplane.DataEvent;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -45,7 +45,10 @@ class TrafficTest {
 
     private void read(String bucket, String name) {
         Key key = Key.of(bucket, name);
-        loop.count(Target.of(key), new Event.Get(1, new GetCommand(key, RequestOptions.DEFAULT)), GetOutcome.NO_MEMORY);
+        loop.count(
+                Target.of(key),
+                new DataEvent.Get(1, new GetCommand(key, RequestOptions.DEFAULT)),
+                GetOutcome.NO_MEMORY);
     }
 
     private void store(String name, int siblings, int bytesEach) {

@@ -18,12 +18,15 @@ import dev.gramme.model.version.Dot;
 import dev.gramme.protocol.changes.ChangeStreams;
 import dev.gramme.protocol.changes.ChangesOutcome;
 import dev.gramme.protocol.changes.Position;
+import dev.gramme.protocol.controlplane.ControlEvent;
+import dev.gramme.protocol.core.Effect;
+import dev.gramme.protocol.core.Event;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.WriteId;
+import dev.gramme.protocol.dataplane.DataEffect;
+import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.message.Shard;
 import dev.gramme.protocol.message.ShardMessage;
-import dev.gramme.protocol.node.Effect;
-import dev.gramme.protocol.node.Event;
 import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
@@ -71,8 +74,8 @@ class ChangesDelayTest {
         cluster = SimCluster.forScript(new Tampering() {
             @Override
             public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
-                ticks += cause instanceof Event.Tick ? 1 : 0;
-                gets += cause instanceof Event.Get ? 1 : 0;
+                ticks += cause instanceof DataEvent.Tick || cause instanceof ControlEvent.Tick ? 1 : 0;
+                gets += cause instanceof DataEvent.Get ? 1 : 0;
                 workForStreams += (int)
                         effects.stream().filter(ChangesDelayTest::isForStream).count();
                 if (effects.stream().anyMatch(ChangesDelayTest::isForStream)) {
@@ -87,15 +90,17 @@ class ChangesDelayTest {
                 .policy(ConflictPolicy.LAST_WRITE_WINS)
                 .quorums(2, 2)
                 .build();
-        cluster.serving().getFirst().post(new Event.SetBucket(1, bucket.withStream(new ChangeStream(false, 1, 0))));
+        cluster.serving()
+                .getFirst()
+                .post(new ControlEvent.SetBucket(1, bucket.withStream(new ChangeStream(false, 1, 0))));
         advance(5_000);
         long id = cluster.nodes().getLast().buckets().get(BUCKET).stream().id();
         position = Position.first(new Shard(BUCKET, id, 0));
     }
 
     private static boolean isForStream(Effect effect) {
-        return effect instanceof Effect.Send(NodeId to, ShardMessage.Changed notices, long deadline)
-                || (effect instanceof Effect.Persist(WriteId writeId, List<Mutation> record)
+        return effect instanceof DataEffect.Send(NodeId to, ShardMessage.Changed notices, long deadline)
+                || (effect instanceof DataEffect.Persist(WriteId writeId, List<Mutation> record)
                         && record.stream().anyMatch(Mutation.SetPendingUpdate.class::isInstance));
     }
 
@@ -188,7 +193,8 @@ class ChangesDelayTest {
     void an_ended_stream_that_nobody_reads_leaves_nothing_behind_after_a_day() {
         write(BUCKET, 100, 1);
         SimNode node = cluster.nodes().getFirst();
-        node.process().post(new Event.SetBucket(1, node.buckets().get(BUCKET).withStream(null)));
+        node.process()
+                .post(new ControlEvent.SetBucket(1, node.buckets().get(BUCKET).withStream(null)));
         advance(15_000);
         assertThat(cluster.mergedState(position.shard().head())
                         .latestValue()

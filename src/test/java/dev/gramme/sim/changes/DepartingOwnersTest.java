@@ -15,16 +15,19 @@ import dev.gramme.model.version.Content;
 import dev.gramme.protocol.changes.ChangeStreams;
 import dev.gramme.protocol.changes.ChangesOutcome;
 import dev.gramme.protocol.changes.Position;
+import dev.gramme.protocol.controlplane.ControlEvent;
+import dev.gramme.protocol.controlplane.admin.ClusterCommand;
+import dev.gramme.protocol.core.Effect;
+import dev.gramme.protocol.core.Event;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.WriteId;
+import dev.gramme.protocol.dataplane.DataEffect;
+import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.RepairRequest;
 import dev.gramme.protocol.message.Shard;
 import dev.gramme.protocol.message.ShardMessage;
 import dev.gramme.protocol.message.StagedChange;
-import dev.gramme.protocol.node.Effect;
-import dev.gramme.protocol.node.Event;
-import dev.gramme.protocol.node.admin.ClusterCommand;
 import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
@@ -120,12 +123,12 @@ class DepartingOwnersTest {
             cluster.nodes().forEach(SimNode::start);
             advance(3);
             NodeProcess process = cluster.node(STAYING).process();
-            process.post(new Event.SetBucket(
+            process.post(new ControlEvent.SetBucket(
                     1,
                     BucketProperties.builder(BUCKET).quorums(1, 1).stream(STREAM)
                             .build()));
             // With a strong bucket, a new node copies from all old owners.
-            process.post(new Event.SetBucket(
+            process.post(new ControlEvent.SetBucket(
                     2,
                     BucketProperties.builder(Bucket.STRONG)
                             .policy(ConflictPolicy.STRONG)
@@ -191,8 +194,10 @@ class DepartingOwnersTest {
 
         @Override
         public Event event(NodeId self, Event event) {
-            return isLagging && event instanceof Event.Received(NodeId from, Message message) && isLost(message, self)
-                    ? new Event.Tick()
+            return isLagging
+                            && event instanceof DataEvent.Received(NodeId from, Message message)
+                            && isLost(message, self)
+                    ? new DataEvent.Tick()
                     : event;
         }
 
@@ -210,20 +215,20 @@ class DepartingOwnersTest {
         public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
             List<Effect> changed = new ArrayList<>();
             for (Effect effect : effects) {
-                if (effect instanceof Effect.Persist(WriteId writeId, List<Mutation> record)) {
+                if (effect instanceof DataEffect.Persist(WriteId writeId, List<Mutation> record)) {
                     boolean omitsNotices = isMutant && isCoveredByRule(cause, record);
                     if (omitsNotices
                             && kind != Case.WRITTEN_DURING_THE_CHANGE
                             && record.stream().anyMatch(Mutation.SetPendingUpdate.class::isInstance)) {
                         silenced.add(self);
                     }
-                    changed.add(new Effect.Persist(
+                    changed.add(new DataEffect.Persist(
                             writeId,
                             record.stream()
                                     .map(each -> stored(each, omitsNotices))
                                     .toList()));
                 } else if (!(silenced.contains(self)
-                        && effect instanceof Effect.Send send
+                        && effect instanceof DataEffect.Send send
                         && send.message() instanceof ShardMessage.Changed)) {
                     changed.add(effect);
                 }
@@ -235,7 +240,7 @@ class DepartingOwnersTest {
             return switch (kind) {
                 case WRITTEN_DURING_THE_CHANGE -> true;
                 case COPIED_FROM_A_FURTHER_SOURCE ->
-                    cause instanceof Event.Received(NodeId from, Message.StatesPage page);
+                    cause instanceof DataEvent.Received(NodeId from, Message.StatesPage page);
                 case HINTED_FOR_FORMER_OWNERS ->
                     record.stream()
                             .anyMatch(each -> each instanceof Mutation.DropHint drop

@@ -19,8 +19,8 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
+import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.protocol.message.Shard;
-import dev.gramme.protocol.node.Event;
 import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.Workload;
@@ -85,7 +85,7 @@ public final class StreamedBucket {
         BucketProperties properties =
                 BucketProperties.builder(name).policy(policy).quorums(quorum, quorum).hasRecords(true).stream(stream)
                         .build();
-        cluster.serving().getFirst().post(new Event.SetBucket(1, properties));
+        cluster.serving().getFirst().post(new ControlEvent.SetBucket(1, properties));
     }
 
     /** Waits until all members know of the stream, as the REST API does. */
@@ -126,7 +126,7 @@ public final class StreamedBucket {
                     BucketProperties.defaults(name, cluster.scenario().replicas());
             NodeProcess process = random.pick(cluster.serving());
             if (cluster.node(process.node()).buckets().containsKey(name)) {
-                process.post(new Event.SetBucket(1, off, Set.of(BucketProperty.CHANGES)));
+                process.post(new ControlEvent.SetBucket(1, off, Set.of(BucketProperty.CHANGES)));
             }
         }
         cluster.timeline().after(2 * Timeline.SECOND, this::endStream);

@@ -13,11 +13,11 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.index.Entries;
 import dev.gramme.protocol.index.IndexCursor;
 import dev.gramme.protocol.index.IndexQuery;
 import dev.gramme.protocol.index.PassMarks;
-import dev.gramme.protocol.node.Event;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
 import dev.gramme.sim.SimStore;
@@ -64,7 +64,7 @@ public final class IndexesEqualTheirValues {
         }
         if (!remainingAfter(BEFORE_REPAIR_NANOS).isEmpty() && mayHaveLostUpdates()) {
 
-            cluster.serving().forEach(process -> process.postToDataPlanes(new Event.RepairNow(null)));
+            cluster.serving().forEach(process -> process.postToDataPlanes(new DataEvent.RepairNow(null)));
         }
         return remainingAfter(LIMIT_NANOS);
     }

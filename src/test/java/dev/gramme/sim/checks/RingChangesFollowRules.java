@@ -9,12 +9,12 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.dataplane.DataEffect;
 import dev.gramme.protocol.hints.Hints;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.PurgeRequest;
-import dev.gramme.protocol.node.Effect;
-import dev.gramme.protocol.node.Event;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
 import dev.gramme.sim.history.Bucket;
@@ -94,7 +94,7 @@ public final class RingChangesFollowRules extends LiveChecker {
         }
     }
 
-    public void received(NodeId self, Event.PartitionReceived report) {
+    public void received(NodeId self, ControlEvent.PartitionReceived report) {
         checkPromises(new Transfer(self, report.proposal(), report.partition()));
         SortedMap<Key, CausalContext> expected = expectedContexts.getOrDefault(
                 new Transfer(self, report.proposal(), report.partition()), new TreeMap<>());
@@ -134,7 +134,7 @@ public final class RingChangesFollowRules extends LiveChecker {
     }
 
     /** Remembers the actor of a loop that drops a partition with data. */
-    public void recordDrops(Effect.Persist persist, NodeId self, long actor) {
+    public void recordDrops(DataEffect.Persist persist, NodeId self, long actor) {
         for (Mutation mutation : persist.mutations()) {
             if (mutation instanceof Mutation.DropPartition drop
                     && !cluster.node(self)

@@ -9,7 +9,7 @@ import dev.gramme.model.bucket.TableDefinition;
 import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.protocol.catalogue.TableAgreement;
-import dev.gramme.protocol.node.Event;
+import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.Workload;
@@ -54,7 +54,7 @@ public final class CatalogueClient {
         List<BucketProperties> deleted = IntStream.range(0, DELETED_BEFORE)
                 .mapToObj(i -> TableAgreement.emptied(defaults(TableBuckets.prefix("old" + i) + "000001s")))
                 .toList();
-        cluster.serving().forEach(process -> process.post(new Event.LearnBuckets(1, deleted)));
+        cluster.serving().forEach(process -> process.post(new ControlEvent.LearnBuckets(1, deleted)));
         cluster.timeline().after(Timeline.SECOND / 10, () -> {
             checker.beginCounting(DELETED_BEFORE);
             changeNowAndThen();
@@ -103,7 +103,7 @@ public final class CatalogueClient {
                 .ttlSeconds(named.equals(BucketProperty.TTL) ? ++changes : known.ttlSeconds())
                 .build()
                 .with(named.equals(BucketProperty.INDEXES) ? Indexes.of(indexes) : known.indexes());
-        process.changeBuckets(request -> new Event.SetBucket(request, asked, Set.of(named)), answer -> {
+        process.changeBuckets(request -> new ControlEvent.SetBucket(request, asked, Set.of(named)), answer -> {
             if (answer.error().isEmpty()) {
                 checker.set(asked, named, answer.properties().timeOf(named));
             }

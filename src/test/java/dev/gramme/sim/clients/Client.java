@@ -6,7 +6,7 @@ import dev.gramme.model.request.Quorum;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.CausalContext;
-import dev.gramme.protocol.node.admin.Explanation;
+import dev.gramme.protocol.dataplane.Explanation;
 import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;

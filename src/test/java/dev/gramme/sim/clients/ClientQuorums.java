@@ -8,7 +8,7 @@ import dev.gramme.model.request.Quorum;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.Ring;
-import dev.gramme.protocol.node.transition.PersistedTopology;
+import dev.gramme.protocol.controlplane.transition.PersistedTopology;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.history.Bucket;
 import java.util.Objects;

@@ -17,7 +17,7 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
-import dev.gramme.protocol.node.Event;
+import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
@@ -113,7 +113,7 @@ public final class IndexedBucket {
                     .hasRecords(true)
                     .indexes(Indexes.of(wanted))
                     .build();
-            random.pick(serving).post(new Event.SetBucket(1, properties));
+            random.pick(serving).post(new ControlEvent.SetBucket(1, properties));
         }
         cluster.timeline().after(Timeline.SECOND / 2, this::setProperties);
     }

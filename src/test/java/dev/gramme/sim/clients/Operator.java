@@ -1,10 +1,10 @@
 package dev.gramme.sim.clients;
 
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.controlplane.admin.ClusterCommand;
+import dev.gramme.protocol.controlplane.admin.ClusterCommandOutcome;
+import dev.gramme.protocol.controlplane.admin.RingPlan;
 import dev.gramme.protocol.message.StagedChange;
-import dev.gramme.protocol.node.admin.ClusterCommand;
-import dev.gramme.protocol.node.admin.ClusterCommandOutcome;
-import dev.gramme.protocol.node.admin.RingPlan;
 import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;

@@ -22,7 +22,7 @@ import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.catalogue.TableAgreement;
 import dev.gramme.protocol.codec.ContextToken;
-import dev.gramme.protocol.node.admin.Explanation;
+import dev.gramme.protocol.dataplane.Explanation;
 import dev.gramme.runtime.beans.Buckets;
 import dev.gramme.runtime.beans.RequestCoordinator;
 import dev.gramme.runtime.beans.VectorClocks;

@@ -2,7 +2,7 @@ package dev.gramme.sim.cost;
 
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.version.ConflictPolicy;
-import dev.gramme.protocol.node.Event;
+import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
 import dev.gramme.sim.Tampering;
@@ -128,7 +128,7 @@ final class CostSimulation {
 
     /** Sets a bucket's properties, and returns them once all nodes have them. */
     BucketProperties set(BucketProperties bucket) {
-        first().process().post(new Event.SetBucket(1, bucket));
+        first().process().post(new ControlEvent.SetBucket(1, bucket));
         pass(STEP_MILLIS);
         await(
                 "the change of a bucket",

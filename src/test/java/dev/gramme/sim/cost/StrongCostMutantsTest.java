@@ -3,11 +3,13 @@ package dev.gramme.sim.cost;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.core.Effect;
+import dev.gramme.protocol.core.Event;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.WriteId;
+import dev.gramme.protocol.dataplane.DataEffect;
+import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.message.ShardMessage;
-import dev.gramme.protocol.node.Effect;
-import dev.gramme.protocol.node.Event;
 import dev.gramme.sim.Tampering;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -21,8 +23,8 @@ class StrongCostMutantsTest {
         @Override
         public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
             return effects.stream()
-                    .map(effect -> effect instanceof Effect.Persist(WriteId writeId, List<Mutation> record)
-                            ? new Effect.Persist(
+                    .map(effect -> effect instanceof DataEffect.Persist(WriteId writeId, List<Mutation> record)
+                            ? new DataEffect.Persist(
                                     writeId,
                                     record.stream().map(LogsWholeStates::whole).toList())
                             : effect)
@@ -40,7 +42,9 @@ class StrongCostMutantsTest {
     private static final class IgnoresBackpressure implements Tampering {
         @Override
         public Event event(NodeId self, Event event) {
-            return event instanceof Event.Received(NodeId from, ShardMessage.Pace pace) ? new Event.Tick() : event;
+            return event instanceof DataEvent.Received(NodeId from, ShardMessage.Pace pace)
+                    ? new DataEvent.Tick()
+                    : event;
         }
     }
 

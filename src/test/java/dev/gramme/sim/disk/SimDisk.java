@@ -2,8 +2,8 @@ package dev.gramme.sim.disk;
 
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.controlplane.rollback.SavedMarks;
 import dev.gramme.protocol.core.Mutation;
-import dev.gramme.protocol.node.rollback.SavedMarks;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.storage.log.MutationCodec;

@@ -1,6 +1,6 @@
 package dev.gramme.sim.disk;
 
-import dev.gramme.protocol.node.transition.PersistedTopology;
+import dev.gramme.protocol.controlplane.transition.PersistedTopology;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
 import java.util.ArrayDeque;

@@ -2,8 +2,8 @@ package dev.gramme.sim.faults;
 
 import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.BackgroundWork;
-import dev.gramme.protocol.node.background.BackgroundAdmission;
-import dev.gramme.protocol.node.background.LatencySignal;
+import dev.gramme.protocol.dataplane.background.BackgroundAdmission;
+import dev.gramme.protocol.dataplane.background.LatencySignal;
 
 /**
  * Simulates clients that sometimes need a node for themselves: for some seconds now and then it admits no background

@@ -2,9 +2,9 @@ package dev.gramme.sim.faults;
 
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.node.Event;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
 import dev.gramme.sim.engine.Randomness;
@@ -40,7 +40,7 @@ final class ForeignVolumes {
         other.nodes().forEach(SimNode::start);
         advanceOther(3 * Timeline.SECOND);
         Objects.requireNonNull(other.nodes().getFirst().process())
-                .post(new Event.SetBucket(
+                .post(new ControlEvent.SetBucket(
                         1, BucketProperties.builder(BUCKET).quorums(2, 2).build()));
         advanceOther(Timeline.SECOND);
         other.nodes().forEach(SimNode::crash);

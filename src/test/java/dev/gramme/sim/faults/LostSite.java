@@ -1,8 +1,8 @@
 package dev.gramme.sim.faults;
 
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.controlplane.admin.ClusterCommand;
 import dev.gramme.protocol.message.StagedChange;
-import dev.gramme.protocol.node.admin.ClusterCommand;
 import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;

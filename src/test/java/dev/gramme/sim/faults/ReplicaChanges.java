@@ -2,7 +2,7 @@ package dev.gramme.sim.faults;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
-import dev.gramme.protocol.node.admin.ClusterCommand;
+import dev.gramme.protocol.controlplane.admin.ClusterCommand;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.clients.Operator;
 import dev.gramme.sim.engine.Randomness;

@@ -1,7 +1,7 @@
 package dev.gramme.sim.faults;
 
 import dev.gramme.model.ring.Ring;
-import dev.gramme.protocol.node.rollback.SavedMarks;
+import dev.gramme.protocol.controlplane.rollback.SavedMarks;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
 import dev.gramme.sim.checks.RollbacksAreNoticed.Witnesses;

@@ -19,8 +19,9 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Now;
+import dev.gramme.protocol.controlplane.ControlEvent;
+import dev.gramme.protocol.core.Event;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.node.Event;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
 import dev.gramme.sim.Tampering;
@@ -102,8 +103,9 @@ class WrongClockTest {
         start(new Tampering() {
             @Override
             public Event event(NodeId self, Event event) {
-                return losesReplies.get() && event instanceof Event.Received(NodeId from, Message.ClockReply reply)
-                        ? new Event.Tick()
+                return losesReplies.get()
+                                && event instanceof ControlEvent.Received(NodeId from, Message.ClockReply reply)
+                        ? new ControlEvent.Tick()
                         : event;
             }
         });
@@ -179,7 +181,7 @@ class WrongClockTest {
 
     private void setBucket(String name, ConflictPolicy policy) {
         wrong.process()
-                .post(new Event.SetBucket(
+                .post(new ControlEvent.SetBucket(
                         1,
                         BucketProperties.builder(name)
                                 .policy(policy)

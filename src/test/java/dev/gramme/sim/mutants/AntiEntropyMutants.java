@@ -8,11 +8,13 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.antientropy.MerkleTree;
 import dev.gramme.protocol.antientropy.MerkleTrees;
 import dev.gramme.protocol.codec.StateDigest;
+import dev.gramme.protocol.core.Effect;
+import dev.gramme.protocol.core.Event;
 import dev.gramme.protocol.core.IncompletePartitions;
+import dev.gramme.protocol.dataplane.DataEffect;
+import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.RepairRequest;
-import dev.gramme.protocol.node.Effect;
-import dev.gramme.protocol.node.Event;
 import dev.gramme.sim.SimStore;
 import dev.gramme.sim.Tampering;
 import java.util.List;
@@ -29,7 +31,7 @@ public final class AntiEntropyMutants {
         @Override
         public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
             return effects.stream()
-                    .filter(e -> !(e instanceof Effect.Send(NodeId to, RepairRequest request, long deadline)))
+                    .filter(e -> !(e instanceof DataEffect.Send(NodeId to, RepairRequest request, long deadline)))
                     .toList();
         }
     }
@@ -65,7 +67,7 @@ public final class AntiEntropyMutants {
         public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
             for (Effect effect : effects) {
                 IncompletePartitions incompletePartitions = all.get(self);
-                if (effect instanceof Effect.ExchangeEnded ended
+                if (effect instanceof DataEffect.ExchangeEnded ended
                         && ended.exchangeReport().status().isComplete()
                         && incompletePartitions != null) {
                     int partition = ended.exchangeReport().partition();
@@ -197,12 +199,12 @@ public final class AntiEntropyMutants {
     public static final class NoReadRepair implements Tampering {
         @Override
         public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
-            if (!(cause instanceof Event.Received(NodeId from, Message.ReplicaGetReply reply))) {
+            if (!(cause instanceof DataEvent.Received(NodeId from, Message.ReplicaGetReply reply))) {
                 return effects;
             }
             return effects.stream()
-                    .filter(e -> !(e instanceof Effect.Persist)
-                            && !(e instanceof Effect.Send(NodeId to, Message.ReplicaPut put, long deadline)))
+                    .filter(e -> !(e instanceof DataEffect.Persist)
+                            && !(e instanceof DataEffect.Send(NodeId to, Message.ReplicaPut put, long deadline)))
                     .toList();
         }
     }

@@ -3,8 +3,8 @@ package dev.gramme.sim.mutants;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.BackgroundWork;
-import dev.gramme.protocol.node.background.BackgroundAdmission;
-import dev.gramme.protocol.node.background.LatencySignal;
+import dev.gramme.protocol.dataplane.background.BackgroundAdmission;
+import dev.gramme.protocol.dataplane.background.LatencySignal;
 import dev.gramme.sim.Tampering;
 
 /** Mutants that break the admission of background work. */

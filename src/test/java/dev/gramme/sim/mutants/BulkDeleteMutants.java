@@ -9,10 +9,11 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Now;
+import dev.gramme.protocol.core.Effect;
+import dev.gramme.protocol.core.Event;
 import dev.gramme.protocol.core.LocalClient;
+import dev.gramme.protocol.dataplane.DataEffect;
 import dev.gramme.protocol.deletion.BackgroundDeletes;
-import dev.gramme.protocol.node.Effect;
-import dev.gramme.protocol.node.Event;
 import dev.gramme.sim.Tampering;
 import dev.gramme.sim.clients.ForwardingClient;
 import java.util.Arrays;
@@ -82,14 +83,14 @@ final class BulkDeleteMutants {
         }
 
         private static Effect changed(Effect effect) {
-            if (!(effect instanceof Effect.ListDone(long request, ListOutcome.Dots(CausalContext last)))) {
+            if (!(effect instanceof DataEffect.Answer(long request, ListOutcome.Dots(CausalContext last)))) {
                 return effect;
             }
             long[] actors =
                     IntStream.range(0, last.size()).mapToLong(last::actor).toArray();
             long[] counters = new long[actors.length];
             Arrays.fill(counters, Long.MAX_VALUE);
-            return new Effect.ListDone(request, new ListOutcome.Dots(CausalContext.of(actors, counters)));
+            return new DataEffect.Answer(request, new ListOutcome.Dots(CausalContext.of(actors, counters)));
         }
     }
 }

@@ -1,8 +1,9 @@
 package dev.gramme.sim.mutants;
 
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.core.Event;
+import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.node.Event;
 import dev.gramme.sim.Tampering;
 import java.util.List;
 
@@ -22,9 +23,9 @@ final class BulkMutants {
     static final class SkipsComparison implements Tampering {
         @Override
         public Event event(NodeId self, Event event) {
-            if (event instanceof Event.Received(NodeId from, Message.PullPartition pull)
+            if (event instanceof DataEvent.Received(NodeId from, Message.PullPartition pull)
                     && !pull.knownLeaves().isEmpty()) {
-                return new Event.Received(
+                return new DataEvent.Received(
                         from, new Message.PullKeys(pull.id(), pull.partition(), pull.proposal(), List.of()));
             }
             return event;

@@ -9,10 +9,13 @@ import dev.gramme.model.request.Terms;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Now;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.controlplane.ControlEffect;
+import dev.gramme.protocol.controlplane.ControlEvent;
+import dev.gramme.protocol.core.Effect;
+import dev.gramme.protocol.core.Event;
 import dev.gramme.protocol.core.LocalClient;
+import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.node.Effect;
-import dev.gramme.protocol.node.Event;
 import dev.gramme.protocol.strong.Decision;
 import dev.gramme.sim.Tampering;
 import dev.gramme.sim.clients.ForwardingClient;
@@ -27,7 +30,9 @@ final class CatalogueMutants {
     static final class SetsAllProperties implements Tampering {
         @Override
         public Event event(NodeId self, Event event) {
-            return event instanceof Event.SetBucket set ? new Event.SetBucket(set.request(), set.properties()) : event;
+            return event instanceof ControlEvent.SetBucket set
+                    ? new ControlEvent.SetBucket(set.request(), set.properties())
+                    : event;
         }
     }
 
@@ -56,9 +61,9 @@ final class CatalogueMutants {
     static final class OverwritesTables implements Tampering {
         @Override
         public Event event(NodeId self, Event event) {
-            return event instanceof Event.Put(long request, PutCommand put)
+            return event instanceof DataEvent.Put(long request, PutCommand put)
                             && put.key().bucket().equals(Catalogue.AGREEMENTS)
-                    ? new Event.Put(request, put.withMode(Terms.NONE))
+                    ? new DataEvent.Put(request, put.withMode(Terms.NONE))
                     : event;
         }
     }
@@ -68,7 +73,7 @@ final class CatalogueMutants {
         @Override
         public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
             for (Effect effect : effects) {
-                if (effect instanceof Effect.PublishBuckets published) {
+                if (effect instanceof ControlEffect.PublishBuckets published) {
                     Message.BucketTable whole =
                             new Message.BucketTable(published.buckets().list(Catalogue.Kind.ANY));
                     return effects.stream()
@@ -80,8 +85,8 @@ final class CatalogueMutants {
         }
 
         private static Effect withBuckets(Effect effect, Message.BucketTable table) {
-            return effect instanceof Effect.Send(NodeId to, Message.Exchange m, long deadline)
-                    ? new Effect.Send(
+            return effect instanceof ControlEffect.Send(NodeId to, Message.Exchange m, long deadline)
+                    ? new ControlEffect.Send(
                             to,
                             new Message.Exchange(
                                     m.cluster(),

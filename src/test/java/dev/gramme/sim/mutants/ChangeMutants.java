@@ -19,15 +19,17 @@ import dev.gramme.model.version.Now;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.core.Effect;
+import dev.gramme.protocol.core.Event;
 import dev.gramme.protocol.core.LocalClient;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.UnsentChanges;
 import dev.gramme.protocol.core.ValueChange;
+import dev.gramme.protocol.dataplane.DataEffect;
+import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.message.ShardMessage;
-import dev.gramme.protocol.node.Effect;
-import dev.gramme.protocol.node.Event;
 import dev.gramme.protocol.replica.ReplicaStore;
 import dev.gramme.sim.Tampering;
 import dev.gramme.sim.history.Bucket;
@@ -51,7 +53,7 @@ final class ChangeMutants {
     private record Copy(NodeId node, Key key) {}
 
     private static Effect delivered(NodeId self, ShardMessage.Changed changed) {
-        return new Effect.Send(self, new Message.ReplicaPutReply(changed.id(), ReplicaStatus.OK));
+        return new DataEffect.Send(self, new Message.ReplicaPutReply(changed.id(), ReplicaStatus.OK));
     }
 
     /** Takes some notices for delivered without sending them. */
@@ -64,7 +66,7 @@ final class ChangeMutants {
         public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
             List<Effect> changed = new ArrayList<>();
             for (Effect effect : effects) {
-                if (effect instanceof Effect.Persist persist) {
+                if (effect instanceof DataEffect.Persist persist) {
                     for (Mutation mutation : persist.mutations()) {
                         if (mutation instanceof Mutation.SetState set) {
                             stored(new Copy(self, set.key()), set.state(), cause);
@@ -72,7 +74,7 @@ final class ChangeMutants {
                     }
                 }
                 changed.add(
-                        effect instanceof Effect.Send(NodeId to, ShardMessage.Changed all, long deadline)
+                        effect instanceof DataEffect.Send(NodeId to, ShardMessage.Changed all, long deadline)
                                 ? filtered(self, to, all)
                                 : effect);
             }
@@ -85,7 +87,7 @@ final class ChangeMutants {
                     .toList();
             return keys.isEmpty()
                     ? delivered(self, all)
-                    : new Effect.Send(to, new ShardMessage.Changed(all.id(), all.shard(), keys));
+                    : new DataEffect.Send(to, new ShardMessage.Changed(all.id(), all.shard(), keys));
         }
     }
 
@@ -95,8 +97,8 @@ final class ChangeMutants {
 
         @Override
         void stored(Copy copy, VersionSet state, Event cause) {
-            if (cause instanceof Event.Put
-                    || (cause instanceof Event.Received(NodeId from, Message.CoordinatePut put))) {
+            if (cause instanceof DataEvent.Put
+                    || (cause instanceof DataEvent.Received(NodeId from, Message.CoordinatePut put))) {
                 coordinated.add(copy);
             }
         }
@@ -118,10 +120,10 @@ final class ChangeMutants {
 
         @Override
         public Event event(NodeId self, Event event) {
-            return event instanceof Event.Received(NodeId from, Message.ReplicaPut put)
+            return event instanceof DataEvent.Received(NodeId from, Message.ReplicaPut put)
                             && Bucket.isAboutIndexes(put.key())
                             && lost.add(List.of(self, put.state().siblings()))
-                    ? new Event.Tick()
+                    ? new DataEvent.Tick()
                     : event;
         }
 
@@ -145,7 +147,7 @@ final class ChangeMutants {
 
         @Override
         public Event event(NodeId self, Event event) {
-            if (event instanceof Event.Received(NodeId from, Message.ReplicaPutReply reply)) {
+            if (event instanceof DataEvent.Received(NodeId from, Message.ReplicaPutReply reply)) {
                 inFlight.values().removeIf(request -> request == reply.id());
             }
             return event;
@@ -171,7 +173,7 @@ final class ChangeMutants {
         public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
             List<Effect> all = new ArrayList<>(effects);
             for (Effect effect : effects) {
-                if (effect instanceof Effect.Send(NodeId to, ShardMessage.Changed changed, long deadline)) {
+                if (effect instanceof DataEffect.Send(NodeId to, ShardMessage.Changed changed, long deadline)) {
                     all.add(delivered(self, changed));
                 }
             }
@@ -252,8 +254,9 @@ final class ChangeMutants {
     static final class ClosesShardsAtOnce implements Tampering {
         @Override
         public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
-            return cause instanceof Event.Received(NodeId from, ShardMessage.Flush flush)
-                    ? List.of(new Effect.Send(from, new ShardMessage.Flushed(flush.id(), flush.shard(), 0, 1, true)))
+            return cause instanceof DataEvent.Received(NodeId from, ShardMessage.Flush flush)
+                    ? List.of(
+                            new DataEffect.Send(from, new ShardMessage.Flushed(flush.id(), flush.shard(), 0, 1, true)))
                     : effects;
         }
     }

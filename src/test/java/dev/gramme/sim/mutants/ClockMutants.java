@@ -2,8 +2,9 @@ package dev.gramme.sim.mutants;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Now;
+import dev.gramme.protocol.controlplane.ControlEvent;
+import dev.gramme.protocol.core.Event;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.node.Event;
 import dev.gramme.sim.SimNode;
 import dev.gramme.sim.Tampering;
 import java.util.HashMap;
@@ -47,9 +48,9 @@ public final class ClockMutants {
 
         @Override
         public Event event(NodeId self, Event event) {
-            return event instanceof Event.Received(NodeId from, Message.ClockReply reply)
+            return event instanceof ControlEvent.Received(NodeId from, Message.ClockReply reply)
                             && nodes.get(self).now().isConfirmed()
-                    ? new Event.Tick()
+                    ? new ControlEvent.Tick()
                     : event;
         }
     }

@@ -3,12 +3,14 @@ package dev.gramme.sim.mutants;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.core.Effect;
+import dev.gramme.protocol.core.Event;
 import dev.gramme.protocol.damage.OlderVersion;
+import dev.gramme.protocol.dataplane.DataEffect;
+import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.message.WitnessRequest;
-import dev.gramme.protocol.node.Effect;
-import dev.gramme.protocol.node.Event;
 import dev.gramme.protocol.replica.ReplicaStore;
 import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.sim.Tampering;
@@ -64,11 +66,11 @@ final class DiskMutants {
     record Testifies(ReplicaStatus truth, ReplicaStatus answer) implements Tampering {
         @Override
         public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
-            if (!(cause instanceof Event.Received(NodeId from, WitnessRequest request))) {
+            if (!(cause instanceof DataEvent.Received(NodeId from, WitnessRequest request))) {
                 return effects;
             }
-            Effect honest = new Effect.Send(from, new Message.ReplicaPutReply(request.id(), truth));
-            Effect changed = new Effect.Send(from, new Message.ReplicaPutReply(request.id(), answer));
+            Effect honest = new DataEffect.Send(from, new Message.ReplicaPutReply(request.id(), truth));
+            Effect changed = new DataEffect.Send(from, new Message.ReplicaPutReply(request.id(), answer));
             return effects.stream()
                     .map(effect -> effect.equals(honest) ? changed : effect)
                     .toList();

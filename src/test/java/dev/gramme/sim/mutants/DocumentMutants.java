@@ -16,8 +16,10 @@ import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
-import dev.gramme.protocol.node.Effect;
-import dev.gramme.protocol.node.Event;
+import dev.gramme.protocol.core.Effect;
+import dev.gramme.protocol.core.Event;
+import dev.gramme.protocol.dataplane.DataEffect;
+import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.replica.ReplicaStore;
 import dev.gramme.sim.Tampering;
 import dev.gramme.sim.history.Bucket;
@@ -91,11 +93,11 @@ final class DocumentMutants {
 
         @Override
         public Event event(NodeId self, Event event) {
-            if (!(event instanceof Event.Put(long request, PutCommand put)) || !Change.appends(put.action())) {
+            if (!(event instanceof DataEvent.Put(long request, PutCommand put)) || !Change.appends(put.action())) {
                 return event;
             }
             Action anew = Actions.withIdempotencyKey(put.action(), Bytes.utf8("attempt " + attempts++));
-            return new Event.Put(
+            return new DataEvent.Put(
                     request,
                     new PutCommand(
                             put.key(), put.seen(), put.seenTime(), anew, put.options(), put.requestTime(), put.mode()));
@@ -106,12 +108,12 @@ final class DocumentMutants {
     static final class DeletesInsteadOfExpiring implements Tampering {
         @Override
         public Event event(NodeId self, Event event) {
-            if (!(event instanceof Event.Put(long request, PutCommand put)) || !Expiry.isForcedBy(put.action())) {
+            if (!(event instanceof DataEvent.Put(long request, PutCommand put)) || !Expiry.isForcedBy(put.action())) {
                 return event;
             }
             Action delete = new Action.Put(
                     Content.delete().withIdempotencyKey(put.action().idempotencyKey()));
-            return new Event.Put(
+            return new DataEvent.Put(
                     request,
                     new PutCommand(put.key(), put.seen(), put.seenTime(), delete, put.options(), 0, put.mode()));
         }
@@ -122,10 +124,10 @@ final class DocumentMutants {
         @Override
         public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
             return effects.stream()
-                    .map(effect -> effect instanceof Effect.GetDone(long request, GetOutcome.Read read)
+                    .map(effect -> effect instanceof DataEffect.Answer(long request, GetOutcome.Read read)
                                     && read.replicaState().siblings().stream()
                                             .anyMatch(one -> one.content().isOfDocument())
-                            ? new Effect.GetDone(request, merged(read))
+                            ? new DataEffect.Answer(request, merged(read))
                             : effect)
                     .toList();
         }
@@ -143,8 +145,8 @@ final class DocumentMutants {
         public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
             return effects.stream()
                     .map(effect -> self.name().equals("n1")
-                                    && effect instanceof Effect.GetDone(long request, GetOutcome.Read read)
-                            ? new Effect.GetDone(request, reordered(read))
+                                    && effect instanceof DataEffect.Answer(long request, GetOutcome.Read read)
+                            ? new DataEffect.Answer(request, reordered(read))
                             : effect)
                     .toList();
         }
@@ -177,8 +179,8 @@ final class DocumentMutants {
     }
 
     private static Event withSeen(Event event, Function<PutCommand, CausalContext> seen) {
-        return event instanceof Event.Put(long request, PutCommand put) && Bucket.hasDocuments(put.key())
-                ? new Event.Put(request, put.withSeen(seen.apply(put)))
+        return event instanceof DataEvent.Put(long request, PutCommand put) && Bucket.hasDocuments(put.key())
+                ? new DataEvent.Put(request, put.withSeen(seen.apply(put)))
                 : event;
     }
 

@@ -7,9 +7,11 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.core.Effect;
+import dev.gramme.protocol.core.Event;
+import dev.gramme.protocol.dataplane.DataEffect;
+import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.node.Effect;
-import dev.gramme.protocol.node.Event;
 import dev.gramme.sim.Tampering;
 import java.util.List;
 import java.util.function.LongUnaryOperator;
@@ -22,8 +24,8 @@ final class ExpiryMutants {
     static final class IgnoresRenewals implements Tampering {
         @Override
         public Event event(NodeId self, Event event) {
-            return event instanceof Event.Renew(long request, Renewal renewal)
-                    ? new Event.Renew(
+            return event instanceof DataEvent.Renew(long request, Renewal renewal)
+                    ? new DataEvent.Renew(
                             request,
                             new Renewal(
                                     renewal.key(),
@@ -39,8 +41,8 @@ final class ExpiryMutants {
         @Override
         public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
             return effects.stream()
-                    .map(effect -> effect instanceof Effect.GetDone(long request, GetOutcome.Read read)
-                            ? new Effect.GetDone(
+                    .map(effect -> effect instanceof DataEffect.Answer(long request, GetOutcome.Read read)
+                            ? new DataEffect.Answer(
                                     request, new GetOutcome.Read(read.versions(), 0, read.fastest(), read.replies()))
                             : effect)
                     .toList();
@@ -65,8 +67,8 @@ final class ExpiryMutants {
 
     private static List<Effect> withExpiry(List<Effect> effects, LongUnaryOperator change) {
         return effects.stream()
-                .map(effect -> effect instanceof Effect.Send(NodeId to, Message.ReplicaPut put, long deadline)
-                        ? (Effect) new Effect.Send(
+                .map(effect -> effect instanceof DataEffect.Send(NodeId to, Message.ReplicaPut put, long deadline)
+                        ? (Effect) new DataEffect.Send(
                                 to,
                                 new Message.ReplicaPut(
                                         put.id(), put.key(), changed(put.state(), change), put.hintFor(), put.fence()))

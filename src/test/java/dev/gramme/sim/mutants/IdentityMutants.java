@@ -1,10 +1,12 @@
 package dev.gramme.sim.mutants;
 
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.controlplane.ControlEvent;
+import dev.gramme.protocol.core.Event;
+import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.Provenance;
 import dev.gramme.protocol.message.PurgeReply;
-import dev.gramme.protocol.node.Event;
 import dev.gramme.sim.Tampering;
 import java.util.Set;
 import java.util.function.UnaryOperator;
@@ -15,9 +17,9 @@ public final class IdentityMutants {
     private IdentityMutants() {}
 
     private static Event changed(Event event, UnaryOperator<Provenance> change) {
-        return event instanceof Event.Received(NodeId from, Message.Exchange exchange)
+        return event instanceof ControlEvent.Received(NodeId from, Message.Exchange exchange)
                         && exchange.provenance() instanceof Provenance theirs
-                ? new Event.Received(from, exchange.withProvenance(change.apply(theirs)))
+                ? new ControlEvent.Received(from, exchange.withProvenance(change.apply(theirs)))
                 : event;
     }
 
@@ -57,8 +59,8 @@ public final class IdentityMutants {
     public static final class BelievesEveryPurge implements Tampering {
         @Override
         public Event event(NodeId self, Event event) {
-            return event instanceof Event.Received(NodeId from, PurgeReply.Testimony testimony)
-                    ? new Event.Received(
+            return event instanceof DataEvent.Received(NodeId from, PurgeReply.Testimony testimony)
+                    ? new DataEvent.Received(
                             from, new PurgeReply.Testimony(testimony.id(), PurgeReply.Knowledge.CARRIED_OUT))
                     : event;
         }

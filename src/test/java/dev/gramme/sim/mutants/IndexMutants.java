@@ -7,13 +7,15 @@ import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.Version;
+import dev.gramme.protocol.core.Effect;
+import dev.gramme.protocol.core.Event;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.WriteId;
+import dev.gramme.protocol.dataplane.DataEffect;
+import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.index.Entries;
 import dev.gramme.protocol.message.IndexReply;
 import dev.gramme.protocol.message.IndexRequest;
-import dev.gramme.protocol.node.Effect;
-import dev.gramme.protocol.node.Event;
 import dev.gramme.protocol.replica.ReplicaStore;
 import dev.gramme.sim.Tampering;
 import java.util.List;
@@ -25,8 +27,8 @@ final class IndexMutants {
 
     private static List<Effect> withItems(List<Effect> effects, UnaryOperator<IndexRequest.Item> change) {
         return effects.stream()
-                .map(effect -> effect instanceof Effect.Send(NodeId to, IndexRequest request, long deadline)
-                        ? new Effect.Send(
+                .map(effect -> effect instanceof DataEffect.Send(NodeId to, IndexRequest request, long deadline)
+                        ? new DataEffect.Send(
                                 to,
                                 new IndexRequest(
                                         request.id(),
@@ -41,8 +43,8 @@ final class IndexMutants {
         @Override
         public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
             return effects.stream()
-                    .map(effect -> effect instanceof Effect.Persist(WriteId writeId, List<Mutation> record)
-                            ? new Effect.Persist(
+                    .map(effect -> effect instanceof DataEffect.Persist(WriteId writeId, List<Mutation> record)
+                            ? new DataEffect.Persist(
                                     writeId,
                                     record.stream()
                                             .filter(each -> !(each instanceof Mutation.SetPendingUpdate))
@@ -56,8 +58,8 @@ final class IndexMutants {
     static final class IgnoresContradictions implements Tampering {
         @Override
         public Event event(NodeId self, Event event) {
-            return event instanceof Event.Received(NodeId from, IndexReply reply)
-                    ? new Event.Received(
+            return event instanceof DataEvent.Received(NodeId from, IndexReply reply)
+                    ? new DataEvent.Received(
                             from,
                             new IndexReply(
                                     reply.id(),
@@ -105,7 +107,7 @@ final class IndexMutants {
     static final class NeverChecksEntries implements Tampering {
         @Override
         public Event event(NodeId self, Event event) {
-            return event instanceof Event.RepairNow ? new Event.Tick() : event;
+            return event instanceof DataEvent.RepairNow ? new DataEvent.Tick() : event;
         }
     }
 }

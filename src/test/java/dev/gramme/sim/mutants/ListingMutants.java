@@ -7,7 +7,8 @@ import dev.gramme.model.request.Quorum;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.FullName;
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.protocol.node.Event;
+import dev.gramme.protocol.core.Event;
+import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.replica.ReplicaStore;
 import dev.gramme.sim.Tampering;
 import java.util.TreeSet;
@@ -20,7 +21,7 @@ final class ListingMutants {
     static final class ListsOneReplica implements Tampering {
         @Override
         public Event event(NodeId self, Event event) {
-            if (!(event instanceof Event.ListPage(long request, ListCommand.Keys keys))) {
+            if (!(event instanceof DataEvent.ListPage(long request, ListCommand.Keys keys))) {
                 return event;
             }
             RequestOptions o = keys.options();
@@ -30,7 +31,7 @@ final class ListingMutants {
                     .withW(o.w())
                     .withTimeoutMillis(o.timeoutMillis())
                     .withPreferred(o.preferred());
-            return new Event.ListPage(
+            return new DataEvent.ListPage(
                     request, new ListCommand.Keys(keys.partition(), keys.range(), keys.limit(), keys.values(), one));
         }
     }

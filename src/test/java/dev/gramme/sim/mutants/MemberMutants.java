@@ -3,7 +3,8 @@ package dev.gramme.sim.mutants;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.protocol.node.Event;
+import dev.gramme.protocol.core.Event;
+import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.sim.Tampering;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -16,8 +17,8 @@ final class MemberMutants {
     static final class TrustsRingOnDisk implements Tampering {
         @Override
         public Event event(NodeId self, Event event) {
-            return event instanceof Event.ViewChanged(ClusterView view)
-                    ? new Event.ViewChanged(new ClusterView(
+            return event instanceof DataEvent.ViewChanged(ClusterView view)
+                    ? new DataEvent.ViewChanged(new ClusterView(
                             view.topology(),
                             view.liveness(),
                             view.nonMembers(),
@@ -33,12 +34,12 @@ final class MemberMutants {
     static final class GivesUpOnSuspects implements Tampering {
         @Override
         public Event event(NodeId self, Event event) {
-            if (!(event instanceof Event.ViewChanged(ClusterView view))) {
+            if (!(event instanceof DataEvent.ViewChanged(ClusterView view))) {
                 return event;
             }
             SortedMap<NodeId, Liveness> liveness = new TreeMap<>(view.liveness());
             view.suspects().forEach(suspect -> liveness.put(suspect, Liveness.DOWN));
-            return new Event.ViewChanged(new ClusterView(
+            return new DataEvent.ViewChanged(new ClusterView(
                     view.topology(),
                     liveness,
                     view.nonMembers(),
@@ -53,8 +54,8 @@ final class MemberMutants {
     static final class IgnoresOlderPrograms implements Tampering {
         @Override
         public Event event(NodeId self, Event event) {
-            return event instanceof Event.ViewChanged(ClusterView view)
-                    ? new Event.ViewChanged(new ClusterView(
+            return event instanceof DataEvent.ViewChanged(ClusterView view)
+                    ? new DataEvent.ViewChanged(new ClusterView(
                             view.topology(),
                             view.liveness(),
                             view.nonMembers(),

@@ -8,8 +8,9 @@ import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.core.Event;
+import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.node.Event;
 import dev.gramme.sim.Tampering;
 import java.util.List;
 import java.util.function.Function;
@@ -30,11 +31,11 @@ final class PlacementMutants {
         public Event event(NodeId self, Event event) {
             ClusterView view = views.get(self);
             if (view != null
-                    && event instanceof Event.Put(long request, PutCommand put)
+                    && event instanceof DataEvent.Put(long request, PutCommand put)
                     && put.options().strict()
                     && put.options().w() == 0) {
                 int w = ring.apply(view.topology()).majority();
-                return new Event.Put(
+                return new DataEvent.Put(
                         request,
                         put.withOptions(RequestOptions.STRICT
                                 .withW(w)
@@ -48,13 +49,13 @@ final class PlacementMutants {
     static final class CopiesNoPromises implements Tampering {
         @Override
         public Event event(NodeId self, Event event) {
-            if (!(event instanceof Event.Received(NodeId from, Message.StatesPage page))) {
+            if (!(event instanceof DataEvent.Received(NodeId from, Message.StatesPage page))) {
                 return event;
             }
             List<Message.KeyState> entries = page.entries().stream()
                     .map(entry -> new Message.KeyState(entry.key(), entry.digest(), withoutPromise(entry.state())))
                     .toList();
-            return new Event.Received(
+            return new DataEvent.Received(
                     from,
                     new Message.StatesPage(
                             page.id(), page.status(), entries, page.complete(), page.fence(), page.purgedFence()));

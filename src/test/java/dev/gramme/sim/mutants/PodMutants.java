@@ -1,14 +1,16 @@
 package dev.gramme.sim.mutants;
 
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.controlplane.ControlEffect;
+import dev.gramme.protocol.controlplane.ControlEvent;
+import dev.gramme.protocol.controlplane.follow.FollowDecision;
+import dev.gramme.protocol.controlplane.follow.PodObservation;
+import dev.gramme.protocol.controlplane.follow.RingStep;
+import dev.gramme.protocol.controlplane.follow.WantedSize;
+import dev.gramme.protocol.core.Effect;
+import dev.gramme.protocol.core.Event;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.PodStatus;
-import dev.gramme.protocol.node.Effect;
-import dev.gramme.protocol.node.Event;
-import dev.gramme.protocol.node.follow.FollowDecision;
-import dev.gramme.protocol.node.follow.PodObservation;
-import dev.gramme.protocol.node.follow.RingStep;
-import dev.gramme.protocol.node.follow.WantedSize;
 import dev.gramme.sim.Tampering;
 import dev.gramme.sim.faults.pods.SimStatefulSet;
 import java.time.Duration;
@@ -31,10 +33,10 @@ final class PodMutants {
     static final class StopsBeforeHandoff implements Tampering {
         @Override
         public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
-            boolean isLeaving = cause instanceof Event.PodObserved(PodObservation own)
+            boolean isLeaving = cause instanceof ControlEvent.PodObserved(PodObservation own)
                     && own.isTerminating()
                     && SimStatefulSet.PODS.isSurplus(self, own.size().pods());
-            Effect stop = new Effect.Followed(new FollowDecision(RingStep.NONE, true, "", List.of()));
+            Effect stop = new ControlEffect.Followed(new FollowDecision(RingStep.NONE, true, "", List.of()));
             return isLeaving ? Stream.concat(effects.stream(), Stream.of(stop)).toList() : effects;
         }
     }
@@ -43,9 +45,9 @@ final class PodMutants {
     static final class ShrinksWithoutSize implements Tampering {
         @Override
         public Event event(NodeId self, Event event) {
-            return event instanceof Event.PodObserved(PodObservation own)
+            return event instanceof ControlEvent.PodObserved(PodObservation own)
                             && !own.size().isKnown()
-                    ? new Event.PodObserved(new PodObservation(
+                    ? new ControlEvent.PodObserved(new PodObservation(
                             WantedSize.of(3), own.isTerminating(), own.isComplete(), own.isEmpty(), own.freeBytes()))
                     : event;
         }
@@ -55,8 +57,8 @@ final class PodMutants {
     static final class RestartsOutOfTurn implements Tampering {
         @Override
         public Event event(NodeId self, Event event) {
-            return event instanceof Event.Received(NodeId from, Message.PodPoll poll)
-                    ? new Event.Received(
+            return event instanceof ControlEvent.Received(NodeId from, Message.PodPoll poll)
+                    ? new ControlEvent.Received(
                             from,
                             new Message.PodPoll(
                                     poll.round(), poll.isAnswer(), poll.sender().withStage(PodStatus.Stage.RUNNING)))

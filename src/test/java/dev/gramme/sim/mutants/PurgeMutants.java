@@ -4,13 +4,15 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.core.Effect;
+import dev.gramme.protocol.core.Event;
 import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.dataplane.DataEffect;
+import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.hints.Hints;
 import dev.gramme.protocol.message.PurgeReply;
 import dev.gramme.protocol.message.PurgeRequest;
 import dev.gramme.protocol.message.ReplicaStatus;
-import dev.gramme.protocol.node.Effect;
-import dev.gramme.protocol.node.Event;
 import dev.gramme.protocol.replica.ReplicaStore;
 import dev.gramme.sim.Tampering;
 import java.util.ArrayList;
@@ -31,7 +33,7 @@ final class PurgeMutants {
 
         @Override
         public Event event(NodeId self, Event event) {
-            tick = event instanceof Event.Tick;
+            tick = event instanceof DataEvent.Tick;
             return event;
         }
 
@@ -51,11 +53,12 @@ final class PurgeMutants {
 
         @Override
         public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
-            if (!(cause instanceof Event.Received(NodeId from, PurgeRequest.Raise raise))) {
+            if (!(cause instanceof DataEvent.Received(NodeId from, PurgeRequest.Raise raise))) {
                 return effects;
             }
             List<Effect> changed = new ArrayList<>(effects);
-            changed.add(new Effect.Send(from, new PurgeReply.Done(raise.id(), ReplicaStatus.OK, raise.fence(), false)));
+            changed.add(
+                    new DataEffect.Send(from, new PurgeReply.Done(raise.id(), ReplicaStatus.OK, raise.fence(), false)));
             return changed;
         }
     }
@@ -68,8 +71,8 @@ final class PurgeMutants {
         }
 
         private static Effect changed(Effect effect) {
-            return effect instanceof Effect.Persist persist && quarantines(persist)
-                    ? new Effect.Persist(
+            return effect instanceof DataEffect.Persist persist && quarantines(persist)
+                    ? new DataEffect.Persist(
                             persist.writeId(),
                             persist.mutations().stream()
                                     .filter(mutation -> !(mutation instanceof Mutation.SetState))
@@ -86,7 +89,7 @@ final class PurgeMutants {
         }
 
         private static Effect changed(Effect effect) {
-            if (!(effect instanceof Effect.Persist persist) || !quarantines(persist)) {
+            if (!(effect instanceof DataEffect.Persist persist) || !quarantines(persist)) {
                 return effect;
             }
             List<Mutation> mutations = new ArrayList<>();
@@ -97,11 +100,11 @@ final class PurgeMutants {
                     mutations.add(mutation);
                 }
             }
-            return new Effect.Persist(persist.writeId(), mutations);
+            return new DataEffect.Persist(persist.writeId(), mutations);
         }
     }
 
-    private static boolean quarantines(Effect.Persist persist) {
+    private static boolean quarantines(DataEffect.Persist persist) {
         return persist.mutations().stream().anyMatch(Mutation.QuarantinePartition.class::isInstance);
     }
 

@@ -3,9 +3,10 @@ package dev.gramme.sim.mutants;
 import dev.gramme.model.request.KeyPage;
 import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.core.Effect;
+import dev.gramme.protocol.core.Event;
+import dev.gramme.protocol.dataplane.DataEffect;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.node.Effect;
-import dev.gramme.protocol.node.Event;
 import dev.gramme.protocol.replica.ReplicaStore;
 import dev.gramme.sim.Tampering;
 import java.util.List;
@@ -53,9 +54,10 @@ final class RecordMutants {
         @Override
         public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
             return effects.stream()
-                    .flatMap(effect -> effect instanceof Effect.Send(NodeId to, Message.Requests bundle, long deadline)
-                            ? bundle.all().stream().<Effect>map(request -> new Effect.Send(to, request))
-                            : Stream.of(effect))
+                    .flatMap(effect ->
+                            effect instanceof DataEffect.Send(NodeId to, Message.Requests bundle, long deadline)
+                                    ? bundle.all().stream().<Effect>map(request -> new DataEffect.Send(to, request))
+                                    : Stream.of(effect))
                     .toList();
         }
     }

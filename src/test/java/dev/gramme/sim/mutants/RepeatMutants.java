@@ -4,7 +4,8 @@ import dev.gramme.model.request.Actions;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
-import dev.gramme.protocol.node.Event;
+import dev.gramme.protocol.core.Event;
+import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.sim.Tampering;
 
 /** Mutants that break rules about repeated requests. */
@@ -17,13 +18,13 @@ final class RepeatMutants {
 
         @Override
         public Event event(NodeId self, Event event) {
-            if (!(event instanceof Event.Put(long request, PutCommand put))
+            if (!(event instanceof DataEvent.Put(long request, PutCommand put))
                     || !Actions.isDelete(put)
                     || !put.seen().isEmpty()) {
                 return event;
             }
             Bytes other = Bytes.utf8(put.action().idempotencyKey().text() + "#" + ++forgotten);
-            return new Event.Put(
+            return new DataEvent.Put(
                     request,
                     new PutCommand(
                             put.key(),

@@ -5,12 +5,14 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.core.Effect;
+import dev.gramme.protocol.core.Event;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.WriteId;
+import dev.gramme.protocol.dataplane.DataEffect;
+import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.hints.Hints;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.node.Effect;
-import dev.gramme.protocol.node.Event;
 import dev.gramme.protocol.replica.DotSource;
 import dev.gramme.sim.Tampering;
 import java.util.ArrayList;
@@ -62,11 +64,11 @@ final class ReplicaMutants {
         public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
             List<Effect> changed = new ArrayList<>();
             for (Effect effect : effects) {
-                if (effect instanceof Effect.Send(NodeId to, Message.ReplicaPut put, long deadline)
+                if (effect instanceof DataEffect.Send(NodeId to, Message.ReplicaPut put, long deadline)
                         && put.state().siblings().size() > 1) {
                     Version last = put.state().siblings().getLast();
                     VersionSet delta = new VersionSet(put.state().context(), List.of(last));
-                    changed.add(new Effect.Send(
+                    changed.add(new DataEffect.Send(
                             to, new Message.ReplicaPut(put.id(), put.key(), delta, put.hintFor(), put.fence())));
                 } else {
                     changed.add(effect);
@@ -83,13 +85,13 @@ final class ReplicaMutants {
             List<Effect> changed = mapStates(
                     effects, set -> new Mutation.SetState(set.partition(), set.key(), forgotten(set.state())));
             changed.replaceAll(effect -> switch (effect) {
-                case Effect.Send(NodeId to, Message.ReplicaPut put, long deadline) ->
-                    new Effect.Send(
+                case DataEffect.Send(NodeId to, Message.ReplicaPut put, long deadline) ->
+                    new DataEffect.Send(
                             to,
                             new Message.ReplicaPut(
                                     put.id(), put.key(), forgotten(put.state()), put.hintFor(), put.fence()));
-                case Effect.Send(NodeId to, Message.ReplicaGetReply reply, long deadline) ->
-                    new Effect.Send(
+                case DataEffect.Send(NodeId to, Message.ReplicaGetReply reply, long deadline) ->
+                    new DataEffect.Send(
                             to,
                             new Message.ReplicaGetReply(
                                     reply.id(),
@@ -113,7 +115,7 @@ final class ReplicaMutants {
     static final class OverwritesInsteadOfMerging implements Tampering {
         @Override
         public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
-            if (!(cause instanceof Event.Received(NodeId from, Message.ReplicaPut put))) {
+            if (!(cause instanceof DataEvent.Received(NodeId from, Message.ReplicaPut put))) {
                 return effects;
             }
             return mapStates(
@@ -186,10 +188,10 @@ final class ReplicaMutants {
     private static List<Effect> mapStates(List<Effect> effects, Change change) {
         List<Effect> changed = new ArrayList<>();
         for (Effect effect : effects) {
-            if (effect instanceof Effect.Persist(WriteId writeId, List<Mutation> mutations)) {
+            if (effect instanceof DataEffect.Persist(WriteId writeId, List<Mutation> mutations)) {
                 List<Mutation> mapped = new ArrayList<>();
                 mutations.forEach(m -> mapped.add(m instanceof Mutation.SetState set ? change.of(set) : m));
-                changed.add(new Effect.Persist(writeId, mapped));
+                changed.add(new DataEffect.Persist(writeId, mapped));
             } else {
                 changed.add(effect);
             }

@@ -11,10 +11,12 @@ import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
+import dev.gramme.protocol.core.Effect;
+import dev.gramme.protocol.core.Event;
+import dev.gramme.protocol.dataplane.DataEffect;
+import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
-import dev.gramme.protocol.node.Effect;
-import dev.gramme.protocol.node.Event;
 import dev.gramme.sim.Tampering;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,7 +73,7 @@ final class RequestMutants {
     static final class ReadsOneReplica implements Tampering {
         @Override
         public Event event(NodeId self, Event event) {
-            if (!(event instanceof Event.Get(long request, GetCommand get))) {
+            if (!(event instanceof DataEvent.Get(long request, GetCommand get))) {
                 return event;
             }
             RequestOptions o = get.options();
@@ -81,7 +83,7 @@ final class RequestMutants {
                     .withW(o.w())
                     .withTimeoutMillis(o.timeoutMillis())
                     .withPreferred(o.preferred());
-            return new Event.Get(request, new GetCommand(get.key(), one));
+            return new DataEvent.Get(request, new GetCommand(get.key(), one));
         }
     }
 
@@ -109,10 +111,10 @@ final class RequestMutants {
         }
 
         private static Effect changed(Effect effect) {
-            if (!(effect instanceof Effect.PutDone(long request, PutOutcome.Written original))) {
+            if (!(effect instanceof DataEffect.Answer(long request, PutOutcome.Written original))) {
                 return effect;
             }
-            return new Effect.PutDone(
+            return new DataEffect.Answer(
                     request,
                     new PutOutcome.Written(
                             original.dot(),
@@ -132,8 +134,9 @@ final class RequestMutants {
         public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
             List<Effect> changed = new ArrayList<>();
             for (Effect effect : effects) {
-                if (effect instanceof Effect.PutDone(long request, PutOutcome.Indeterminate original)) {
-                    changed.add(new Effect.PutDone(request, new PutOutcome.Failed(Failure.TIMEOUT, original.detail())));
+                if (effect instanceof DataEffect.Answer(long request, PutOutcome.Indeterminate original)) {
+                    changed.add(
+                            new DataEffect.Answer(request, new PutOutcome.Failed(Failure.TIMEOUT, original.detail())));
                 } else {
                     changed.add(effect);
                 }
@@ -146,11 +149,11 @@ final class RequestMutants {
     static final class AnswersBeforeWriting implements Tampering {
         @Override
         public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
-            if (!(cause instanceof Event.Received(NodeId from, Message.ReplicaPut put))) {
+            if (!(cause instanceof DataEvent.Received(NodeId from, Message.ReplicaPut put))) {
                 return effects;
             }
             List<Effect> changed = new ArrayList<>(effects);
-            changed.add(new Effect.Send(from, new Message.ReplicaPutReply(put.id(), ReplicaStatus.OK)));
+            changed.add(new DataEffect.Send(from, new Message.ReplicaPutReply(put.id(), ReplicaStatus.OK)));
             return changed;
         }
     }
@@ -160,7 +163,8 @@ final class RequestMutants {
         @Override
         public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
             return effects.stream()
-                    .filter(e -> !(e instanceof Effect.GetDone(long request, GetOutcome ignored) && request % 50 == 0))
+                    .filter(e ->
+                            !(e instanceof DataEffect.Answer(long request, GetOutcome ignored) && request % 50 == 0))
                     .toList();
         }
     }
@@ -169,12 +173,12 @@ final class RequestMutants {
     static final class DatesForwardedPutsAnew implements Tampering {
         @Override
         public Event event(NodeId self, Event event) {
-            if (!(event instanceof Event.Received(NodeId from, Message.CoordinatePut m))) {
+            if (!(event instanceof DataEvent.Received(NodeId from, Message.CoordinatePut m))) {
                 return event;
             }
             PutCommand put = m.command();
             PutCommand now = new PutCommand(put.key(), put.seen(), put.seenTime(), put.action(), put.options());
-            return new Event.Received(from, new Message.CoordinatePut(m.id(), now, m.fence(), m.runId()));
+            return new DataEvent.Received(from, new Message.CoordinatePut(m.id(), now, m.fence(), m.runId()));
         }
     }
 
@@ -184,8 +188,8 @@ final class RequestMutants {
 
     /** Changes a put when it arrives from its client. */
     private static Event changePut(Event event, Change change) {
-        return event instanceof Event.Put(long request, PutCommand put)
-                ? new Event.Put(request, change.of(put))
+        return event instanceof DataEvent.Put(long request, PutCommand put)
+                ? new DataEvent.Put(request, change.of(put))
                 : event;
     }
 }

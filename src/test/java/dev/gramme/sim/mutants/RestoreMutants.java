@@ -8,10 +8,11 @@ import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.backup.restore.RestoreOptions;
 import dev.gramme.protocol.codec.StateDigest;
+import dev.gramme.protocol.core.Event;
+import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.node.Event;
-import dev.gramme.protocol.node.admin.RestoreOptions;
 import dev.gramme.sim.Tampering;
 import java.util.List;
 
@@ -23,8 +24,8 @@ final class RestoreMutants {
     static final class RestoresOutdatedBackups implements Tampering {
         @Override
         public Event event(NodeId self, Event event) {
-            return event instanceof Event.Restore restore
-                    ? new Event.Restore(
+            return event instanceof DataEvent.Restore restore
+                    ? new DataEvent.Restore(
                             restore.request(), new RestoreOptions(PurgeFence.HIGHEST, false, false), restore.records())
                     : event;
         }
@@ -46,8 +47,10 @@ final class RestoreMutants {
 
         @Override
         public Event event(NodeId self, Event event) {
-            return event instanceof Event.Restore(long request, RestoreOptions options, List<Message.KeyState> records)
-                    ? new Event.Restore(
+            return event
+                            instanceof
+                            DataEvent.Restore(long request, RestoreOptions options, List<Message.KeyState> records)
+                    ? new DataEvent.Restore(
                             request, options, records.stream().map(this::anew).toList())
                     : event;
         }

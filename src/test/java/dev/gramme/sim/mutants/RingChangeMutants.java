@@ -7,13 +7,17 @@ import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Topologies;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.model.ring.Views;
+import dev.gramme.protocol.controlplane.ControlEffect;
+import dev.gramme.protocol.controlplane.ControlEvent;
+import dev.gramme.protocol.core.Effect;
+import dev.gramme.protocol.core.Event;
 import dev.gramme.protocol.core.IncompletePartitions;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.WriteId;
+import dev.gramme.protocol.dataplane.DataEffect;
+import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
-import dev.gramme.protocol.node.Effect;
-import dev.gramme.protocol.node.Event;
 import dev.gramme.protocol.replica.DotSource;
 import dev.gramme.sim.Tampering;
 import java.util.ArrayList;
@@ -38,8 +42,8 @@ final class RingChangeMutants {
         public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
             return map(
                     effects,
-                    effect -> effect instanceof Effect.PublishView(ClusterView view)
-                            ? new Effect.PublishView(Views.of(
+                    effect -> effect instanceof ControlEffect.PublishView(ClusterView view)
+                            ? new ControlEffect.PublishView(Views.of(
                                     ready(view.topology()),
                                     view.liveness(),
                                     view.nonMembers(),
@@ -67,7 +71,7 @@ final class RingChangeMutants {
 
         @Override
         public Event event(NodeId self, Event event) {
-            if (event instanceof Event.ViewChanged(ClusterView view)) {
+            if (event instanceof DataEvent.ViewChanged(ClusterView view)) {
                 topologies.put(self, view.topology());
             }
             return event;
@@ -76,7 +80,7 @@ final class RingChangeMutants {
         @Override
         public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
             Topology topology = topologies.get(self);
-            if (!(cause instanceof Event.Received(NodeId from, Message.ReplicaPut put))
+            if (!(cause instanceof DataEvent.Received(NodeId from, Message.ReplicaPut put))
                     || topology == null
                     || put.hintFor() != null) {
                 return effects;
@@ -88,7 +92,7 @@ final class RingChangeMutants {
                     || topology.settled().owns(self, partition)) {
                 return effects;
             }
-            return List.of(new Effect.Send(from, new Message.ReplicaPutReply(put.id(), ReplicaStatus.OK)));
+            return List.of(new DataEffect.Send(from, new Message.ReplicaPutReply(put.id(), ReplicaStatus.OK)));
         }
     }
 
@@ -98,12 +102,14 @@ final class RingChangeMutants {
 
         @Override
         public Event event(NodeId self, Event event) {
-            return event instanceof Event.Persisted(WriteId writeId) && writeId.value() < 0 ? new Event.Tick() : event;
+            return event instanceof DataEvent.Persisted(WriteId writeId) && writeId.value() < 0
+                    ? new DataEvent.Tick()
+                    : event;
         }
 
         @Override
         public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
-            if (!(cause instanceof Event.ViewChanged(ClusterView view))) {
+            if (!(cause instanceof DataEvent.ViewChanged(ClusterView view))) {
                 return effects;
             }
             Topology topology = view.topology();
@@ -111,7 +117,8 @@ final class RingChangeMutants {
             Ring target = topology.target();
             for (int p = 0; target != null && p < target.partitions(); p++) {
                 if (topology.settled().owns(self, p) && !target.owns(self, p)) {
-                    changed.add(new Effect.Persist(new WriteId(--writeIds), List.of(new Mutation.DropPartition(p))));
+                    changed.add(
+                            new DataEffect.Persist(new WriteId(--writeIds), List.of(new Mutation.DropPartition(p))));
                 }
             }
             return changed;
@@ -122,33 +129,33 @@ final class RingChangeMutants {
     static final class ReportsCaughtUpEarly implements Tampering {
         @Override
         public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
-            if (!(cause instanceof Event.ViewChanged(ClusterView view))) {
+            if (!(cause instanceof DataEvent.ViewChanged(ClusterView view))) {
                 return effects;
             }
             List<Effect> changed = new ArrayList<>(effects);
-            changed.add(new Effect.CaughtUp(view.topology().epoch()));
+            changed.add(new DataEffect.CaughtUp(view.topology().epoch()));
             return changed;
         }
     }
 
     /** A node reports a partition as received when the last page arrives, before the page is durable. */
     static final class ReportsReceivedBeforeForce implements Tampering {
-        private final SortedMap<Long, Event.PartitionReceived> pulls = new TreeMap<>();
+        private final SortedMap<Long, ControlEvent.PartitionReceived> pulls = new TreeMap<>();
 
         @Override
         public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
             for (Effect effect : effects) {
-                if (effect instanceof Effect.Send(NodeId to, Message.PullPartition pull, long deadline)) {
-                    pulls.put(pull.id(), new Event.PartitionReceived(pull.proposal(), pull.partition(), 0, 0));
+                if (effect instanceof DataEffect.Send(NodeId to, Message.PullPartition pull, long deadline)) {
+                    pulls.put(pull.id(), new ControlEvent.PartitionReceived(pull.proposal(), pull.partition(), 0, 0));
                 }
             }
-            if (!(cause instanceof Event.Received(NodeId from, Message.StatesPage page)) || !page.complete()) {
+            if (!(cause instanceof DataEvent.Received(NodeId from, Message.StatesPage page)) || !page.complete()) {
                 return effects;
             }
-            Event.PartitionReceived received = pulls.remove(page.id());
+            ControlEvent.PartitionReceived received = pulls.remove(page.id());
             List<Effect> changed = new ArrayList<>(effects);
             if (received != null && page.status() == ReplicaStatus.OK) {
-                changed.add(new Effect.TellControl(received));
+                changed.add(new DataEffect.TellControl(received));
             }
             return changed;
         }
@@ -158,8 +165,8 @@ final class RingChangeMutants {
     static final class SkipsLastTransferPage implements Tampering {
         @Override
         public Event event(NodeId self, Event event) {
-            return event instanceof Event.Received(NodeId from, Message.StatesPage page) && page.complete()
-                    ? new Event.Received(
+            return event instanceof DataEvent.Received(NodeId from, Message.StatesPage page) && page.complete()
+                    ? new DataEvent.Received(
                             from,
                             new Message.StatesPage(
                                     page.id(), page.status(), List.of(), true, page.fence(), page.purgedFence()))
@@ -191,7 +198,7 @@ final class RingChangeMutants {
         @Override
         public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
             List<Effect> remaining = withoutExchanges.effects(self, cause, effects);
-            return cause instanceof Event.Received(NodeId from, Message.ReplicaPut put) && put.hintFor() != null
+            return cause instanceof DataEvent.Received(NodeId from, Message.ReplicaPut put) && put.hintFor() != null
                     ? mapMutations(
                             remaining,
                             (mutations, mutation) -> mutations.size() == 1 || !(mutation instanceof Mutation.SetHint))
@@ -224,12 +231,12 @@ final class RingChangeMutants {
 
     private static List<Effect> mapMutations(List<Effect> effects, MutationFilter filter) {
         return map(effects, effect -> {
-            if (!(effect instanceof Effect.Persist(WriteId writeId, List<Mutation> mutations))) {
+            if (!(effect instanceof DataEffect.Persist(WriteId writeId, List<Mutation> mutations))) {
                 return effect;
             }
             List<Mutation> kept =
                     mutations.stream().filter(m -> filter.keeps(mutations, m)).toList();
-            return new Effect.Persist(writeId, kept);
+            return new DataEffect.Persist(writeId, kept);
         });
     }
 

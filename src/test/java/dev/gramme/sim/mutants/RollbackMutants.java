@@ -2,11 +2,14 @@ package dev.gramme.sim.mutants;
 
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.controlplane.ControlEffect;
+import dev.gramme.protocol.controlplane.ControlEvent;
+import dev.gramme.protocol.controlplane.rollback.SavedMarks;
+import dev.gramme.protocol.core.Effect;
+import dev.gramme.protocol.core.Event;
+import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.message.DiskMark;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.node.Effect;
-import dev.gramme.protocol.node.Event;
-import dev.gramme.protocol.node.rollback.SavedMarks;
 import dev.gramme.sim.Tampering;
 import java.util.HashMap;
 import java.util.List;
@@ -18,7 +21,7 @@ import java.util.stream.Stream;
 final class RollbackMutants {
     private RollbackMutants() {}
 
-    private static Message withoutEvidence(Message.DiskMarks m) {
+    private static Message.DiskMarks withoutEvidence(Message.DiskMarks m) {
         return new Message.DiskMarks(m.runId(), m.receiverRunId(), m.own(), DiskMark.NONE, false, m.isAnswer());
     }
 
@@ -26,8 +29,8 @@ final class RollbackMutants {
     static final class CountsBeforeCheck implements Tampering {
         @Override
         public Event event(NodeId self, Event event) {
-            return event instanceof Event.ViewChanged(ClusterView view)
-                    ? new Event.ViewChanged(new ClusterView(
+            return event instanceof DataEvent.ViewChanged(ClusterView view)
+                    ? new DataEvent.ViewChanged(new ClusterView(
                             view.topology(),
                             view.liveness(),
                             view.nonMembers(),
@@ -44,15 +47,17 @@ final class RollbackMutants {
         @Override
         public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
             return effects.stream()
-                    .map(effect -> effect instanceof Effect.SaveMarks write
-                            ? new Effect.SaveMarks(write.marks(), null, write.isWiped())
+                    .map(effect -> effect instanceof ControlEffect.SaveMarks write
+                            ? new ControlEffect.SaveMarks(write.marks(), null, write.isWiped())
                             : effect)
                     .toList();
         }
 
         @Override
         public Event event(NodeId self, Event event) {
-            return event instanceof Event.MarksSaved saved ? new Event.MarksSaved(true, saved.isSaved()) : event;
+            return event instanceof ControlEvent.MarksSaved saved
+                    ? new ControlEvent.MarksSaved(true, saved.isSaved())
+                    : event;
         }
     }
 
@@ -76,7 +81,7 @@ final class RollbackMutants {
     static final class MarksOnlyStarts implements Tampering {
         @Override
         public Event event(NodeId self, Event event) {
-            return event instanceof Event.LogAdvanced ? new Event.Tick() : event;
+            return event instanceof ControlEvent.LogAdvanced ? new ControlEvent.Tick() : event;
         }
     }
 
@@ -86,12 +91,12 @@ final class RollbackMutants {
 
         @Override
         public Event event(NodeId self, Event event) {
-            if (event instanceof Event.ViewChanged(ClusterView view)) {
+            if (event instanceof DataEvent.ViewChanged(ClusterView view)) {
                 isChecked.put(self, view.isDiskChecked());
             }
-            return event instanceof Event.Received(NodeId from, Message.DiskMarks m)
+            return event instanceof ControlEvent.Received(NodeId from, Message.DiskMarks m)
                             && isChecked.getOrDefault(self, false)
-                    ? new Event.Received(from, withoutEvidence(m))
+                    ? new ControlEvent.Received(from, withoutEvidence(m))
                     : event;
         }
     }
@@ -103,10 +108,10 @@ final class RollbackMutants {
         @Override
         public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
             return effects.stream()
-                    .map(effect -> effect instanceof Effect.Send send
+                    .map(effect -> effect instanceof ControlEffect.Send send
                                     && send.message() instanceof Message.DiskMarks m
                                     && wasTold(m)
-                            ? new Effect.Send(send.to(), withoutEvidence(m))
+                            ? new ControlEffect.Send(send.to(), withoutEvidence(m))
                             : effect)
                     .toList();
         }
@@ -122,7 +127,7 @@ final class RollbackMutants {
     static final class ResumesActorAtOnce implements Tampering {
         @Override
         public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
-            return Stream.concat(Stream.of(new Effect.ResumeActor()), effects.stream())
+            return Stream.concat(Stream.of(new ControlEffect.ResumeActor()), effects.stream())
                     .toList();
         }
     }

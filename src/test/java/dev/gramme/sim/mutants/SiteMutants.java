@@ -9,9 +9,11 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Sites;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.core.Effect;
+import dev.gramme.protocol.core.Event;
+import dev.gramme.protocol.dataplane.DataEffect;
+import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.node.Effect;
-import dev.gramme.protocol.node.Event;
 import dev.gramme.sim.Tampering;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -31,9 +33,9 @@ final class SiteMutants {
     record CountsOthers(Quorum instead) implements Tampering {
         @Override
         public Event event(NodeId self, Event event) {
-            return event instanceof Event.Put(long request, PutCommand put)
+            return event instanceof DataEvent.Put(long request, PutCommand put)
                             && put.options().quorum() == Quorum.LOCAL
-                    ? new Event.Put(request, put.withOptions(put.options().withQuorum(instead)))
+                    ? new DataEvent.Put(request, put.withOptions(put.options().withQuorum(instead)))
                     : event;
         }
     }
@@ -42,9 +44,9 @@ final class SiteMutants {
     static final class ReadsOneOwner implements Tampering {
         @Override
         public Event event(NodeId self, Event event) {
-            return event instanceof Event.Get(long request, GetCommand get)
+            return event instanceof DataEvent.Get(long request, GetCommand get)
                             && get.options().quorum() == Quorum.LOCAL
-                    ? new Event.Get(
+                    ? new DataEvent.Get(
                             request,
                             new GetCommand(
                                     get.key(),
@@ -59,8 +61,8 @@ final class SiteMutants {
     record SeesSites(UnaryOperator<Sites> change) implements Tampering {
         @Override
         public Event event(NodeId self, Event event) {
-            return event instanceof Event.ViewChanged(ClusterView view)
-                    ? new Event.ViewChanged(new ClusterView(
+            return event instanceof DataEvent.ViewChanged(ClusterView view)
+                    ? new DataEvent.ViewChanged(new ClusterView(
                             view.topology(),
                             view.liveness(),
                             view.nonMembers(),
@@ -78,7 +80,7 @@ final class SiteMutants {
 
         @Override
         public Event event(NodeId self, Event event) {
-            if (event instanceof Event.ViewChanged(ClusterView view)) {
+            if (event instanceof DataEvent.ViewChanged(ClusterView view)) {
                 views.put(self, view);
             }
             return event;
@@ -91,8 +93,8 @@ final class SiteMutants {
 
         @Override
         public Event event(NodeId self, Event event) {
-            return event instanceof Event.Received(NodeId from, Message.CoordinatePutReply reply)
-                    ? new Event.Received(meant.getOrDefault(self + " " + reply.id(), from), reply)
+            return event instanceof DataEvent.Received(NodeId from, Message.CoordinatePutReply reply)
+                    ? new DataEvent.Received(meant.getOrDefault(self + " " + reply.id(), from), reply)
                     : super.event(self, event);
         }
 
@@ -102,7 +104,7 @@ final class SiteMutants {
         }
 
         private Effect redirected(NodeId self, Effect effect) {
-            if (!(effect instanceof Effect.Send(NodeId to, Message.CoordinatePut put, long deadline))
+            if (!(effect instanceof DataEffect.Send(NodeId to, Message.CoordinatePut put, long deadline))
                     || put.command().options().quorum() != Quorum.LOCAL) {
                 return effect;
             }
@@ -111,7 +113,7 @@ final class SiteMutants {
                     .nearFirst(view.ring().owners(view.ring().partitionOf(put.key())))
                     .getLast();
             meant.put(self + " " + put.id(), to);
-            return new Effect.Send(
+            return new DataEffect.Send(
                     far, new Message.CoordinatePut(put.id(), put.command(), put.fence(), view.runId(far)));
         }
     }
@@ -133,7 +135,7 @@ final class SiteMutants {
         @Override
         public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
             for (Effect effect : effects) {
-                if (effect instanceof Effect.Send(NodeId to, Message.PullPartition pull, long deadline)
+                if (effect instanceof DataEffect.Send(NodeId to, Message.PullPartition pull, long deadline)
                         && ignores(
                                 self,
                                 to,
@@ -147,9 +149,9 @@ final class SiteMutants {
 
         @Override
         public Event event(NodeId self, Event event) {
-            return event instanceof Event.Received(NodeId from, Message.StatesPage page)
+            return event instanceof DataEvent.Received(NodeId from, Message.StatesPage page)
                             && ignored.contains(self + " " + page.id())
-                    ? new Event.Received(
+                    ? new DataEvent.Received(
                             from,
                             new Message.StatesPage(
                                     page.id(), page.status(), List.of(), true, page.fence(), page.purgedFence()))
@@ -169,10 +171,10 @@ final class SiteMutants {
     static final class KeepsNoSecondCopy implements Tampering {
         @Override
         public Event event(NodeId self, Event event) {
-            return event instanceof Event.Received(NodeId from, Message.ReplicaPut put)
+            return event instanceof DataEvent.Received(NodeId from, Message.ReplicaPut put)
                             && put.hintFor() != null
                             && put.ring() != 0
-                    ? new Event.Received(
+                    ? new DataEvent.Received(
                             from,
                             new Message.ReplicaPut(
                                     put.id(), put.key(), VersionSet.EMPTY, put.hintFor(), put.fence(), put.ring()))

@@ -6,8 +6,9 @@ import dev.gramme.model.version.Ballot;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.core.Event;
+import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.message.Vote;
-import dev.gramme.protocol.node.Event;
 import dev.gramme.protocol.replica.ReplicaStore;
 import dev.gramme.sim.Tampering;
 import dev.gramme.sim.engine.Timeline;
@@ -38,10 +39,10 @@ final class StrongMutants {
     static final class ReadsOneOwner implements Tampering {
         @Override
         public Event event(NodeId self, Event event) {
-            return event instanceof Event.Received(NodeId from, Vote vote)
+            return event instanceof DataEvent.Received(NodeId from, Vote vote)
                             && vote.isGranted()
                             && vote.ballot().equals(Ballot.NONE)
-                    ? new Event.Received(
+                    ? new DataEvent.Received(
                             from, new Vote(vote.id(), vote.status(), true, vote.ballot(), true, VersionSet.EMPTY))
                     : event;
         }
@@ -51,10 +52,10 @@ final class StrongMutants {
     static final class IgnoresAcceptedStates implements Tampering {
         @Override
         public Event event(NodeId self, Event event) {
-            return event instanceof Event.Received(NodeId from, Vote vote)
+            return event instanceof DataEvent.Received(NodeId from, Vote vote)
                             && vote.isGranted()
                             && !vote.ballot().equals(Ballot.NONE)
-                    ? new Event.Received(
+                    ? new DataEvent.Received(
                             from, new Vote(vote.id(), vote.status(), true, vote.ballot(), true, VersionSet.EMPTY))
                     : event;
         }

@@ -16,11 +16,13 @@ import dev.gramme.model.version.Now;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.core.Effect;
+import dev.gramme.protocol.core.Event;
 import dev.gramme.protocol.core.LocalClient;
 import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.dataplane.DataEffect;
+import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.node.Effect;
-import dev.gramme.protocol.node.Event;
 import dev.gramme.protocol.replica.ReplicaStore;
 import dev.gramme.protocol.strong.Decision;
 import dev.gramme.protocol.transaction.TransactionRecord;
@@ -180,7 +182,7 @@ public final class TransactionMutants {
         @Override
         public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
             for (Effect effect : effects) {
-                if (effect instanceof Effect.Persist persist
+                if (effect instanceof DataEffect.Persist persist
                         && persist.mutations().getFirst() instanceof Mutation.SetState set
                         && Register.of(set.state()).lock() != null) {
                     locks.put(set.key(), Register.of(set.state()).lock().dot());
@@ -191,9 +193,9 @@ public final class TransactionMutants {
 
         @Override
         public Event event(NodeId self, Event event) {
-            return event instanceof Event.Put(long request, PutCommand command)
+            return event instanceof DataEvent.Put(long request, PutCommand command)
                             && command.action() instanceof Action.Release release
-                    ? new Event.Put(
+                    ? new DataEvent.Put(
                             request,
                             with(
                                     command,
@@ -228,7 +230,7 @@ public final class TransactionMutants {
 
         @Override
         public Event event(NodeId self, Event event) {
-            isWriting = event instanceof Event.Received(NodeId from, Message.CoordinatePut put)
+            isWriting = event instanceof DataEvent.Received(NodeId from, Message.CoordinatePut put)
                     && put.command().action() instanceof Action.Patch;
             return event;
         }
@@ -276,7 +278,7 @@ public final class TransactionMutants {
         @Override
         public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
             return effects.stream()
-                    .filter(effect -> !(effect instanceof Effect.Overdue))
+                    .filter(effect -> !(effect instanceof DataEffect.Overdue))
                     .toList();
         }
     }

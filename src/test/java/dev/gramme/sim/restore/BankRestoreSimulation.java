@@ -18,14 +18,15 @@ import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.backup.restore.BackupContents;
+import dev.gramme.protocol.backup.restore.KnownBuckets;
+import dev.gramme.protocol.backup.restore.RestoreOptions;
+import dev.gramme.protocol.backup.restore.RestoreOutcome;
+import dev.gramme.protocol.backup.restore.RestorePlan;
+import dev.gramme.protocol.core.Event;
+import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.PurgeRequest;
-import dev.gramme.protocol.node.Event;
-import dev.gramme.protocol.node.admin.RestoreOptions;
-import dev.gramme.protocol.node.admin.RestoreOutcome;
-import dev.gramme.protocol.restore.BackupContents;
-import dev.gramme.protocol.restore.KnownBuckets;
-import dev.gramme.protocol.restore.RestorePlan;
 import dev.gramme.protocol.strong.Decision;
 import dev.gramme.protocol.strong.RestoredVersions;
 import dev.gramme.protocol.transaction.Transaction;
@@ -139,8 +140,8 @@ final class BankRestoreSimulation {
         return new Tampering() {
             @Override
             public Event event(NodeId self, Event event) {
-                return event instanceof Event.Received(NodeId from, PurgeRequest.Raise m)
-                        ? new Event.Received(
+                return event instanceof DataEvent.Received(NodeId from, PurgeRequest.Raise m)
+                        ? new DataEvent.Received(
                                 from,
                                 new PurgeRequest.Raise(
                                         m.id(),

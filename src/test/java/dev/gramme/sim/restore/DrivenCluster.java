@@ -11,12 +11,12 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.backup.BackupReply;
+import dev.gramme.protocol.backup.BackupSection;
+import dev.gramme.protocol.backup.restore.RestoreOptions;
+import dev.gramme.protocol.backup.restore.RestoreOutcome;
+import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.node.Event;
-import dev.gramme.protocol.node.admin.BackupReply;
-import dev.gramme.protocol.node.admin.BackupSection;
-import dev.gramme.protocol.node.admin.RestoreOptions;
-import dev.gramme.protocol.node.admin.RestoreOutcome;
 import dev.gramme.protocol.transaction.Transaction;
 import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.SimCluster;
@@ -81,7 +81,7 @@ final class DrivenCluster {
         BucketProperties before = buckets().get(bucket.bucket());
         for (int i = 0; i < 100 && (buckets().get(bucket.bucket()) == before || !knowSameBuckets()); i++) {
             if (buckets().get(bucket.bucket()) == before) {
-                cluster.nodes().getFirst().process().post(new Event.SetBucket(1, bucket));
+                cluster.nodes().getFirst().process().post(new ControlEvent.SetBucket(1, bucket));
             }
             pass.accept(100);
         }

@@ -12,11 +12,11 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
+import dev.gramme.protocol.controlplane.ControlEvent;
+import dev.gramme.protocol.controlplane.admin.ClusterCommand;
+import dev.gramme.protocol.controlplane.identity.Disputes;
+import dev.gramme.protocol.controlplane.transition.PersistedTopology;
 import dev.gramme.protocol.core.MetricEvent;
-import dev.gramme.protocol.node.Event;
-import dev.gramme.protocol.node.admin.ClusterCommand;
-import dev.gramme.protocol.node.identity.Disputes;
-import dev.gramme.protocol.node.transition.PersistedTopology;
 import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
@@ -84,7 +84,7 @@ final class Installation {
 
     private static void reportSize(SimNode node) {
         process(node)
-                .post(new Event.StoredBytesChanged(
+                .post(new ControlEvent.StoredBytesChanged(
                         node.disk().visible().partitionsWithStates().size()));
     }
 
@@ -130,7 +130,7 @@ final class Installation {
     void write(String bucket) {
         put(bucket, Content.value(Bytes.utf8("paid"), "text/plain"));
         process(founders.getFirst())
-                .post(new Event.SetBucket(
+                .post(new ControlEvent.SetBucket(
                         1, BucketProperties.builder(bucket).quorums(1, 1).build()));
         pass(500);
     }

@@ -3,9 +3,10 @@ package dev.gramme.sim.restore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.core.Event;
+import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.message.IntactReply;
 import dev.gramme.protocol.message.ReplicaStatus;
-import dev.gramme.protocol.node.Event;
 import dev.gramme.sim.Tampering;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -61,8 +62,8 @@ class LossSimulationTest {
         return new Tampering() {
             @Override
             public Event event(NodeId self, Event event) {
-                return event instanceof Event.Received(NodeId from, IntactReply reply) && reply.status() == sent
-                        ? new Event.Received(from, new IntactReply(reply.id(), heard))
+                return event instanceof DataEvent.Received(NodeId from, IntactReply reply) && reply.status() == sent
+                        ? new DataEvent.Received(from, new IntactReply(reply.id(), heard))
                         : event;
             }
         };

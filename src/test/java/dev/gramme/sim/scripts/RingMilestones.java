@@ -2,7 +2,7 @@ package dev.gramme.sim.scripts;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Phase;
-import dev.gramme.protocol.node.transition.PersistedTopology;
+import dev.gramme.protocol.controlplane.transition.PersistedTopology;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package dev.gramme.sim.scripts;
 
-import dev.gramme.protocol.node.Effect;
+import dev.gramme.protocol.core.Effect;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -5,8 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import dev.gramme.protocol.core.Effect;
+import dev.gramme.protocol.dataplane.DataEffect;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.node.Effect;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,8 +51,8 @@ class ScriptsTest {
     }
 
     private static Effect withoutHint(Effect effect) {
-        return effect instanceof Effect.Send send && send.message() instanceof Message.ReplicaPut put
-                ? new Effect.Send(
+        return effect instanceof DataEffect.Send send && send.message() instanceof Message.ReplicaPut put
+                ? new DataEffect.Send(
                         send.to(), new Message.ReplicaPut(put.id(), put.key(), put.state(), null, put.fence()))
                 : effect;
     }

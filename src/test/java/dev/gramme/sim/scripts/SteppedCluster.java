@@ -5,14 +5,18 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.protocol.codec.MessageCodec;
+import dev.gramme.protocol.controlplane.ControlEffect;
+import dev.gramme.protocol.controlplane.ControlEvent;
+import dev.gramme.protocol.controlplane.admin.ClusterCommand;
+import dev.gramme.protocol.controlplane.admin.ClusterCommandOutcome;
+import dev.gramme.protocol.core.Effect;
+import dev.gramme.protocol.core.Event;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.WriteId;
+import dev.gramme.protocol.dataplane.DataEffect;
+import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.RepairRequest;
-import dev.gramme.protocol.node.Effect;
-import dev.gramme.protocol.node.Event;
-import dev.gramme.protocol.node.admin.ClusterCommand;
-import dev.gramme.protocol.node.admin.ClusterCommandOutcome;
 import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
@@ -77,7 +81,7 @@ final class SteppedCluster implements Tampering {
         advance(3 * Timeline.SECOND);
         int quorum = cluster.bucketQuorum();
         process("A")
-                .post(new Event.SetBucket(
+                .post(new ControlEvent.SetBucket(
                         1,
                         BucketProperties.builder(key.bucket())
                                 .policy(policy)
@@ -226,7 +230,7 @@ final class SteppedCluster implements Tampering {
 
     @Override
     public Event event(NodeId self, Event event) {
-        if (event instanceof Event.Persisted persisted) {
+        if (event instanceof DataEvent.Persisted persisted) {
             List<String> stored = pendingWrites.remove(new Write(self, persisted.writeId()));
             if (stored != null) {
                 output.addAll(stored);
@@ -241,12 +245,12 @@ final class SteppedCluster implements Tampering {
         int sentBefore = inFlight.size();
         for (Effect original : effects) {
             Effect effect = mutant.apply(original);
-            if (isRecording && effect instanceof Effect.Persist persist) {
+            if (isRecording && effect instanceof DataEffect.Persist persist) {
                 record(self, persist);
-            } else if (isRecording && effect instanceof Effect.PersistTopology persist) {
+            } else if (isRecording && effect instanceof ControlEffect.PersistTopology persist) {
                 ringMilestones.stored(self, persist.topology());
             }
-            if (!(isRecording && effect instanceof Effect.Send send && intercept(self, send))) {
+            if (!(isRecording && effect instanceof DataEffect.Send send && intercept(self, send))) {
                 passedOn.add(effect);
             }
         }
@@ -254,7 +258,7 @@ final class SteppedCluster implements Tampering {
         return passedOn;
     }
 
-    private void record(NodeId self, Effect.Persist persist) {
+    private void record(NodeId self, DataEffect.Persist persist) {
         pendingWrites.put(
                 new Write(self, persist.writeId()),
                 persist.mutations().stream()
@@ -271,7 +275,7 @@ final class SteppedCluster implements Tampering {
     }
 
     /** Queues a message about the key, and drops one of anti-entropy. Returns false for all others. */
-    private boolean intercept(NodeId self, Effect.Send send) {
+    private boolean intercept(NodeId self, DataEffect.Send send) {
         Message message = send.message();
         if (message instanceof Message.KeyReply reply && !shownRequests.contains(new Request(send.to(), reply.id()))) {
             return false;

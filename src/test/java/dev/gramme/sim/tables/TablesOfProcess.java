@@ -11,9 +11,9 @@ import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.catalogue.TableAgreement;
+import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.protocol.core.InternalClient;
 import dev.gramme.protocol.core.LocalClient;
-import dev.gramme.protocol.node.Event;
 import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
@@ -45,12 +45,13 @@ public class TablesOfProcess implements TableAgreement.Node, LocalClient {
     @Override
     public void draft(BucketProperties bucket, BiConsumer<BucketProperties, String> then) {
         process.changeBuckets(
-                request -> new Event.DraftBucket(request, bucket), set -> then.accept(set.properties(), set.error()));
+                request -> new ControlEvent.DraftBucket(request, bucket),
+                set -> then.accept(set.properties(), set.error()));
     }
 
     @Override
     public void learn(List<BucketProperties> buckets, Runnable then) {
-        process.changeBuckets(request -> new Event.LearnBuckets(request, buckets), set -> then.run());
+        process.changeBuckets(request -> new ControlEvent.LearnBuckets(request, buckets), set -> then.run());
     }
 
     @Override

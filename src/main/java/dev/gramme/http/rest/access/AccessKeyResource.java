@@ -16,7 +16,7 @@ import dev.gramme.model.access.AccessKeyChange;
 import dev.gramme.model.access.Grant;
 import dev.gramme.model.access.SecretText;
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.protocol.node.admin.KeyComparison;
+import dev.gramme.protocol.controlplane.admin.KeyComparison;
 import dev.gramme.runtime.beans.AccessKeys;
 import io.smallrye.mutiny.Uni;
 import io.vertx.ext.web.RoutingContext;

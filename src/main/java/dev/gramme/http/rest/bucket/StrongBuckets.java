@@ -12,7 +12,7 @@ import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.request.Reservation;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.catalogue.BucketTable;
-import dev.gramme.protocol.node.admin.KeyComparison;
+import dev.gramme.protocol.controlplane.admin.KeyComparison;
 import dev.gramme.runtime.beans.AccessKeys;
 import dev.gramme.runtime.beans.Buckets;
 import dev.gramme.runtime.beans.Changes;

@@ -6,7 +6,7 @@ import dev.gramme.http.ProblemKind;
 import dev.gramme.http.Reply;
 import dev.gramme.http.RequestRunner;
 import dev.gramme.http.rest.RequestOptionsParser;
-import dev.gramme.protocol.snapshot.SnapshotStep;
+import dev.gramme.protocol.backup.snapshot.SnapshotStep;
 import dev.gramme.runtime.beans.Backups;
 import io.smallrye.mutiny.Uni;
 import io.vertx.ext.web.RoutingContext;

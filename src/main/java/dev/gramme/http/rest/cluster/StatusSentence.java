@@ -2,9 +2,9 @@ package dev.gramme.http.rest.cluster;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
+import dev.gramme.protocol.controlplane.admin.ClusterSnapshot;
+import dev.gramme.protocol.controlplane.admin.ClusterSnapshot.MemberState;
 import dev.gramme.protocol.message.StagedChange;
-import dev.gramme.protocol.node.admin.ClusterSnapshot;
-import dev.gramme.protocol.node.admin.ClusterSnapshot.MemberState;
 import java.util.SortedMap;
 
 /**

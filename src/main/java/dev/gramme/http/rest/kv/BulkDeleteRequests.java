@@ -15,6 +15,7 @@ import dev.gramme.http.ProblemKind;
 import dev.gramme.http.ProblemReply;
 import dev.gramme.http.Reply;
 import dev.gramme.http.RestLimits;
+import dev.gramme.http.rest.ContextHeader;
 import dev.gramme.http.rest.RangeParameters;
 import dev.gramme.model.access.Right;
 import dev.gramme.model.request.KeyRange;

@@ -2,6 +2,7 @@ package dev.gramme.http.rest.kv;
 
 import dev.gramme.http.ProblemReply;
 import dev.gramme.http.Reply;
+import dev.gramme.http.rest.EntityTag;
 import dev.gramme.model.document.DocumentState;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.GetCommand;

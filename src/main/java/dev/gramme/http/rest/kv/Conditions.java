@@ -2,6 +2,7 @@ package dev.gramme.http.rest.kv;
 
 import dev.gramme.http.ProblemException;
 import dev.gramme.http.ProblemKind;
+import dev.gramme.http.rest.EntityTag;
 import dev.gramme.model.request.Terms;
 import dev.gramme.model.version.Version;
 import io.vertx.core.MultiMap;
@@ -16,11 +17,12 @@ import org.jspecify.annotations.Nullable;
  * within one. With {@code If-Match} it is ignored, as section 13.1.4 demands. On its own it is refused: a client that
  * relies on it would overwrite values that it has not seen.
  */
-record Conditions(@Nullable EntityTagList match, @Nullable EntityTagList noneMatch) {
+public record Conditions(
+        @Nullable EntityTagList match, @Nullable EntityTagList noneMatch) {
     static final Conditions NONE = new Conditions(null, null);
 
     /** @throws ProblemException if the request depends on a date */
-    static Conditions of(MultiMap headers) {
+    public static Conditions of(MultiMap headers) {
         EntityTagList match = EntityTagList.of(headers, HttpHeaders.IF_MATCH);
         if (match == null && headers.contains("If-Unmodified-Since")) {
             throw ProblemKind.BAD_HEADER.failed(
@@ -40,7 +42,7 @@ record Conditions(@Nullable EntityTagList match, @Nullable EntityTagList noneMat
      *
      * @param isShown whether the write's outcome is to include the new value
      */
-    Terms asTerms(boolean isShown) {
+    public Terms asTerms(boolean isShown) {
         return new Terms(
                 isShown, match == null ? null : match.asTags(false), noneMatch == null ? null : noneMatch.asTags(true));
     }

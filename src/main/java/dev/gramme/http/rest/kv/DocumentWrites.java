@@ -6,6 +6,8 @@ import dev.gramme.http.ProblemException;
 import dev.gramme.http.ProblemKind;
 import dev.gramme.http.Reply;
 import dev.gramme.http.RestLimits;
+import dev.gramme.http.rest.ContentHeaders;
+import dev.gramme.http.rest.ContextHeader;
 import dev.gramme.http.rest.Preferences;
 import dev.gramme.model.document.Change;
 import dev.gramme.model.document.RefusedChangeException;
@@ -48,7 +50,7 @@ import java.util.function.Supplier;
 public final class DocumentWrites {
     private static final String OPERATIONS = "application/json";
     private static final String MERGE_PATCH = "application/merge-patch+json";
-    static final String HOW_TO_PATCH = "Send operations as " + OPERATIONS
+    public static final String HOW_TO_PATCH = "Send operations as " + OPERATIONS
             + ", such as {\"set\":{\"/name\":\"Ann\"},\"increment\":{\"/visits\":1}}, or a JSON merge patch (RFC 7396) as "
             + MERGE_PATCH + '.';
 
@@ -82,7 +84,7 @@ public final class DocumentWrites {
     }
 
     /** Whether parts of the key's value can be changed. */
-    boolean canPatch(Key key) {
+    public boolean canPatch(Key key) {
         return isFor(key) || buckets.isStrong(key.bucket());
     }
 
@@ -101,7 +103,7 @@ public final class DocumentWrites {
                 .withExpiry(asked.expiresMillis());
     }
 
-    static Change parse(Function<Bytes, Change> reading, Bytes json, String hint) {
+    public static Change parse(Function<Bytes, Change> reading, Bytes json, String hint) {
         try {
             return reading.apply(json);
         } catch (RefusedChangeException e) {
@@ -114,7 +116,7 @@ public final class DocumentWrites {
     }
 
     /** Changes parts of a document, and creates it if there is none. */
-    Uni<Reply> patch(KvRequest request, Supplier<Uni<Bytes>> body) {
+    public Uni<Reply> patch(KvRequest request, Supplier<Uni<Bytes>> body) {
         TableBucketGuard.refuseChange(request.key());
         return KvReplies.withoutReason(patchDocument(request, body), request, /* isDocument= */ true);
     }
@@ -187,7 +189,7 @@ public final class DocumentWrites {
     }
 
     /** Returns the parser for the request's content type: Gramme's own operations, or a JSON merge patch. */
-    static Function<Bytes, Change> reading(MultiMap headers) {
+    public static Function<Bytes, Change> reading(MultiMap headers) {
         String type = ContentHeaders.type(headers);
         return switch (type.split(";", 2)[0].strip().toLowerCase(Locale.ROOT)) {
             case OPERATIONS -> Change::patch;
@@ -252,7 +254,7 @@ public final class DocumentWrites {
     }
 
     /** Returns the settings with which a write's answer shows the document, as a plain GET would. */
-    static KvReplies.ReadRequest read(KvRequest request) {
+    public static KvReplies.ReadRequest read(KvRequest request) {
         return new KvReplies.ReadRequest(
                 request.key(),
                 request.uri(),

@@ -4,6 +4,8 @@ import dev.gramme.http.MeasuredOperation;
 import dev.gramme.http.ProblemKind;
 import dev.gramme.http.Reply;
 import dev.gramme.http.RequestRunner;
+import dev.gramme.http.rest.ContentHeaders;
+import dev.gramme.http.rest.ContextHeader;
 import dev.gramme.http.rest.RequestOptionsParser;
 import io.smallrye.mutiny.Uni;
 import io.vertx.ext.web.RoutingContext;

@@ -1,5 +1,6 @@
 package dev.gramme.http.rest.kv;
 
+import dev.gramme.http.rest.EntityTag;
 import dev.gramme.model.request.Terms;
 import io.vertx.core.MultiMap;
 import java.util.ArrayList;

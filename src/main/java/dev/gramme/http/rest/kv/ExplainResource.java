@@ -6,6 +6,8 @@ import dev.gramme.http.KeyPathFilter;
 import dev.gramme.http.MeasuredOperation;
 import dev.gramme.http.Reply;
 import dev.gramme.http.RequestRunner;
+import dev.gramme.http.rest.ContentHeaders;
+import dev.gramme.http.rest.SiblingsBody;
 import dev.gramme.model.document.DocumentState;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.ConflictPolicy;
@@ -64,7 +66,7 @@ public class ExplainResource {
         return explain(http);
     }
 
-    private static Explanation json(dev.gramme.protocol.node.admin.Explanation explanation) {
+    private static Explanation json(dev.gramme.protocol.dataplane.Explanation explanation) {
         return new Explanation(
                 SiblingsBody.named(explanation.key()),
                 HexFormat.of().toHexDigits(explanation.token().high())
@@ -76,7 +78,7 @@ public class ExplainResource {
                 held(explanation.merged(), explanation.atMillis()));
     }
 
-    private static Explanation.Replica json(dev.gramme.protocol.node.admin.Explanation.Replica replica, long atMillis) {
+    private static Explanation.Replica json(dev.gramme.protocol.dataplane.Explanation.Replica replica, long atMillis) {
         Explanation.Holding held = replica.state() == null ? null : held(replica.state(), atMillis);
         return new Explanation.Replica(
                 replica.node().name(),

@@ -30,7 +30,7 @@ public final class KvReads {
     }
 
     /** Returns a copy that sends its reads to {@code other}. A batch passes a wrapper that limits their memory. */
-    KvReads through(RequestCoordinator other) {
+    public KvReads through(RequestCoordinator other) {
         return new KvReads(other, buckets, contexts);
     }
 
@@ -40,7 +40,7 @@ public final class KvReads {
     }
 
     /** @param beforeAnswer may throw, if the answer is no longer worth encoding */
-    Uni<Reply> get(KvRequest request, Reservation memory, Runnable beforeAnswer) {
+    public Uni<Reply> get(KvRequest request, Reservation memory, Runnable beforeAnswer) {
         BucketProperties bucket = buckets.properties(request.key().bucket());
         ReadParameters parameters = ReadParameters.parse(request.query(), bucket, buckets.replicas());
         if (parameters.conflicts() && bucket.policy() != ConflictPolicy.MERGE) {

@@ -1,13 +1,16 @@
 package dev.gramme.http.rest.kv;
 
 import dev.gramme.http.BodyMemory;
-import dev.gramme.http.HttpDate;
 import dev.gramme.http.IdempotencyKeys;
 import dev.gramme.http.Problem;
 import dev.gramme.http.ProblemKind;
 import dev.gramme.http.ProblemReply;
 import dev.gramme.http.Reply;
+import dev.gramme.http.rest.ContentHeaders;
+import dev.gramme.http.rest.ContextHeader;
+import dev.gramme.http.rest.EntityTag;
 import dev.gramme.http.rest.JsonWeight;
+import dev.gramme.http.rest.SiblingsBody;
 import dev.gramme.model.document.DocumentState;
 import dev.gramme.model.request.ClientContext;
 import dev.gramme.model.request.GetOutcome;
@@ -16,7 +19,6 @@ import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.Reservation;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.ConflictPolicy;
-import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.runtime.beans.VectorClocks;
@@ -37,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * success, {@code done}, and add the outcome's headers to it. Several methods hide details from a client that may write
  * but not read.
  */
-final class KvReplies {
+public final class KvReplies {
     static final String SIBLINGS = "Gramme-Siblings";
     static final String ETAG = "ETag";
 
@@ -63,7 +65,7 @@ final class KvReplies {
             boolean conflicts,
             Reservation memory) {}
 
-    static Reply of(GetOutcome outcome, ReadRequest request, VectorClocks contexts) {
+    public static Reply of(GetOutcome outcome, ReadRequest request, VectorClocks contexts) {
         return switch (outcome) {
             case GetOutcome.Failed failed ->
                 ProblemReply.of(ProblemReply.of(failed.failure(), failed.detail()), request.uri());
@@ -76,7 +78,7 @@ final class KvReplies {
         if (shown.values().isEmpty()) {
             return absent(read, request.key(), request.uri(), contexts);
         }
-        String context = context(read, request.key(), contexts);
+        String context = ContextHeader.encode(read, request.key(), contexts);
         return found(read, shown, context, request)
                 .header(ContextHeader.NAME, context)
                 .header("Cache-Control", "no-cache")
@@ -121,7 +123,7 @@ final class KvReplies {
             reply.header(SIBLINGS, Integer.toString(siblings.size()));
         }
         return reply.header(ETAG, tag)
-                .header("Last-Modified", httpDate(only == null ? shown.latestTime() : only.time()))
+                .header("Last-Modified", ContentHeaders.httpDate(only == null ? shown.latestTime() : only.time()))
                 .header("X-Content-Type-Options", "nosniff");
     }
 
@@ -173,12 +175,7 @@ final class KvReplies {
         boolean expired =
                 read.visible().siblings().size() < read.versions().siblings().size();
         Problem gone = Problem.of(ProblemKind.KEY_NOT_FOUND, (expired ? "expired: " : "deleted: ") + key);
-        return ProblemReply.of(gone, uri).header(ContextHeader.NAME, context(read, key, contexts));
-    }
-
-    static String context(GetOutcome.Read read, Key key, VectorClocks contexts) {
-        VersionSet versions = read.versions();
-        return contexts.encode(key, new ClientContext(versions.context(), versions.latestTime(), read.fastest()));
+        return ProblemReply.of(gone, uri).header(ContextHeader.NAME, ContextHeader.encode(read, key, contexts));
     }
 
     /**
@@ -191,7 +188,8 @@ final class KvReplies {
             case GetOutcome.Read read ->
                 read.visible().values().isEmpty()
                         ? absent(read, key, uri, contexts)
-                        : Reply.of(204, Reply.Ending.OK).header(ContextHeader.NAME, context(read, key, contexts));
+                        : Reply.of(204, Reply.Ending.OK)
+                                .header(ContextHeader.NAME, ContextHeader.encode(read, key, contexts));
         };
     }
 
@@ -232,7 +230,7 @@ final class KvReplies {
                 .withHint("Write the key with PUT. If it should be there, ask more replicas with a higher r.");
     }
 
-    static Reply of(PutOutcome outcome, PutCommand command, String uri, VectorClocks contexts, Reply done) {
+    public static Reply of(PutOutcome outcome, PutCommand command, String uri, VectorClocks contexts, Reply done) {
         return switch (outcome) {
             case PutOutcome.Written written -> written(written, command.key(), contexts, done);
             case PutOutcome.Failed failed -> ProblemReply.of(ProblemReply.of(failed.failure(), failed.detail()), uri);
@@ -311,9 +309,5 @@ final class KvReplies {
                 .withHeader(
                         IdempotencyKeys.HEADER,
                         IdempotencyKeys.header(command.action().idempotencyKey()));
-    }
-
-    static String httpDate(long time) {
-        return HttpDate.of(HybridLogicalClock.millis(time));
     }
 }

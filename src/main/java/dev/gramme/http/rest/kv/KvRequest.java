@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *     nothing about the stored value
  * @param expiresMillis when the value of a put expires, in milliseconds since the epoch; 0 if the headers decide
  */
-record KvRequest(
+public record KvRequest(
         Key key,
         MultiMap headers,
         @Nullable String query,
@@ -44,7 +44,7 @@ record KvRequest(
     }
 
     /** @param client null if the cluster has no access keys */
-    static boolean mayRead(@Nullable Client client, Key key) {
+    public static boolean mayRead(@Nullable Client client, Key key) {
         return client == null || client.may(Right.READ, key.bucket(), key.name());
     }
 

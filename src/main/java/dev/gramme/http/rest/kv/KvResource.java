@@ -11,6 +11,7 @@ import dev.gramme.http.Reply;
 import dev.gramme.http.RequestBody;
 import dev.gramme.http.RequestRunner;
 import dev.gramme.http.RestLimits;
+import dev.gramme.http.rest.listing.KeyListings;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.runtime.beans.Buckets;

@@ -8,6 +8,9 @@ import dev.gramme.http.ProblemKind;
 import dev.gramme.http.Reply;
 import dev.gramme.http.RequestBody;
 import dev.gramme.http.RestLimits;
+import dev.gramme.http.rest.ContentHeaders;
+import dev.gramme.http.rest.ContextHeader;
+import dev.gramme.http.rest.EntityTag;
 import dev.gramme.http.rest.RequestOptionsParser;
 import dev.gramme.http.rest.ReservingCoordinator;
 import dev.gramme.model.access.Right;
@@ -80,7 +83,7 @@ public final class KvWrites {
     }
 
     /** Returns a copy that sends its commands to {@code other}, a wrapper that counts memory or gathers puts. */
-    KvWrites through(RequestCoordinator other) {
+    public KvWrites through(RequestCoordinator other) {
         return new KvWrites(other, buckets, contexts, limits, idempotencyKeys, documents.through(other));
     }
 
@@ -91,7 +94,7 @@ public final class KvWrites {
      * @param body reads the value
      * @param done the answer for a successful write, to which the outcome adds its headers
      */
-    Uni<Reply> put(KvRequest request, Bytes idempotencyKey, Supplier<Uni<Bytes>> body, Reply done) {
+    public Uni<Reply> put(KvRequest request, Bytes idempotencyKey, Supplier<Uni<Bytes>> body, Reply done) {
         return KvReplies.withoutReason(
                 putValue(request, idempotencyKey, body, done), request, documents.canPatch(request.key()));
     }
@@ -146,7 +149,7 @@ public final class KvWrites {
      * Deletes what the request's context covers. Without a context the node first reads the key and deletes what it
      * finds, as Riak does. A tombstone without a context would only become a sibling of the value.
      */
-    Uni<Reply> delete(KvRequest request) {
+    public Uni<Reply> delete(KvRequest request) {
         Uni<Reply> reply = KvReplies.withoutReason(deleteFound(request), request, documents.canPatch(request.key()));
         // The headers would tell a client that may not read whether there was a value.
         return request.mayRead()
@@ -237,7 +240,7 @@ public final class KvWrites {
         return new ConditionalWrite(coordinator, buckets, contexts, conditions, request.uri(), done);
     }
 
-    static Reply noContent() {
+    public static Reply noContent() {
         return Reply.of(204, Reply.Ending.OK);
     }
 }

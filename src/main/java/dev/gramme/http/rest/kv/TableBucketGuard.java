@@ -18,18 +18,18 @@ import dev.gramme.runtime.beans.Buckets;
  * Keeps writes over REST from damaging a DynamoDB table, whose bucket they can reach like any other. They may only put
  * and delete whole, valid items, as an import does.
  */
-final class TableBucketGuard {
+public final class TableBucketGuard {
     private TableBucketGuard() {}
 
     /** @throws ProblemException if the key lies in the bucket of a table */
-    static void refuseChange(Key key) {
+    public static void refuseChange(Key key) {
         if (TableBuckets.isReserved(key.bucket())) {
             throw refusal(key, "its items can't be patched or renewed");
         }
     }
 
     /** @throws ProblemException if the key lies in the bucket of a table, and PutItem could not have written this */
-    static void checkPut(Key key, Bytes value, int ttlSeconds, Buckets buckets) {
+    public static void checkPut(Key key, Bytes value, int ttlSeconds, Buckets buckets) {
         if (!TableBuckets.isReserved(key.bucket())) {
             return;
         }

@@ -1,4 +1,7 @@
-/** REST resources for keys and values: reads, writes, siblings, conditions, batches and listings. */
+/**
+ * The REST resources under {@code /v1/kv}: reads, writes, conditions and deletes. {@link KvResource} dispatches each
+ * request, and {@link KvShortcut} is the direct route to it for the GET or PUT of one value.
+ */
 @NullMarked
 package dev.gramme.http.rest.kv;
 

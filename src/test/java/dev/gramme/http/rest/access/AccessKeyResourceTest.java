@@ -12,7 +12,7 @@ import dev.gramme.http.access.AuditLines;
 import dev.gramme.model.access.Grant;
 import dev.gramme.model.access.Right;
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.protocol.node.admin.KeyComparison;
+import dev.gramme.protocol.controlplane.admin.KeyComparison;
 import dev.gramme.runtime.security.NewKeyFile;
 import io.quarkus.test.common.http.TestHTTPResource;
 import io.quarkus.test.junit.QuarkusTest;

@@ -4,6 +4,7 @@ import dev.gramme.http.IdempotencyKeys;
 import dev.gramme.http.ProblemException;
 import dev.gramme.http.ProblemReply;
 import dev.gramme.http.Reply;
+import dev.gramme.http.rest.EntityTag;
 import dev.gramme.http.rest.RequestOptionsParser;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.RequestOptions;

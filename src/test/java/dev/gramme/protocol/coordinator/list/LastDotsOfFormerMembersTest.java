@@ -12,7 +12,7 @@ import dev.gramme.model.ring.Topology;
 import dev.gramme.model.ring.claim.Claim;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Version;
-import dev.gramme.protocol.node.MiniCluster;
+import dev.gramme.protocol.dataplane.MiniCluster;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.gramme.protocol.coordinator.put;
 
-import static dev.gramme.protocol.node.MiniCluster.options;
-import static dev.gramme.protocol.node.MiniCluster.texts;
-import static dev.gramme.protocol.node.MiniCluster.with;
+import static dev.gramme.protocol.dataplane.MiniCluster.options;
+import static dev.gramme.protocol.dataplane.MiniCluster.texts;
+import static dev.gramme.protocol.dataplane.MiniCluster.with;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -19,9 +19,9 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.dataplane.MiniCluster;
+import dev.gramme.protocol.dataplane.TransitionCluster;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.node.MiniCluster;
-import dev.gramme.protocol.node.TransitionCluster;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

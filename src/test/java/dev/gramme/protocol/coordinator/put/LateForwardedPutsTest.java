@@ -20,15 +20,15 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Now;
 import dev.gramme.model.version.PurgeFence;
+import dev.gramme.protocol.dataplane.DataEffect;
+import dev.gramme.protocol.dataplane.DataEvent;
+import dev.gramme.protocol.dataplane.DataPlane;
+import dev.gramme.protocol.dataplane.EmptyOutboxStore;
+import dev.gramme.protocol.dataplane.MemoryDisk;
+import dev.gramme.protocol.dataplane.PlaneSettings;
+import dev.gramme.protocol.dataplane.background.BackgroundController;
+import dev.gramme.protocol.dataplane.background.BackgroundPace;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.node.DataPlane;
-import dev.gramme.protocol.node.Effect;
-import dev.gramme.protocol.node.EmptyOutboxStore;
-import dev.gramme.protocol.node.Event;
-import dev.gramme.protocol.node.MemoryDisk;
-import dev.gramme.protocol.node.PlaneSettings;
-import dev.gramme.protocol.node.background.BackgroundController;
-import dev.gramme.protocol.node.background.BackgroundPace;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -52,7 +52,7 @@ class LateForwardedPutsTest {
     @Test
     void a_put_meant_for_a_previous_run_is_not_written_and_is_indeterminate() {
         DataPlane plane = plane(2);
-        List<Effect> effects = plane.handle(received(7, RUN_ID - 1), now(1));
+        List<DataEffect> effects = plane.handle(received(7, RUN_ID - 1), now(1));
         assertTrue(minted(effects).isEmpty());
         assertTrue(refusals(effects).isEmpty());
         PutOutcome.Indeterminate unknown =
@@ -70,7 +70,7 @@ class LateForwardedPutsTest {
     @Test
     void a_late_copy_of_a_refused_put_is_ignored() {
         DataPlane plane = plane(2);
-        plane.handle(new Event.Tick(), now(1_000));
+        plane.handle(new DataEvent.Tick(), now(1_000));
         assertEquals(1, refusals(plane.handle(received(7, RUN_ID), now(3_000))).size(), "the process was paused");
         assertTrue(plane.handle(received(7, RUN_ID), now(4_000)).isEmpty());
     }
@@ -84,38 +84,39 @@ class LateForwardedPutsTest {
                 .findFirst()
                 .orElseThrow();
         DataPlane plane = plane(1);
-        Effect.Send passedOn = plane.handle(new Event.Put(1, put(key)), now(1)).stream()
-                .filter(Effect.Send.class::isInstance)
-                .map(Effect.Send.class::cast)
+        DataEffect.Send passedOn = plane.handle(new DataEvent.Put(1, put(key)), now(1)).stream()
+                .filter(DataEffect.Send.class::isInstance)
+                .map(DataEffect.Send.class::cast)
                 .findFirst()
                 .orElseThrow();
         assertEquals(PEERS_RUN_ID, ((Message.CoordinatePut) passedOn.message()).runId());
     }
 
-    private static Event received(long id, long runId) {
-        return new Event.Received(PEER, new Message.CoordinatePut(id, PUT, PurgeFence.NONE, runId));
+    private static DataEvent received(long id, long runId) {
+        return new DataEvent.Received(PEER, new Message.CoordinatePut(id, PUT, PurgeFence.NONE, runId));
     }
 
     private static Now now(long millis) {
         return new Now(millis * 1_000_000, 1_700_000_000_000L + millis);
     }
 
-    private static List<PutOutcome.Failed> refusals(List<Effect> effects) {
+    private static List<PutOutcome.Failed> refusals(List<DataEffect> effects) {
         return outcomes(effects, PutOutcome.Failed.class);
     }
 
-    private static <T extends PutOutcome> List<T> outcomes(List<Effect> effects, Class<T> kind) {
+    private static <T extends PutOutcome> List<T> outcomes(List<DataEffect> effects, Class<T> kind) {
         return effects.stream()
-                .map(effect -> effect instanceof Effect.Send(NodeId to, Message.CoordinatePutReply reply, long deadline)
-                        ? reply.outcome()
-                        : effect)
+                .map(effect ->
+                        effect instanceof DataEffect.Send(NodeId to, Message.CoordinatePutReply reply, long deadline)
+                                ? reply.outcome()
+                                : effect)
                 .filter(kind::isInstance)
                 .map(kind::cast)
                 .toList();
     }
 
-    private static List<Effect> minted(List<Effect> effects) {
-        return effects.stream().filter(Effect.Persist.class::isInstance).toList();
+    private static List<DataEffect> minted(List<DataEffect> effects) {
+        return effects.stream().filter(DataEffect.Persist.class::isInstance).toList();
     }
 
     private static Ring ring(int replicas) {

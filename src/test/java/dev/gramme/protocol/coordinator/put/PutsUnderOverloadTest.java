@@ -8,7 +8,7 @@ import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.protocol.core.MetricEvent;
-import dev.gramme.protocol.node.MiniCluster;
+import dev.gramme.protocol.dataplane.MiniCluster;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;

@@ -1,8 +1,8 @@
 package dev.gramme.protocol.coordinator.put;
 
-import static dev.gramme.protocol.node.MiniCluster.options;
-import static dev.gramme.protocol.node.MiniCluster.texts;
-import static dev.gramme.protocol.node.MiniCluster.with;
+import static dev.gramme.protocol.dataplane.MiniCluster.options;
+import static dev.gramme.protocol.dataplane.MiniCluster.texts;
+import static dev.gramme.protocol.dataplane.MiniCluster.with;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -17,8 +17,8 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
 import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.dataplane.MiniCluster;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.node.MiniCluster;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

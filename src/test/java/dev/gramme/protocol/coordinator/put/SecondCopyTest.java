@@ -19,7 +19,7 @@ import dev.gramme.model.ring.Topologies;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.protocol.coordinator.PeerLatency;
-import dev.gramme.protocol.node.MiniCluster;
+import dev.gramme.protocol.dataplane.MiniCluster;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;

@@ -20,16 +20,16 @@ import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Now;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.core.WriteId;
+import dev.gramme.protocol.dataplane.DataEffect;
+import dev.gramme.protocol.dataplane.DataEvent;
+import dev.gramme.protocol.dataplane.DataPlane;
+import dev.gramme.protocol.dataplane.EmptyOutboxStore;
+import dev.gramme.protocol.dataplane.MemoryDisk;
+import dev.gramme.protocol.dataplane.PlaneSettings;
+import dev.gramme.protocol.dataplane.background.BackgroundController;
+import dev.gramme.protocol.dataplane.background.BackgroundPace;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
-import dev.gramme.protocol.node.DataPlane;
-import dev.gramme.protocol.node.Effect;
-import dev.gramme.protocol.node.EmptyOutboxStore;
-import dev.gramme.protocol.node.Event;
-import dev.gramme.protocol.node.MemoryDisk;
-import dev.gramme.protocol.node.PlaneSettings;
-import dev.gramme.protocol.node.background.BackgroundController;
-import dev.gramme.protocol.node.background.BackgroundPace;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -66,19 +66,19 @@ class WriteQuorumCountingTest {
 
     @Test
     void a_hint_and_the_copy_of_its_owner_count_once_for_w() {
-        List<Effect> begun =
-                handle(new Event.Received(requester, new Message.CoordinatePut(5, putAtAll(), PurgeFence.NONE, 0)));
+        List<DataEffect> begun =
+                handle(new DataEvent.Received(requester, new Message.CoordinatePut(5, putAtAll(), PurgeFence.NONE, 0)));
         WriteId writeId = begun.stream()
-                .filter(Effect.Persist.class::isInstance)
-                .map(e -> ((Effect.Persist) e).writeId())
+                .filter(DataEffect.Persist.class::isInstance)
+                .map(e -> ((DataEffect.Persist) e).writeId())
                 .findFirst()
                 .orElseThrow();
         long id = begun.stream()
-                .filter(e -> e instanceof Effect.Send(NodeId to, Message.ReplicaPut put, long deadline))
-                .mapToLong(e -> ((Message.ReplicaPut) ((Effect.Send) e).message()).id())
+                .filter(e -> e instanceof DataEffect.Send(NodeId to, Message.ReplicaPut put, long deadline))
+                .mapToLong(e -> ((Message.ReplicaPut) ((DataEffect.Send) e).message()).id())
                 .findFirst()
                 .orElseThrow();
-        List<PutOutcome> answers = new ArrayList<>(answersOf(handle(new Event.Persisted(writeId))));
+        List<PutOutcome> answers = new ArrayList<>(answersOf(handle(new DataEvent.Persisted(writeId))));
         answers.addAll(answersOf(ok(owners.get(0), id)));
         answers.addAll(answersOf(ok(owners.get(1), id)));
         assertEquals(List.of(), answers, "three acknowledgements, but the hint and the copy of its owner count once");
@@ -98,24 +98,24 @@ class WriteQuorumCountingTest {
                 RequestOptions.DEFAULT.withW(3).withTimeoutMillis(1_000));
     }
 
-    private List<Effect> ok(NodeId from, long id) {
-        return handle(new Event.Received(from, new Message.ReplicaPutReply(id, ReplicaStatus.OK)));
+    private List<DataEffect> ok(NodeId from, long id) {
+        return handle(new DataEvent.Received(from, new Message.ReplicaPutReply(id, ReplicaStatus.OK)));
     }
 
-    private List<Effect> handle(Event event) {
-        List<Effect> effects = plane.handle(event, NOW);
-        for (Effect effect : effects) {
-            if (effect instanceof Effect.Persist persist) {
+    private List<DataEffect> handle(DataEvent event) {
+        List<DataEffect> effects = plane.handle(event, NOW);
+        for (DataEffect effect : effects) {
+            if (effect instanceof DataEffect.Persist persist) {
                 persist.mutations().forEach(disk::apply);
             }
         }
         return effects;
     }
 
-    private static List<PutOutcome> answersOf(List<Effect> effects) {
+    private static List<PutOutcome> answersOf(List<DataEffect> effects) {
         List<PutOutcome> outcomes = new ArrayList<>();
-        for (Effect effect : effects) {
-            if (effect instanceof Effect.Send(NodeId to, Message.CoordinatePutReply reply, long deadline)) {
+        for (DataEffect effect : effects) {
+            if (effect instanceof DataEffect.Send(NodeId to, Message.CoordinatePutReply reply, long deadline)) {
                 outcomes.add(reply.outcome());
             }
         }

@@ -2,7 +2,7 @@ package dev.gramme.sim.faults.pods;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
-import dev.gramme.protocol.node.admin.RingPlan;
+import dev.gramme.protocol.controlplane.admin.RingPlan;
 import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.engine.Timeline;

@@ -1,6 +1,6 @@
 package dev.gramme.sim.faults.pods;
 
-import dev.gramme.protocol.node.follow.StopWait;
+import dev.gramme.protocol.controlplane.follow.StopWait;
 import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.SimNode;
 import dev.gramme.sim.engine.Timeline;

@@ -2,15 +2,15 @@ package dev.gramme.sim.faults.pods;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
+import dev.gramme.protocol.controlplane.ControlEvent;
+import dev.gramme.protocol.controlplane.follow.FollowDecision;
+import dev.gramme.protocol.controlplane.follow.FollowTimings;
+import dev.gramme.protocol.controlplane.follow.PodObservation;
+import dev.gramme.protocol.controlplane.follow.PodSet;
+import dev.gramme.protocol.controlplane.follow.ProcessStage;
+import dev.gramme.protocol.controlplane.follow.RingStep;
+import dev.gramme.protocol.controlplane.follow.WantedSize;
 import dev.gramme.protocol.message.PodStatus;
-import dev.gramme.protocol.node.Event;
-import dev.gramme.protocol.node.follow.FollowDecision;
-import dev.gramme.protocol.node.follow.FollowTimings;
-import dev.gramme.protocol.node.follow.PodObservation;
-import dev.gramme.protocol.node.follow.PodSet;
-import dev.gramme.protocol.node.follow.ProcessStage;
-import dev.gramme.protocol.node.follow.RingStep;
-import dev.gramme.protocol.node.follow.WantedSize;
 import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
@@ -169,8 +169,8 @@ public final class SimStatefulSet {
         DiskContents disk = node.disk().visible();
         int partitions = disk.partitionsWithStates().size();
         boolean isEmpty = partitions == 0 && disk.hintCount() == 0 && process.changesLagMillis() == 0;
-        process.post(new Event.StoredBytesChanged(partitions));
-        process.post(new Event.PodObserved(new PodObservation(
+        process.post(new ControlEvent.StoredBytesChanged(partitions));
+        process.post(new ControlEvent.PodObserved(new PodObservation(
                 size, terminatingSinceNanos.containsKey(node.id()), process.isReady(), isEmpty, Long.MAX_VALUE)));
         timeline.after(
                 PodObservation.INTERVAL_MILLIS * Timeline.MILLI, () -> node.run(process, () -> observe(node, process)));

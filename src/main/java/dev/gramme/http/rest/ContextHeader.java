@@ -1,0 +1,65 @@
+package dev.gramme.http.rest;
+
+import dev.gramme.http.ProblemException;
+import dev.gramme.http.ProblemKind;
+import dev.gramme.model.encoding.MalformedException;
+import dev.gramme.model.request.ClientContext;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.runtime.beans.VectorClocks;
+import io.vertx.core.MultiMap;
+import java.util.List;
+
+/**
+ * Reads {@code Gramme-Context}, the opaque causal context. A client that merges several reads sends all their contexts,
+ * with commas or in repeated headers.
+ */
+public final class ContextHeader {
+    public static final String NAME = "Gramme-Context";
+
+    /**
+     * Limits the CPU time that one request can cost, because each context needs an HMAC. No honest merge has so many.
+     */
+    static final int MAX_CONTEXTS = 64;
+
+    private ContextHeader() {}
+
+    /**
+     * Joins all contexts of the request.
+     *
+     * @throws ProblemException if this cluster did not make one of them for this key
+     */
+    public static ClientContext of(MultiMap headers, Key key, VectorClocks contexts) {
+        List<String> lines = headers.getAll(NAME);
+        ClientContext joined = ClientContext.NONE;
+        int count = 0;
+        for (String line : lines) {
+            for (String token : line.split(",", -1)) {
+                if (++count > MAX_CONTEXTS) {
+                    throw ProblemKind.BAD_CONTEXT.exception("the request has more than " + MAX_CONTEXTS + " contexts");
+                }
+                joined = joined.join(decode(token.strip(), key, contexts));
+            }
+        }
+        return joined;
+    }
+
+    private static ClientContext decode(String token, Key key, VectorClocks contexts) {
+        if (token.isEmpty()) {
+            throw ProblemKind.BAD_CONTEXT.exception(
+                    "the context is empty; to write without a context, leave the header out");
+        }
+        try {
+            return contexts.decode(key, token);
+        } catch (MalformedException e) {
+            throw ProblemKind.BAD_CONTEXT.exception(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Returns the context that a client gets with this read. */
+    public static String encode(GetOutcome.Read read, Key key, VectorClocks contexts) {
+        VersionSet versions = read.versions();
+        return contexts.encode(key, new ClientContext(versions.context(), versions.latestTime(), read.fastest()));
+    }
+}

@@ -1,0 +1,83 @@
+package dev.gramme.http.rest.listing;
+
+import dev.gramme.http.ProblemKind;
+import dev.gramme.http.listing.ListPosition;
+import dev.gramme.http.rest.RangeParameters;
+import dev.gramme.http.rest.RequestOptionsParser;
+import dev.gramme.http.rest.ValueForm;
+import dev.gramme.model.request.KeyRange;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.runtime.beans.Buckets;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Parses the query parameters of a listing, which pages through the keys of a bucket, or through the records (values
+ * with sort keys) of one key.
+ *
+ * <p>The first request may have {@code prefix}, {@code from}, {@code limit}, {@code values} and the options of a read,
+ * such as {@code r}. For a bucket it may add {@code parts}, and for records {@code to} and {@code reverse}. Requests
+ * for later pages have only {@code cursor}, which encodes the whole query and how far it has got.
+ *
+ * @param position what to list, and where this page begins
+ * @param parts if positive, the answer has no keys, but links to this many listings that divide the bucket between
+ *     them, for a client that reads in parallel
+ * @param asJson whether JSON values are embedded in the answer as JSON ({@code values=json})
+ */
+record ListQuery(ListPosition position, int parts, boolean asJson) {
+    /** Begins the cursors of a listing with {@code values=json}. No encoded position has a dot. */
+    private static final String JSON_CURSOR = "json.";
+
+    private static final int MAX_PARTS = 1_024;
+    private static final Set<String> OF_KEYS = Set.of("prefix", "from", "limit", "values", "parts", "cursor");
+    private static final Set<String> OF_RECORDS =
+            Set.of("prefix", "from", "to", "reverse", "limit", "values", "cursor");
+
+    /**
+     * @param query as in the request line, not decoded; null if there is none
+     * @param key whose records to list; null for the whole bucket
+     */
+    static ListQuery parse(
+            @Nullable String query, String bucket, @Nullable Bytes key, Buckets buckets, int maxKeyBytes) {
+        RangeParameters given = new RangeParameters(query, key == null ? OF_KEYS : OF_RECORDS, maxKeyBytes);
+        String cursor = given.text("cursor");
+        if (cursor != null) {
+            if (given.size() > 1) {
+                throw ProblemKind.BAD_PARAMETER.exception(
+                        "cursor encodes the whole query, so it can't be combined with other parameters");
+            }
+            boolean asJson = cursor.startsWith(JSON_CURSOR);
+            ListPosition position = ListPosition.decode(
+                    cursor.substring(asJson ? JSON_CURSOR.length() : 0), bucket, buckets.partitions());
+            if (key != null
+                    && !(position.range().isOfOneKey()
+                            && position.range().prefix().equals(key))) {
+                throw ProblemKind.BAD_PARAMETER.exception("this cursor does not belong to the records of this key");
+            }
+            return new ListQuery(position, 0, asJson);
+        }
+        KeyRange range = key == null
+                ? new KeyRange(bucket, given.bytes("prefix"), given.bytes("from")).in(buckets.properties(bucket))
+                : given.records(bucket, key, given.flag("reverse"));
+        String limit = given.text("limit");
+        String parts = given.text("parts");
+        ValueForm values = ValueForm.parse(given.text("values"));
+        ListPosition first = ListPosition.first(
+                range,
+                limit == null
+                        ? ListPosition.MAX_LIMIT
+                        : RequestOptionsParser.number("limit", limit, 1, ListPosition.MAX_LIMIT),
+                values != ValueForm.NONE,
+                RequestOptionsParser.parse(given.others(), buckets.properties(bucket), buckets.replicas(), null),
+                buckets.partitions());
+        return new ListQuery(
+                first,
+                parts == null ? 0 : RequestOptionsParser.number("parts", parts, 1, MAX_PARTS),
+                values == ValueForm.JSON);
+    }
+
+    /** Returns the cursor with which this listing goes on at {@code next}. */
+    String cursor(ListPosition next) {
+        return (asJson ? JSON_CURSOR : "") + next.encode();
+    }
+}

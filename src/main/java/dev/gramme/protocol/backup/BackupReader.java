@@ -1,0 +1,291 @@
+package dev.gramme.protocol.backup;
+
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.version.PurgeFence;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.antientropy.LeafScan;
+import dev.gramme.protocol.antientropy.MerkleTrees;
+import dev.gramme.protocol.backup.snapshot.LoopSnapshot;
+import dev.gramme.protocol.codec.BackupPage;
+import dev.gramme.protocol.codec.StateCodec;
+import dev.gramme.protocol.codec.StateDigest;
+import dev.gramme.protocol.core.BackgroundBudget;
+import dev.gramme.protocol.core.ClusterState;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.IncompletePartitions;
+import dev.gramme.protocol.core.OwnedStates;
+import dev.gramme.protocol.core.reads.DiskReads;
+import dev.gramme.protocol.core.reads.ReadLane;
+import dev.gramme.protocol.hints.Hints;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.ReplicaStatus;
+import dev.gramme.protocol.replica.ReplicaStore;
+import dev.gramme.protocol.replica.StoreBrokenException;
+import dev.gramme.protocol.tombstone.TombstonePurge;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Answers the {@link BackupRequest}s of a backup for the partitions of one data plane, a state machine that handles
+ * their events one at a time on its <em>loop</em>. The backup asks for one page at a time, so that no request blocks
+ * the loop for long, and pages are throttled like other background work.
+ *
+ * <p>The reader remembers nothing between pages. A page has keys with their <em>states</em> (their versions), or with
+ * hashes of these; a backup can also ask for the Merkle tree and the hints. Each page shows one moment, and a write
+ * made between two pages may be on a later one or missing.
+ *
+ * <p>Every answer carries a <em>fence</em>, a number that tells which purges of tombstones precede the page. A restore
+ * uses it to recognize values that may have been deleted and purged since.
+ */
+public final class BackupReader {
+    /** The approximate size of the states in one page; a single state may be larger. */
+    static final int PAGE_BYTES = 256 << 10;
+    /**
+     * Hints of a partition for one owner that a page holds; if there are more, the page is marked as not complete.
+     * Those that the backup finds in the states of this node do not count.
+     */
+    static final int MAX_HINTS = 4_096;
+
+    /** No more hints for an owner are read beyond this size. */
+    static final long MAX_HINT_BYTES = 1 << 20;
+
+    private static final int FIRST_HINTS = 32;
+    /** The cost of a record in addition to its state, as the size of a state with the same cost. */
+    private static final int RECORD_COST_BYTES = 128;
+
+    private record HintPage(List<Hints.Hint> hints, boolean all) {}
+
+    private record Waiting(BackupRequest asked, Consumer<BackupReply> client) {}
+
+    private final NodeId self;
+    private final ReplicaStore store;
+    private final MerkleTrees merkleTrees;
+    private final Hints hints;
+    private final IncompletePartitions incompletePartitions;
+    private final TombstonePurge purge;
+    private final LoopSnapshot snapshot;
+    private final BackgroundBudget backgroundBudget;
+    /** The REST interface limits the number of requests. */
+    private final Deque<Waiting> waiting = new ArrayDeque<>();
+
+    private int readsInFlight;
+
+    public BackupReader(
+            NodeId self,
+            ReplicaStore store,
+            MerkleTrees merkleTrees,
+            Hints hints,
+            IncompletePartitions incompletePartitions,
+            TombstonePurge purge,
+            LoopSnapshot snapshot,
+            BackgroundBudget backgroundBudget) {
+        this.purge = purge;
+        this.snapshot = snapshot;
+        this.self = self;
+        this.store = store;
+        this.merkleTrees = merkleTrees;
+        this.hints = hints;
+        this.incompletePartitions = incompletePartitions;
+        this.backgroundBudget = backgroundBudget;
+    }
+
+    /** Answers at once if the work is admitted, otherwise at one of the next {@link #tick}s. */
+    public void asked(BackupRequest asked, EventContext context, Consumer<BackupReply> client) {
+        waiting.add(new Waiting(asked, client));
+        // If earlier requests wait, they were held back, and the next tick tries again in order.
+        if (waiting.size() == 1) {
+            tick(context);
+        }
+    }
+
+    /** Whether a backup waits for a page. */
+    public boolean isBusy() {
+        return !waiting.isEmpty();
+    }
+
+    public void tick(EventContext context) {
+        while (!waiting.isEmpty()
+                && readsInFlight < DiskReads.MAX_PAGES_OF_TASK
+                && backgroundBudget.isOpen(context.nanos())) {
+            Waiting next = waiting.remove();
+            readsInFlight++;
+            read(next.asked(), context, (answer, at) -> {
+                readsInFlight--;
+                backgroundBudget.used(bytesRead(answer), at.nanos());
+                next.client().accept(answer);
+            });
+        }
+    }
+
+    /** Pages of digests count as well, because their states were read. Trees do not, because they are in memory. */
+    private static long bytesRead(BackupReply answer) {
+        return answer.page().records().stream()
+                .mapToLong(record -> RECORD_COST_BYTES + StateCodec.sizeHint(record.state()))
+                .sum();
+    }
+
+    private void read(BackupRequest asked, EventContext context, BiConsumer<BackupReply, EventContext> then) {
+        ClusterState clusterState = context.cluster();
+        Ring ring = clusterState.view().topology().settled();
+        int partition = asked.partition();
+        boolean isOfOwner = asked.section() != BackupSection.HINTS;
+        if (partition < 0 || partition >= ring.partitions() || (isOfOwner && !ring.owns(self, partition))) {
+            then.accept(BackupReply.refused(ReplicaStatus.NOT_OWNER), context);
+            return;
+        }
+        BiConsumer<Supplier<BackupReply>, EventContext> reply = (answer, at) -> then.accept(orRefusal(answer), at);
+        Consumer<EventContext> startOver = at -> read(asked, at, then);
+        DiskReads reads = context.out().reads();
+        switch (asked.section()) {
+            case STATES, SNAPSHOT, DIGESTS -> {
+                // The page is at least as new as the purge fence at the moment when its read begins.
+                PurgeFence fence = clusterState.purgeFences().fence(partition);
+                int mostBytes = backgroundBudget.sliceBytes(PAGE_BYTES);
+                reads.readPage(
+                        partition,
+                        ReadLane.BACKGROUND,
+                        () -> owned(asked, ring.partitions(), mostBytes),
+                        context,
+                        (page, at) -> reply.accept(() -> states(asked, page.get(), fence, context), at),
+                        startOver);
+            }
+            case ROOT, LEAVES -> {
+                boolean isReady = merkleTrees.isReady(partition);
+                reads.readPage(
+                        partition,
+                        ReadLane.BACKGROUND,
+                        () -> isReady || merkleTrees.prefetch(partition),
+                        context,
+                        (ignored, at) -> reply.accept(() -> tree(asked, at), at),
+                        startOver);
+            }
+            case HINTS -> {
+                PurgeFence fence = clusterState.purgeFences().promisedFence(partition);
+                reply.accept(() -> answer(partition, hinted(partition, ring), fence, context), context);
+            }
+        }
+    }
+
+    /** For a consistent backup, strong keys get back the states that they had at the snapshot's instant, its cut. */
+    private BackupReply states(BackupRequest asked, BackupPage read, PurgeFence fence, EventContext context) {
+        BackupPage page = asked.section() == BackupSection.SNAPSHOT ? snapshot.atCut(read) : read;
+        return page == null
+                ? BackupReply.refused(ReplicaStatus.NOT_OWNER)
+                : complete(asked.partition(), page, fence, context);
+    }
+
+    private static BackupReply orRefusal(Supplier<BackupReply> answer) {
+        try {
+            return answer.get();
+        } catch (StoreBrokenException e) {
+            // The store itself reports where it is broken. The backup only needs to know that it must ask another
+            // owner.
+            return BackupReply.refused(ReplicaStatus.STORAGE_BROKEN);
+        }
+    }
+
+    private BackupReply answer(int partition, BackupPage page, PurgeFence fence, EventContext context) {
+        ClusterView view = context.cluster().view();
+        boolean onlyMembersHoldData =
+                view.topology().target() == null && !purge.mayNonMembersKeepHints(partition, view);
+        PurgeFence dated =
+                onlyMembersHoldData ? PurgeFence.ofBackup(context.now().confirmedMillis()) : PurgeFence.NONE;
+        PurgeFence purgedFence = context.cluster().purgeFences().purgedFence(partition);
+        return new BackupReply(ReplicaStatus.OK, page, fence, purgedFence, dated, null, List.of());
+    }
+
+    /** Runs on any thread. */
+    private BackupPage owned(BackupRequest asked, int partitions, int mostBytes) {
+        int partition = asked.partition();
+        boolean states = asked.section() != BackupSection.DIGESTS;
+        LeafScan.Source stored = (after, until, maxBytes) -> store.scan(
+                        partition, after, until, maxBytes, ReplicaStore.LEAST_ENTRY_BYTES)
+                .withDigests(states);
+        OwnedStates.Page page = asked.leaves().isEmpty()
+                ? stored.page(asked.after(), null, mostBytes)
+                : LeafScan.page(partition, partitions, asked.leaves(), asked.after(), mostBytes, stored);
+        return new BackupPage(states, page.entries(), page.complete());
+    }
+
+    private BackupReply tree(BackupRequest asked, EventContext context) {
+        int partition = asked.partition();
+        PurgeFence fence = context.cluster().purgeFences().fence(partition);
+        if (!merkleTrees.isReady(partition)) {
+            merkleTrees.build(partition);
+        }
+        boolean isReady = merkleTrees.isReady(partition);
+        List<Long> leaves = isReady && asked.section() == BackupSection.LEAVES
+                ? Arrays.stream(merkleTrees.leaves(partition)).boxed().toList()
+                : List.of();
+        return complete(partition, new BackupPage(false, List.of(), true), fence, context)
+                .with(isReady ? merkleTrees.root(partition) : null, leaves);
+    }
+
+    /** Answers what an owner has read, unless the partition is incomplete or lost. */
+    private BackupReply complete(int partition, BackupPage page, PurgeFence fence, EventContext context) {
+        // Checked after the page was read, so that every earlier loss is known.
+        if (incompletePartitions.isIncomplete(partition)) {
+            return BackupReply.refused(ReplicaStatus.LACKING);
+        }
+        return incompletePartitions.isDamaged(partition)
+                ? BackupReply.refused(ReplicaStatus.DAMAGED)
+                : answer(partition, page, fence, context);
+    }
+
+    /**
+     * Leaves out hints that point to states which this node holds as an owner, because the backup reads those anyway.
+     */
+    private BackupPage hinted(int partition, Ring ring) {
+        boolean isOwner = ring.owns(self, partition);
+        SortedMap<Key, VersionSet> states = new TreeMap<>();
+        boolean complete = true;
+        for (NodeId owner : hints.counts().keySet()) {
+            HintPage kept = hintPage(owner, partition, isOwner);
+            complete &= kept.all();
+            for (Hints.Hint hint : kept.hints()) {
+                VersionSet state = hint.state();
+                // A hint without a state refers to the state in this node's own store.
+                if (state.isEmpty()) {
+                    state = store.read(partition, hint.key());
+                }
+                if (!state.isEmpty()) {
+                    states.merge(hint.key(), state, VersionSet::merge);
+                }
+            }
+        }
+        List<Message.KeyState> records = new ArrayList<>(states.size());
+        states.forEach((key, state) -> records.add(new Message.KeyState(key, StateDigest.of(state), state)));
+        return new BackupPage(true, records, complete);
+    }
+
+    /**
+     * A read of hints can't continue where the last one ended. So each attempt reads more of them, as long as they are
+     * small.
+     */
+    private HintPage hintPage(NodeId owner, int partition, boolean isOwner) {
+        for (int limit = FIRST_HINTS; ; limit *= 4) {
+            List<Hints.Hint> found = hints.first(owner, partition, limit);
+            boolean isAll = found.size() < limit;
+            List<Hints.Hint> kept = found.stream()
+                    .filter(hint -> !isOwner || !hint.state().isEmpty())
+                    .toList();
+            long bytes = kept.stream()
+                    .mapToLong(hint -> StateCodec.sizeHint(hint.state()))
+                    .sum();
+            if (isAll || kept.size() >= MAX_HINTS || bytes > MAX_HINT_BYTES) {
+                return new HintPage(kept, isAll);
+            }
+        }
+    }
+}

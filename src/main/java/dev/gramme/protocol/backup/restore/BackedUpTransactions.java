@@ -1,0 +1,184 @@
+package dev.gramme.protocol.backup.restore;
+
+import dev.gramme.model.bucket.Catalogue;
+import dev.gramme.model.encoding.MalformedException;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.Content;
+import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.HybridLogicalClock;
+import dev.gramme.model.version.Register;
+import dev.gramme.model.version.Version;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.StateDigest;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.strong.Decision;
+import dev.gramme.protocol.strong.RestoredVersions;
+import dev.gramme.protocol.transaction.TransactionRecord;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides what a restore makes of the transactions in a backup. Each has a <i>transaction record</i>, a hidden strong
+ * key. It is <i>open</i> while the transaction locks its keys, and becomes <i>decided</i> with the commit, which stores
+ * all new values in it. Then a <i>release</i> writes and unlocks each key, and the record is <i>ended</i>. A backup may
+ * catch any of these stages. Locks are not restored, so no transaction can simply continue.
+ *
+ * <ul>
+ *   <li>An <b>ended</b> record is restored, so that a retry gets its outcome.
+ *   <li>An <b>open</b> record is left out, and a retry runs the transaction.
+ *   <li>A <b>decided</b> record may have reached only a minority of its replicas, and then lost against an abort. If
+ *       one of its keys shows that the releases had begun, the other keys get their values from the record, which is
+ *       restored as ended. Otherwise the backup has nothing of the transaction, and the record is left out.
+ * </ul>
+ *
+ * <p>Only decided records and their keys are kept in memory: those of the transactions that were in flight. A parameter
+ * {@code record} of type {@code KeyState} is any key of the backup with its stored versions.
+ */
+public final class BackedUpTransactions {
+    /** The version that a decided transaction gives to one of its keys. */
+    private record Write(Key record, Version version) {}
+
+    private final SortedMap<Key, List<Write>> writes = new TreeMap<>();
+    /** The backup's states of the keys in {@link #writes}. */
+    private final SortedMap<Key, VersionSet> states = new TreeMap<>();
+    /** The decided records whose releases had begun. */
+    private final Set<Key> committed = new HashSet<>();
+
+    private boolean hasRecords;
+    private long lastCommitMillis;
+
+    /** Returns null unless this is a well-formed transaction record. */
+    private static TransactionRecord.@Nullable Stored decode(Message.KeyState record) {
+        Version value = record.key().bucket().equals(Catalogue.TRANSACTIONS)
+                ? record.state().latestValue()
+                : null;
+        try {
+            return value == null ? null : TransactionRecord.Stored.decode(record.key(), value);
+        } catch (MalformedException | IllegalArgumentException notWrittenByGramme) {
+            return null;
+        }
+    }
+
+    /** Whether this is the record of an ended transaction that may still be retried. Nodes restore no others. */
+    public static boolean answersRetries(Message.KeyState record, long wallMillis) {
+        TransactionRecord.Stored stored = decode(record);
+        return stored != null
+                && record.state().siblings().size() == 1
+                && stored.record().equals(stored.record().ended())
+                && Decision.versionOf(record.state()).content().expiresMillis() > wallMillis;
+    }
+
+    void add(Message.KeyState record) {
+        TransactionRecord.Stored stored = decode(record);
+        if (stored == null) {
+            return;
+        }
+        hasRecords = true;
+        if (stored.record().state() != TransactionRecord.State.OPEN
+                && !stored.record().digest().isEmpty()) {
+            lastCommitMillis = Math.max(lastCommitMillis, HybridLogicalClock.millis(stored.time()));
+        }
+        for (TransactionRecord.Release release : stored.record().releases()) {
+            Content content = release.action().content();
+            if (content != null) {
+                Dot dot = release.action().lock();
+                writes.computeIfAbsent(release.key(), key -> new ArrayList<>())
+                        .add(new Write(record.key(), new Version(dot, timeOf(dot, stored), content)));
+            }
+        }
+    }
+
+    /**
+     * Returns the time of the version that a release writes. That is the time of the commit, unless the replaced value
+     * had a later one; the write's stored outcome then has the right time.
+     *
+     * @param lock the id of the key's lock, which is also the id (dot) of the new version
+     */
+    private static long timeOf(Dot lock, TransactionRecord.Stored stored) {
+        return stored.record().outcomes().stream()
+                .mapToLong(outcome -> outcome instanceof PutOutcome.Written written
+                                && written.dot().equals(lock)
+                        ? written.time()
+                        : 0)
+                .reduce(stored.time(), Math::max);
+    }
+
+    public boolean hasRecords() {
+        return hasRecords;
+    }
+
+    /** When the last transaction with writes was decided or ended, in milliseconds since the epoch; 0 if none was. */
+    public long lastCommitMillis() {
+        return lastCommitMillis;
+    }
+
+    /** Whether the backup has decided records. Then {@link #compare} must see all its records, in a second pass. */
+    public boolean hasUnfinished() {
+        return !writes.isEmpty();
+    }
+
+    /**
+     * Looks at a key for a sign that a decided transaction has written it.
+     *
+     * @param isOfAllMembers whether all members contributed to the backup. If so, a later version of the key is such a
+     *     sign too: had the transaction not committed, it would have been aborted before that write, and the backup
+     *     would show the abort
+     */
+    public void compare(Message.KeyState record, boolean isOfAllMembers) {
+        for (Write write : writes.getOrDefault(record.key(), List.of())) {
+            states.put(record.key(), record.state());
+            Version found = Decision.versionOf(record.state());
+            if (found.dot().equals(write.version.dot()) || (isOfAllMembers && !precedes(found, write.version))) {
+                committed.add(write.record);
+            }
+        }
+    }
+
+    private static boolean precedes(Version found, Version written) {
+        return !found.dot().equals(written.dot()) && RestoredVersions.writtenTime(found) < written.time();
+    }
+
+    /** Returns the state to restore for a transaction record; empty if it is left out. */
+    Optional<Message.KeyState> ended(Message.KeyState record) {
+        TransactionRecord.Stored stored = decode(record);
+        if (stored == null) {
+            return Optional.empty();
+        }
+        if (!committed.contains(record.key())) {
+            return stored.record().state() == TransactionRecord.State.ENDED ? Optional.of(record) : Optional.empty();
+        }
+        Content ended =
+                stored.record().ended().encode(stored.rememberedMillis(), HybridLogicalClock.millis(stored.time()));
+        return Optional.of(with(record.key(), record.state(), new Version(stored.version(), stored.time(), ended)));
+    }
+
+    /** Returns the keys that lack the write of a committed transaction, with that write. */
+    SortedMap<Key, Message.KeyState> completions() {
+        SortedMap<Key, Message.KeyState> completed = new TreeMap<>();
+        writes.forEach((key, all) -> {
+            VersionSet state = states.getOrDefault(key, VersionSet.EMPTY);
+            all.stream()
+                    .filter(write -> committed.contains(write.record))
+                    .map(Write::version)
+                    .max(Comparator.comparingLong(Version::time))
+                    .filter(version -> precedes(Decision.versionOf(state), version))
+                    .ifPresent(version -> completed.put(key, with(key, state, version)));
+        });
+        return completed;
+    }
+
+    private static Message.KeyState with(Key key, VersionSet before, Version version) {
+        Register register = Register.of(before);
+        VersionSet state = Register.proposed(register.accepted(), version, register.requests(), null, Bytes.EMPTY);
+        return new Message.KeyState(key, StateDigest.of(state), state);
+    }
+}

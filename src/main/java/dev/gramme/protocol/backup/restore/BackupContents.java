@@ -1,0 +1,97 @@
+package dev.gramme.protocol.backup.restore;
+
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.protocol.deletion.BackgroundDeletes;
+import dev.gramme.protocol.index.Entries;
+import dev.gramme.protocol.message.Message;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * A summary of the buckets in a backup, from which a {@link RestorePlan} is made. It begins with the properties in the
+ * backup's manifest, and then {@linkplain #add sees} each <i>record</i> of the backup, which is a key with its stored
+ * versions. ({@code isRecord} and {@code hasRecords} are about something else: values with a sort key.) The manifest
+ * dates from the moment when the backup began, so the records have the last word: a bucket may have got sort keys or
+ * become strong while the backup ran.
+ */
+public final class BackupContents {
+    private final SortedMap<String, BucketProperties> declared = new TreeMap<>();
+    private final SortedSet<String> names = new TreeSet<>();
+    private final Set<String> withRecords = new HashSet<>();
+    private final Set<String> withStrongValues = new HashSet<>();
+    private final Set<String> withPlainValues = new HashSet<>();
+    private final BackedUpTransactions transactions = new BackedUpTransactions();
+
+    /** @param manifest the buckets that had properties of their own */
+    public BackupContents(Collection<BucketProperties> manifest) {
+        manifest.forEach(bucket -> declared.put(bucket.bucket(), bucket));
+        names.addAll(declared.keySet());
+    }
+
+    /**
+     * Whether clients write this key. Gramme's internal keys are not restored, except for {@linkplain
+     * BackedUpTransactions transaction records}: index entries are derived from the values again, each cluster has its
+     * own keys for agreeing on table definitions, and a bulk delete that was running must not resume and delete what is
+     * restored.
+     */
+    public static boolean isOfClient(Key key) {
+        return !Entries.isHidden(key.bucket()) && !key.equals(BackgroundDeletes.RECORDS);
+    }
+
+    public void add(Message.KeyState record) {
+        String bucket = record.key().bucket();
+        if (!isOfClient(record.key())) {
+            transactions.add(record);
+            return;
+        }
+        names.add(bucket);
+        if (record.key().isRecord()) {
+            withRecords.add(bucket);
+        }
+        if (!record.state().values().isEmpty()) {
+            // Only the keys of strong buckets have a register, which holds their Paxos state.
+            (record.state().register() == null ? withPlainValues : withStrongValues).add(bucket);
+        }
+    }
+
+    public BackedUpTransactions transactions() {
+        return transactions;
+    }
+
+    SortedSet<String> names() {
+        return names;
+    }
+
+    SortedMap<String, BucketProperties> declared() {
+        return declared;
+    }
+
+    /** Whether the bucket had properties of its own when the backup began. */
+    public boolean declares(String bucket) {
+        return declared.containsKey(bucket);
+    }
+
+    boolean hasValues(String bucket) {
+        return withPlainValues.contains(bucket) || withStrongValues.contains(bucket);
+    }
+
+    /** Returns the properties that the bucket needs in a cluster with this N. */
+    BucketProperties needs(String name, int replicas) {
+        BucketProperties bucket = declared.getOrDefault(name, BucketProperties.defaults(name, replicas));
+        boolean isStrong = withStrongValues.contains(name) && !withPlainValues.contains(name);
+        return bucket.restoredAs(name)
+                .policy(isStrong ? ConflictPolicy.STRONG : bucket.policy())
+                .quorums(
+                        BucketProperties.fitQuorum(bucket.r(), replicas),
+                        BucketProperties.fitQuorum(bucket.w(), replicas))
+                .hasRecords(bucket.hasRecords() || withRecords.contains(name))
+                .build();
+    }
+}

@@ -1,0 +1,62 @@
+package dev.gramme.protocol.backup.restore;
+
+import dev.gramme.model.document.DocumentState;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.strong.Decision;
+import dev.gramme.protocol.strong.RestoredVersions;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A key that shows something other than the backup's value after a restore. A restore merges and does not overwrite, so
+ * that is no failure, but it is reported to the operator.
+ */
+public record KeptValue(Key key, Reason reason) {
+    /** The thing that the key shows instead. */
+    public enum Reason {
+        /** A write that the backup lacks. */
+        NEWER,
+        /** A later delete, or a later value that has expired. */
+        DELETED,
+        /**
+         * An earlier version of a strong key. The restore kept it because the backup's later version could be a write
+         * that reached one replica but was never accepted by a majority.
+         */
+        OLDER
+    }
+
+    /**
+     * Compares a record of the backup with the state that a read has found after the restore.
+     *
+     * @return empty if readers see the backup's values, even with further siblings, or if neither has a value
+     */
+    public static Optional<KeptValue> of(
+            Message.KeyState record, VersionSet found, ConflictPolicy policy, long wallMillis) {
+        if (record.state().siblings().equals(found.siblings())) {
+            return Optional.empty();
+        }
+        List<Bytes> backedUp = values(record.state(), policy, wallMillis);
+        List<Bytes> shown = values(found, policy, wallMillis);
+        if (backedUp.isEmpty() ? shown.isEmpty() : shown.containsAll(backedUp)) {
+            return Optional.empty();
+        }
+        if (policy == ConflictPolicy.STRONG && !found.isEmpty() && writtenTime(found) < writtenTime(record.state())) {
+            return Optional.of(new KeptValue(record.key(), Reason.OLDER));
+        }
+        return Optional.of(new KeptValue(record.key(), shown.isEmpty() ? Reason.DELETED : Reason.NEWER));
+    }
+
+    private static long writtenTime(VersionSet state) {
+        return RestoredVersions.writtenTime(Decision.versionOf(state));
+    }
+
+    private static List<Bytes> values(VersionSet state, ConflictPolicy policy, long wallMillis) {
+        return DocumentState.resolve(state, policy, wallMillis).unexpired(wallMillis).values().stream()
+                .map(version -> version.content().value())
+                .toList();
+    }
+}

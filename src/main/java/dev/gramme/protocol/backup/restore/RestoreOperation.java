@@ -1,0 +1,304 @@
+package dev.gramme.protocol.backup.restore;
+
+import dev.gramme.model.document.DocumentState;
+import dev.gramme.model.request.Action;
+import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.request.Terms;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.model.version.PurgeFence;
+import dev.gramme.model.version.Register;
+import dev.gramme.model.version.Version;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.Formats;
+import dev.gramme.protocol.codec.StateCodec;
+import dev.gramme.protocol.coordinator.Admission;
+import dev.gramme.protocol.coordinator.dispatch.Coordinator;
+import dev.gramme.protocol.core.ClusterState;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.WriteId;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.ReplicaStatus;
+import dev.gramme.protocol.replica.BackupRestore;
+import dev.gramme.protocol.replica.Replica;
+import dev.gramme.protocol.replica.StoreBrokenException;
+import dev.gramme.protocol.strong.Decision;
+import dev.gramme.protocol.strong.RestoredVersions;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Restores one page of a backup, or verifies it ({@link RestoreOptions#isCheck}).
+ *
+ * <p>Most states are merged ({@link BackupRestore}), and are restored when they are durable at this node. A key of a
+ * strong bucket goes to its proposer, like a client's write, and is restored when its owners have agreed. Only if all
+ * of them run an older version, which knows no such command, is its state merged too.
+ *
+ * <p>The <em>proposer</em> is the owner that runs the consensus for a strong key. A backup carries a <em>fence</em>, a
+ * number that tells which purges of tombstones precede it. It is refused if it is older than a purge here, because it
+ * could bring deleted values back.
+ */
+public final class RestoreOperation {
+    /** The most keys whose writes or reads are in flight, so that clients' requests find room. */
+    private static final int MAX_IN_FLIGHT = 128;
+
+    /** No further key is begun while the states in flight have this size. */
+    private static final int MAX_BYTES_IN_FLIGHT = 1 << 20;
+
+    /** One request. It is answered when all its parts have ended, or at the first failure. */
+    private static final class Page {
+        final RestoreOptions options;
+        final Consumer<RestoreOutcome> client;
+        final List<KeptValue> kept = new ArrayList<>();
+        /** Starts at 1 for the request itself, so that it is not answered before all its parts have begun. */
+        int openParts = 1;
+
+        boolean isAnswered;
+
+        Page(RestoreOptions options, Consumer<RestoreOutcome> client) {
+            this.options = options;
+            this.client = client;
+        }
+
+        void partEnded(RestoreOutcome outcome) {
+            kept.addAll(outcome.kept());
+            if (!isAnswered && (--openParts == 0 || !outcome.isRestored())) {
+                isAnswered = true;
+                client.accept(outcome.isRestored() ? RestoreOutcome.restored(kept) : outcome);
+            }
+        }
+    }
+
+    private record Waiting(Page page, Message.KeyState record) {}
+
+    private final Replica replica;
+    private final BackupRestore backupRestore;
+    private final Coordinator coordinator;
+    /** Bounded by the limit on the memory for request bodies. */
+    private final Queue<Waiting> waiting = new ArrayDeque<>();
+
+    private int inFlight;
+    private long bytesInFlight;
+
+    public RestoreOperation(Replica replica, Coordinator coordinator) {
+        this.replica = replica;
+        this.backupRestore = replica.backupRestore();
+        this.coordinator = coordinator;
+    }
+
+    public void restore(
+            List<Message.KeyState> sent,
+            RestoreOptions options,
+            EventContext context,
+            Consumer<RestoreOutcome> client) {
+        List<Message.KeyState> records = sent.stream()
+                .filter(each -> BackupContents.isOfClient(each.key()))
+                .toList();
+        Page page = new Page(options, client);
+        if (page.options.isCheck()) {
+            records.stream().filter(RestoreOperation::isWritten).forEach(each -> enqueue(page, each));
+            page.partEnded(RestoreOutcome.RESTORED);
+        } else {
+            RestoreOutcome refusal = refusal(records, page.options.fence(), context);
+            if (refusal == null) {
+                storeTransactions(page, sent, context);
+            }
+            page.partEnded(refusal == null ? store(page, records, context) : refusal);
+        }
+        tick(context);
+    }
+
+    /** Returns why the page can't be stored now; null if it can. */
+    private @Nullable RestoreOutcome refusal(List<Message.KeyState> records, PurgeFence fence, EventContext context) {
+        ClusterState cluster = context.cluster();
+        if (!replica.isWritable()) {
+            return new RestoreOutcome(Failure.STORAGE_FULL, "the disk of this node takes no writes now");
+        }
+        String objection = Admission.objectionToLists(cluster);
+        for (Message.KeyState each : records) {
+            if (!objection.isEmpty() && DocumentState.hasLists(each.state())) {
+                return new RestoreOutcome(Failure.UNAVAILABLE, "the backup has appended elements, and " + objection);
+            }
+            if (each.state().register() != null && cluster.policy(each.key()) != ConflictPolicy.STRONG) {
+                String detail = "the bucket " + each.key().bucket() + " is strong in the backup, but not at this node";
+                return new RestoreOutcome(Failure.UNAVAILABLE, detail);
+            }
+        }
+        if (backupRestore.isWaitingForFences(records, cluster)) {
+            return new RestoreOutcome(Failure.UNAVAILABLE, "this node does not know yet which tombstones were purged");
+        }
+        int outdated = backupRestore.firstOutdatedPartition(records, fence, cluster);
+        if (outdated < 0) {
+            return null;
+        }
+        context.out().count(MetricEvent.OUTDATED_REFUSED);
+        String detail = "tombstones of partition " + outdated
+                + " were purged since these records were read, or are about to be: the records may hold deleted values";
+        return new RestoreOutcome(null, true, detail);
+    }
+
+    /** Begins the writes of a page, each as one of its open parts. RESTORED means only that they have begun. */
+    private RestoreOutcome store(Page page, List<Message.KeyState> records, EventContext context) {
+        List<Message.KeyState> merged = new ArrayList<>();
+        for (Message.KeyState each : records) {
+            if (!hasProposer(each.key(), context.cluster())) {
+                merged.add(each);
+            } else if (isWritten(each)) {
+                enqueue(page, each);
+            }
+        }
+        Set<WriteId> writeIds;
+        try {
+            writeIds = backupRestore.restore(
+                    merged, page.options.fence(), context.cluster(), context.now(), context.out());
+        } catch (StoreBrokenException e) {
+            return new RestoreOutcome(Failure.STORAGE_BROKEN, "a store of this node can't be read");
+        }
+        page.openParts += writeIds.size();
+        writeIds.forEach(
+                writeId -> context.out().await(writeId, (ended, status, at) -> page.partEnded(outcomeOf(status))));
+        return RestoreOutcome.RESTORED;
+    }
+
+    /**
+     * Queues the hidden keys that hold the outcomes of transactions, if a client's retry may still ask for them. Does
+     * nothing if a member is too old for transactions.
+     */
+    private void storeTransactions(Page page, List<Message.KeyState> records, EventContext context) {
+        if (context.cluster()
+                .view()
+                .objectionTo("a transaction", Formats.TRANSACTIONS)
+                .isEmpty()) {
+            records.stream()
+                    .filter(each -> BackedUpTransactions.answersRetries(
+                            each, context.now().confirmedMillis()))
+                    .forEach(each -> enqueue(page, each));
+        }
+    }
+
+    /**
+     * Whether a client has ever written the key. Consensus on a strong key stores its promises even if there is no
+     * value, under a placeholder version that is not worth restoring.
+     */
+    private static boolean isWritten(Message.KeyState record) {
+        return record.state().siblings().stream()
+                .anyMatch(version -> !version.dot().equals(Register.NEVER_WRITTEN));
+    }
+
+    private static boolean hasProposer(Key key, ClusterState cluster) {
+        return cluster.policy(key) == ConflictPolicy.STRONG
+                && cluster.view().topology().settled().owners(cluster.partitionOf(key)).stream()
+                        .anyMatch(owner -> cluster.view().understands(owner, Formats.RESTORES));
+    }
+
+    private static RestoreOutcome outcomeOf(ReplicaStatus status) {
+        return switch (status) {
+            case OK -> RestoreOutcome.RESTORED;
+            case STORAGE_FULL -> new RestoreOutcome(Failure.STORAGE_FULL, "the disk of this node is full");
+            default -> new RestoreOutcome(Failure.STORAGE_BROKEN, "the disk of this node failed");
+        };
+    }
+
+    private void enqueue(Page page, Message.KeyState record) {
+        page.openParts++;
+        waiting.add(new Waiting(page, record));
+    }
+
+    /** Whether keys wait for a {@link #tick}. */
+    public boolean isBusy() {
+        return !waiting.isEmpty();
+    }
+
+    /**
+     * Begins the next writes and reads. Their answers do not begin further ones, because an answer may be handled on a
+     * thread that must not wait for the disk.
+     */
+    public void tick(EventContext context) {
+        for (int room = MAX_IN_FLIGHT - inFlight;
+                room > 0 && bytesInFlight < MAX_BYTES_IN_FLIGHT && !waiting.isEmpty(); ) {
+            Waiting next = waiting.remove();
+            if (!next.page.isAnswered) {
+                room--;
+                begin(next.page, next.record, context);
+            }
+        }
+    }
+
+    private void begin(Page page, Message.KeyState record, EventContext context) {
+        Key key = record.key();
+        PurgeFence fence = context.cluster()
+                .purgeFences()
+                .fenceOfRestored(context.cluster().partitionOf(key), page.options.fence());
+        Action.Restore restore = new Action.Restore(
+                record.state(), BackupContents.isOfClient(key) ? fence : PurgeFence.HIGHEST, page.options.isForeign());
+        int sizeBytes = StateCodec.sizeHint(record.state());
+        Consumer<RestoreOutcome> ended = outcome -> {
+            inFlight--;
+            bytesInFlight -= sizeBytes;
+            page.partEnded(outcome);
+        };
+        inFlight++;
+        bytesInFlight += sizeBytes;
+        if (page.options.isCheck()) {
+            coordinator.get(
+                    read -> ended.accept(checked(record, restore, read, context)),
+                    new GetCommand(key, RequestOptions.DEFAULT),
+                    context);
+        } else {
+            // Terms.NONE makes this a write to a strong key without conditions. The proposer applies the action, which
+            // keeps the present version if that is later than the backup's.
+            coordinator.put(
+                    written -> ended.accept(outcomeOf(key, written)),
+                    new PutCommand(key, CausalContext.EMPTY, 0, restore, RequestOptions.DEFAULT).withMode(Terms.NONE),
+                    context);
+        }
+    }
+
+    private static RestoreOutcome outcomeOf(Key key, PutOutcome outcome) {
+        return switch (outcome) {
+            case PutOutcome.Written written -> RestoreOutcome.RESTORED;
+            case PutOutcome.Failed failed -> new RestoreOutcome(failed.failure(), key + ": " + failed.detail());
+            case PutOutcome.Indeterminate open -> new RestoreOutcome(Failure.UNAVAILABLE, key + ": " + open.detail());
+        };
+    }
+
+    /** A read must find the backup's values, or something that has replaced them. */
+    private static RestoreOutcome checked(
+            Message.KeyState record, Action.Restore restore, GetOutcome outcome, EventContext began) {
+        Key key = record.key();
+        if (outcome instanceof GetOutcome.Failed failed) {
+            // Such a key can't be read until the loss is accepted, but a majority has acknowledged its restore.
+            boolean isWithheld =
+                    failed.failure() == Failure.DATA_LOST && began.cluster().policy(key) == ConflictPolicy.STRONG;
+            return isWithheld
+                    ? RestoreOutcome.RESTORED
+                    : new RestoreOutcome(failed.failure(), key + ": " + failed.detail());
+        }
+        VersionSet found = ((GetOutcome.Read) outcome).replicaState();
+        ClusterState cluster = began.cluster();
+        long now = began.now().wallMillis();
+        List<Version> values = restore.state().unexpired(now).values();
+        boolean isMissing = cluster.policy(key) == ConflictPolicy.STRONG
+                ? !values.isEmpty() && RestoredVersions.replaces(restore, Decision.versionOf(found), false, now)
+                : !values.stream().allMatch(value -> found.context().covers(value.dot()));
+        boolean mayBePurged = restore.fence().isOlderThan(cluster.purgeFences().restoreFence(cluster.partitionOf(key)));
+        return isMissing && !mayBePurged
+                ? new RestoreOutcome(
+                        Failure.CONDITION_FAILED,
+                        "a read of " + key + " finds neither the backup's value nor a later one")
+                : RestoreOutcome.restored(KeptValue.of(record, found, cluster.policy(key), now).stream()
+                        .toList());
+    }
+}

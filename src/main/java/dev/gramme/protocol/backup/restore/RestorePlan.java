@@ -1,0 +1,248 @@
+package dev.gramme.protocol.backup.restore;
+
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.Catalogue;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.table.TableBuckets;
+import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.message.Message;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The plan for restoring a backup into a cluster, which {@code gramme restore} makes before it sends anything. It says
+ * which {@linkplain #changes properties} the buckets need first, and {@linkplain #route into which bucket} each
+ * <i>record</i> (a key with its stored versions) goes. If there are {@linkplain #differences differences} that only the
+ * operator can resolve, nothing may be restored.
+ *
+ * <p>A plain bucket is matched by its name ({@link BucketComparison}). A DynamoDB table is matched by the table's name
+ * ({@link TableComparison}), because its bucket has another name each time that it is created. The records of a table
+ * may therefore take a <em>detour</em> into another bucket.
+ */
+public final class RestorePlan {
+    /** The cluster that receives the backup. */
+    public interface Target {
+        /** Returns N, the number of replicas of each key. */
+        int replicas();
+
+        /** The buckets that have properties of their own, without those of deleted tables. */
+        SortedMap<String, BucketProperties> buckets();
+
+        /** Whether the cluster remembers that it has deleted the table in this bucket; empty if it does not tell. */
+        Optional<Boolean> isDeletedTable(String bucket);
+
+        /** @param otherwise the result if that can't be found out */
+        boolean hasValues(String bucket, boolean otherwise);
+    }
+
+    private final BackupContents backup;
+    private final Target target;
+    private final Findings findings = new Findings();
+
+    /**
+     * The keys that a committed transaction had yet to write when they were backed up, with their new values. These
+     * come from the transaction's own stored state, its <i>transaction record</i>.
+     */
+    private final SortedMap<Key, Message.KeyState> completions;
+
+    private final boolean restoresTransactions;
+    private boolean isNameTaken;
+
+    /**
+     * @param skipped the names of buckets and tables to leave out
+     * @param returnsDeleted whether the items of a deleted table go into a later table of the same name
+     */
+    public RestorePlan(BackupContents backup, Target target, List<String> skipped, boolean returnsDeleted) {
+        this.backup = backup;
+        this.target = target;
+        SortedMap<String, StoredTable> present = StoredTable.byName(target.buckets());
+        SortedMap<String, StoredTable> backedUp = new TreeMap<>();
+        StoredTable.byName(backup.declared())
+                .values()
+                .forEach(each -> backedUp.put(each.bucket().bucket(), each));
+        List<String> unknown = new ArrayList<>(skipped);
+        this.restoresTransactions = !unknown.removeIf(Catalogue.TRANSACTIONS::equals);
+        if (!restoresTransactions) {
+            findings.leaveOut(Catalogue.TRANSACTIONS);
+        }
+        this.completions = backup.transactions().completions();
+        for (String bucket : backup.names()) {
+            StoredTable table = backedUp.get(bucket);
+            String name = table == null ? bucket : table.table().name();
+            if (skipped.contains(name)) {
+                unknown.removeIf(name::equals);
+                findings.leaveOut(bucket);
+                noteSkippedTransactions(name, backup.needs(bucket, target.replicas()));
+            } else if (table != null) {
+                new TableComparison(target, returnsDeleted, findings).compare(table, present.get(name));
+            } else if (TableBuckets.isReserved(bucket)) {
+                findings.leaveOut(bucket);
+                if (backup.hasValues(bucket)) {
+                    findings.notes.add(
+                            "bucket " + bucket + " is left out: its table did not exist when the backup began");
+                }
+            } else {
+                new BucketComparison(backup, target, findings).compare(bucket);
+            }
+        }
+        unknown.forEach(name -> findings.differences.add("the backup has no bucket or table " + name + " to skip"));
+    }
+
+    /**
+     * Plans to restore one bucket or table. The outcomes of transactions are left out, because they concern others too.
+     */
+    public RestorePlan(BackupContents backup, Target target, Selection only, boolean returnsDeleted) {
+        this.backup = backup;
+        this.target = target;
+        this.restoresTransactions = false;
+        this.completions = backup.transactions().completions();
+        // Leave everything out, which is a detour to nowhere. The selection then removes its own bucket's detour.
+        backup.names().forEach(bucket -> findings.leaveOut(bucket));
+        findings.leaveOut(Catalogue.TRANSACTIONS);
+        StoredTable table = StoredTable.byName(backup.declared()).get(only.name());
+        if (only.isTable() && table != null) {
+            selectTable(table, only, returnsDeleted);
+        } else if (!only.isTable() && backup.names().contains(only.name()) && !TableBuckets.isReserved(only.name())) {
+            selectBucket(backup.needs(only.name(), target.replicas()), only);
+        } else {
+            findings.differences.add("the backup has no " + (only.isTable() ? "table " : "bucket ") + only.name()
+                    + (table == null ? "" : ", but a table of that name. Use --table"));
+        }
+    }
+
+    private void selectBucket(BucketProperties original, Selection only) {
+        findings.detours.remove(original.bucket());
+        if (only.newName() == null) {
+            new BucketComparison(backup, target, findings).compare(original.bucket());
+        } else {
+            BucketProperties copy = only.copyOf(original);
+            BucketProperties present = target.buckets().get(copy.bucket());
+            isNameTaken = present != null || target.hasValues(copy.bucket(), true);
+            copy(original, present == null ? copy : present, present == null);
+        }
+    }
+
+    private void selectTable(StoredTable original, Selection only, boolean returnsDeleted) {
+        findings.detours.remove(original.bucket().bucket());
+        StoredTable present =
+                StoredTable.byName(target.buckets()).get(Objects.requireNonNullElse(only.newName(), only.name()));
+        if (only.newName() == null) {
+            new TableComparison(target, returnsDeleted, findings).compare(original, present);
+        } else {
+            isNameTaken = present != null;
+            copy(
+                    original.bucket(),
+                    present == null ? only.copyOf(original.table(), target) : present.bucket(),
+                    present == null);
+        }
+    }
+
+    private void copy(BucketProperties original, BucketProperties copy, boolean isNew) {
+        findings.detours.put(original.bucket(), copy.bucket());
+        if (copy.policy() == ConflictPolicy.STRONG) {
+            findings.strong.add(original.bucket());
+        }
+        if (isNew) {
+            findings.changes.add(copy);
+        }
+    }
+
+    /** Whether the new name of a selection is in use. Then only the restore that created it may continue. */
+    public boolean isNameTaken() {
+        return isNameTaken;
+    }
+
+    /**
+     * Warns that the outcomes of transactions on a skipped bucket are still restored. The stored outcome of an ended
+     * transaction does not name its keys, so it can't be left out together with their bucket.
+     */
+    private void noteSkippedTransactions(String name, BucketProperties skipped) {
+        if (hasTransactions() && skipped.policy() == ConflictPolicy.STRONG) {
+            findings.notes.add(name
+                    + " is skipped, but retries of the transactions that wrote to it still get their first outcome,"
+                    + " and write nothing. To let all retries run again, add --skip '" + Catalogue.TRANSACTIONS + "'");
+        }
+    }
+
+    /** The properties to set before any record is sent. */
+    public List<BucketProperties> changes() {
+        return List.copyOf(findings.changes);
+    }
+
+    /** One line for each thing that does not fit, with the way out. */
+    public List<String> differences() {
+        return List.copyOf(findings.differences);
+    }
+
+    /** One line for each thing that will not be as it is in the backup, although the restore can go ahead. */
+    public List<String> notes() {
+        return List.copyOf(findings.notes);
+    }
+
+    /** The buckets whose records go into another bucket, with its name; with an empty name if they are left out. */
+    public SortedMap<String, String> detours() {
+        return new TreeMap<>(findings.detours);
+    }
+
+    /** Whether the outcomes of transactions are restored. */
+    public boolean hasTransactions() {
+        return restoresTransactions && backup.transactions().hasRecords();
+    }
+
+    /** Whether records go into strong buckets. */
+    public boolean hasStrongKeys() {
+        return !findings.strong.isEmpty();
+    }
+
+    /**
+     * Returns the records to send for a page of the backup, in the order of their keys.
+     *
+     * @param partitions the number of partitions in the backup
+     */
+    public List<Message.KeyState> route(List<Message.KeyState> page, int partitions) {
+        return page.stream()
+                .filter(record -> !completions.containsKey(record.key()))
+                .flatMap(record -> route(record, partitions).stream())
+                .sorted(Comparator.comparing(Message.KeyState::key))
+                .toList();
+    }
+
+    /**
+     * Returns the records to send after the pages of a partition: the keys that get their values from a transaction
+     * record. Together they may be too large for a page.
+     *
+     * @param partitions the number of partitions in the backup
+     */
+    public List<Message.KeyState> completions(int partition, int partitions) {
+        return completions.values().stream()
+                .filter(record -> record.key().token().partition(partitions) == partition)
+                .flatMap(record -> route(record, partitions).stream())
+                .toList();
+    }
+
+    private Optional<Message.KeyState> route(Message.KeyState record, int partitions) {
+        Key key = record.key();
+        VersionSet state = record.state();
+        String bucket = findings.detours.getOrDefault(key.bucket(), key.bucket());
+        if (bucket.equals(Findings.LEFT_OUT)) {
+            return Optional.empty();
+        }
+        if (!BackupContents.isOfClient(key)) {
+            return backup.transactions().ended(record);
+        }
+        return Optional.of(new Message.KeyState(
+                bucket.equals(key.bucket()) ? key : Key.of(bucket, key.fullName(), partitions),
+                record.digest(),
+                // Outside strong buckets, drop the register (the Paxos state), which would block all writes. Keys can
+                // have one there because older versions restored strong keys into any bucket.
+                state.register() == null || findings.strong.contains(key.bucket())
+                        ? state
+                        : new VersionSet(state.context(), state.siblings())));
+    }
+}

@@ -1,0 +1,75 @@
+package dev.gramme.protocol.backup.snapshot;
+
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Ballot;
+import dev.gramme.model.version.Register;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.BackupPage;
+import dev.gramme.protocol.codec.StateCodec;
+import dev.gramme.protocol.codec.StateDigest;
+import dev.gramme.protocol.message.Message;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/**
+ * The states that strong keys had at the moment of a snapshot (its <em>cut</em>), for those keys that have changed
+ * since. {@link LoopSnapshot} fills it, and uses it to take the pages of a backup back to that moment. A <em>page</em>
+ * is a batch of keys with their current states (its {@code records}), which the backup reads from this node.
+ */
+final class SavedStates {
+    /** The heap that a key and a decoded state take besides their bytes. */
+    private static final int ENTRY_BYTES = 512;
+
+    private static final int MAX_PAGE_BYTES = 1 << 20;
+    /** The state of a strong key that was never written. It serves as a placeholder, which a restore ignores. */
+    private static final VersionSet NEVER_WRITTEN = Register.promising(VersionSet.EMPTY, Ballot.NONE);
+
+    /** Used only for lookups. */
+    private final Map<Key, VersionSet> states = new HashMap<>();
+
+    private long sizeBytes;
+
+    void saveOnce(Key key, Supplier<VersionSet> state) {
+        if (!states.containsKey(key)) {
+            VersionSet saved = state.get();
+            states.put(key, saved);
+            sizeBytes += ENTRY_BYTES + key.sizeBytes() + StateCodec.sizeHint(saved);
+        }
+    }
+
+    long sizeBytes() {
+        return sizeBytes;
+    }
+
+    boolean hadValue(Key key) {
+        return !states.getOrDefault(key, VersionSet.EMPTY).values().isEmpty();
+    }
+
+    /** Returns a page as it was at the cut. It ends early if the earlier states are much larger. */
+    BackupPage atCut(BackupPage page) {
+        List<Message.KeyState> records = new ArrayList<>();
+        long bytes = 0;
+        for (Message.KeyState record : page.records()) {
+            if (bytes > MAX_PAGE_BYTES) {
+                return new BackupPage(true, records, false);
+            }
+            VersionSet saved = states.get(record.key());
+            if (saved == null) {
+                records.add(record);
+            } else if (!saved.isEmpty()) {
+                records.add(new Message.KeyState(record.key(), StateDigest.of(saved), saved));
+                bytes += StateCodec.sizeHint(saved);
+            }
+        }
+        if (records.isEmpty() && !page.complete()) {
+            // No key of this page existed at the cut. But the backup asks for the next page by the last key of this
+            // one, so keep that key with a placeholder.
+            records.add(
+                    new Message.KeyState(page.records().getLast().key(), StateDigest.of(NEVER_WRITTEN), NEVER_WRITTEN));
+        }
+        return new BackupPage(true, records, page.complete());
+    }
+}

@@ -1,0 +1,43 @@
+package dev.gramme.protocol.backup.snapshot;
+
+import java.util.List;
+
+/**
+ * The answer to one {@link SnapshotStep} by which a consistent backup takes a snapshot of the strong keys. Each of a
+ * node's event loops answers for its own partitions, and {@link #ofMember} combines those answers into the node's.
+ * Successful replies differ only if they were given under different rings, which makes the snapshot invalid.
+ *
+ * @param obstacle why the step has failed; empty if it has succeeded
+ * @param ringVersion of the ring that is in force at the answering node
+ * @param majority how many replicas of a partition are a majority in that ring
+ */
+public record SnapshotReply(String obstacle, long ringVersion, int majority) {
+    static final String BUSY = "transactions were still committing";
+    static final String RING_CHANGES = "the ring is changing";
+
+    public static SnapshotReply failed(String obstacle) {
+        return new SnapshotReply(obstacle, 0, 0);
+    }
+
+    /**
+     * Returns the first failure among the loops' replies, or else the reply that they share.
+     *
+     * @param isCoordinating whether the member runs a transaction that writes. That fails the step {@code HOLD}, which
+     *     asks whether all such transactions have ended
+     */
+    public static SnapshotReply ofMember(SnapshotStep step, boolean isCoordinating, List<SnapshotReply> loops) {
+        for (SnapshotReply loop : loops) {
+            if (!loop.isOk()) {
+                return loop;
+            }
+        }
+        if (loops.stream().distinct().count() > 1) {
+            return failed(RING_CHANGES);
+        }
+        return step == SnapshotStep.HOLD && isCoordinating ? failed(BUSY) : loops.getFirst();
+    }
+
+    public boolean isOk() {
+        return obstacle.isEmpty();
+    }
+}

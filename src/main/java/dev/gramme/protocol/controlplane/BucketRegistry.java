@@ -1,0 +1,358 @@
+package dev.gramme.protocol.controlplane;
+
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.BucketProperty;
+import dev.gramme.model.bucket.Catalogue;
+import dev.gramme.model.bucket.ChangeStream;
+import dev.gramme.model.bucket.EndedStream;
+import dev.gramme.model.bucket.Indexes;
+import dev.gramme.model.bucket.PropertySlot;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.table.Table;
+import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.model.version.Hashes;
+import dev.gramme.model.version.HybridLogicalClock;
+import dev.gramme.model.version.Now;
+import dev.gramme.protocol.catalogue.BucketTable;
+import dev.gramme.protocol.codec.Formats;
+import dev.gramme.protocol.codec.MessageCodec;
+import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.Message;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * This node's copy of the <em>catalogue</em>: the properties of all buckets, such as their quorums and indexes. Any
+ * node may change a property, and the change with the later time wins. It validates and applies the changes that
+ * clients ask for, merges those that other members send ({@link TableExchange}), and publishes each new catalogue to
+ * the data planes, which serve the keys, with an {@link ControlEffect.PublishBuckets}.
+ *
+ * <p>Much of this class serves rolling upgrades. A property is refused until all members run a version that supports
+ * it, and a node whose version does not support a property in use is kept out. An <em>older member</em> is one that
+ * {@linkplain #isOlder exchanges the catalogue in an earlier format}.
+ */
+final class BucketRegistry {
+    private static final long EXPIRY_CHECK_NANOS = 60_000_000_000L;
+
+    private final IntSupplier replicas;
+    private final HybridLogicalClock clock = new HybridLogicalClock();
+    private final BucketTable table = new BucketTable();
+
+    /** The changes that other members are yet to be told of. */
+    private final List<BucketProperties> changes = new ArrayList<>();
+
+    /** The table as older members have it, and its hash there; null until it is needed. */
+    private Message.@Nullable BucketTable ofOlderMembers;
+
+    private long hashOfOlderMembers;
+    private long expiryCheckNanos;
+
+    /** @param replicas returns the present N */
+    BucketRegistry(IntSupplier replicas, SortedMap<String, BucketProperties> persisted) {
+        this.replicas = replicas;
+        table.merge(persisted.values());
+    }
+
+    BucketTable table() {
+        return table;
+    }
+
+    long hash() {
+        return table.hash();
+    }
+
+    /** Whether the member's version sends its catalogue whole, and has one time for all properties of a bucket. */
+    static boolean isOlder(MemberRecord member) {
+        return member.wireFormat() < Formats.CATALOGUES;
+    }
+
+    /** The hash that an older member computes for the same catalogue. The first call after a change scans the table. */
+    long hashOfOlderMembers() {
+        ofOlderMembers();
+        return hashOfOlderMembers;
+    }
+
+    private Message.BucketTable ofOlderMembers() {
+        if (ofOlderMembers == null) {
+            Message.BucketTable theirs = table.ofOlderMembers();
+            hashOfOlderMembers = Hashes.fnv(MessageCodec.encode(theirs));
+            ofOlderMembers = theirs;
+        }
+        return ofOlderMembers;
+    }
+
+    /**
+     * Returns the whole catalogue in the form that an older member understands.
+     *
+     * @param theirs the catalogue that the member has just sent. If it still uses a DynamoDB table whose bucket was
+     *     deleted (retired) here, the deletion is added to the result
+     */
+    Message.BucketTable forOlderMember(Message.@Nullable BucketTable theirs) {
+        List<BucketProperties> all = new ArrayList<>(ofOlderMembers().buckets());
+        for (BucketProperties bucket : theirs == null ? List.<BucketProperties>of() : theirs.buckets()) {
+            BucketProperties ours = table.catalogue().get(bucket.bucket());
+            if (ours != null && ours.isRetired() && !bucket.isRetired()) {
+                all.add(ours.at(ours.time()));
+            }
+        }
+        return new Message.BucketTable(all);
+    }
+
+    /** Returns the changes since the last call. */
+    Message.BucketTable takeChanges() {
+        Message.BucketTable taken = new Message.BucketTable(List.copyOf(changes));
+        changes.clear();
+        return taken;
+    }
+
+    void start(Now now, List<ControlEffect> effects) {
+        expiryCheckNanos = now.nanos();
+        observe(table.catalogue().values(), now);
+        if (!table.catalogue().isEmpty()) {
+            effects.add(new ControlEffect.PublishBuckets(table.catalogue(), List.of()));
+        }
+    }
+
+    /**
+     * Sets properties unless they are invalid. An {@link ControlEffect.BucketSet} answers the client in either case.
+     *
+     * @param members all nodes that have been heard of since this node started
+     * @param ringMembers some of them may not be among {@code members}
+     */
+    void set(
+            ControlEvent.SetBucket set,
+            SortedMap<NodeId, MemberRecord> members,
+            SortedSet<NodeId> ringMembers,
+            Now now,
+            List<ControlEffect> effects) {
+        ControlEffect.BucketSet answer = prepare(set, /* after= */ 0, members, ringMembers, now);
+        if (answer.error().isEmpty()) {
+            changes.addAll(publish(List.of(answer.properties()), effects));
+        }
+        effects.add(answer);
+    }
+
+    /**
+     * Answers as {@link #set} does, but changes nothing. A change of a DynamoDB table is checked this way before the
+     * nodes agree on it by compare-and-set, and is only then merged into the catalogue.
+     */
+    ControlEffect.BucketSet draft(
+            ControlEvent.DraftBucket draft,
+            SortedMap<NodeId, MemberRecord> members,
+            SortedSet<NodeId> ringMembers,
+            Now now) {
+        BucketProperties asked = draft.properties();
+        return prepare(new ControlEvent.SetBucket(draft.request(), asked), asked.time(), members, ringMembers, now);
+    }
+
+    /**
+     * Validates a change and computes the resulting properties, without storing them. The answer has these, or else the
+     * requested ones and the first objection.
+     *
+     * @param after the change gets a later time than this; 0 if there is no such bound
+     */
+    private ControlEffect.BucketSet prepare(
+            ControlEvent.SetBucket set,
+            long after,
+            SortedMap<NodeId, MemberRecord> members,
+            SortedSet<NodeId> ringMembers,
+            Now now) {
+        BucketProperties asked = set.properties();
+        BucketProperties present = table.catalogue()
+                .getOrDefault(asked.bucket(), BucketProperties.defaults(asked.bucket(), replicas.getAsInt()));
+        // The later time wins a merge, so the change must be later than the present properties, even if their time came
+        // from a clock that is far ahead. Adding 2 leaves one time in between, which TableAgreement.emptied uses.
+        long time = Math.max(clock.tick(now.wallMillis()), Math.max(after, present.time()) + 2);
+        boolean changesPolicy = set.named().contains(BucketProperty.POLICY) && asked.policy() != present.policy();
+        // Under another conflict policy, readers see other values in the same states.
+        Indexes indexes = asked.indexes().after(changesPolicy ? Indexes.NONE : present.indexes(), time);
+        BucketProperties next = merged(present, asked.with(indexes).at(time), set.named());
+
+        String objection = BucketTable.objection(asked, set.named(), replicas.getAsInt());
+        if (objection.isEmpty()) {
+            boolean isMixed = members.values().stream().anyMatch(BucketRegistry::isOlder);
+            objection = table.objectionToSize(next, isMixed ? BucketTable.Size.MAX_OF_OLDER : BucketTable.Size.MAX);
+        }
+        if (objection.isEmpty()) {
+            // A member that can't decode these properties could not decode the message around them either.
+            int format = MessageCodec.formatOf(new Message.BucketTable(List.of(next.at(time))));
+            objection = MemberRecord.objectionTo(newestProperty(next), format, members.values());
+        }
+        if (objection.isEmpty() && changesPolicy && present.policy() == ConflictPolicy.STRONG) {
+            objection = "the bucket " + asked.bucket() + " is strong, and stays so: use another bucket";
+        }
+        if (objection.isEmpty() && MessageCodec.formatFor(next) > MessageCodec.formatFor(present)) {
+            objection = objectionToUnknown(members, ringMembers, next);
+        }
+        if (members.values().stream().allMatch(member -> member.wireFormat() >= Formats.ENDED_STREAMS)) {
+            next = keepingEndedStream(present, next);
+        }
+        return new ControlEffect.BucketSet(set.request(), objection.isEmpty() ? next : asked, objection);
+    }
+
+    /** If the change ends the bucket's stream, records it as an ended stream, which can be read until it expires. */
+    private static BucketProperties keepingEndedStream(BucketProperties present, BucketProperties next) {
+        if (next.stream() != null || !(present.stream() instanceof ChangeStream ended)) {
+            return next;
+        }
+        Table table = present.table() == null
+                ? null
+                : Table.parse(present.bucket(), present.table().text());
+        return next.with(new EndedStream(ended, next.time(), table == null ? "" : table.definitionForStream()));
+    }
+
+    /** Forgets the streams that ended a day ago. All nodes do so, with the same result. */
+    void tick(Now now, List<ControlEffect> effects) {
+        if (now.nanos() - expiryCheckNanos < 0) {
+            return;
+        }
+        expiryCheckNanos = now.nanos() + EXPIRY_CHECK_NANOS;
+        List<BucketProperties> pruned = new ArrayList<>();
+        for (BucketProperties bucket : table.catalogue().list(Catalogue.Kind.WITH_ENDED_STREAMS)) {
+            for (EndedStream ended : bucket.endedStreams()) {
+                if (HybridLogicalClock.millis(ended.expiryTime()) < now.confirmedMillis()) {
+                    pruned.add(bucket.without(ended));
+                }
+            }
+        }
+        publish(pruned, effects);
+    }
+
+    /**
+     * Applies the properties that the request names, and keeps the others. An unchanged change stream is not set again:
+     * that could override its concurrent end at another node, and leave a gap in it.
+     */
+    private BucketProperties merged(BucketProperties present, BucketProperties asked, Set<BucketProperty<?>> named) {
+        ChangeStream stream = asked.stream();
+        Set<BucketProperty<?>> changed = BucketProperty.timed();
+        changed.retainAll(named);
+        if (stream != null && stream.isLike(present.stream())) {
+            changed.remove(BucketProperty.CHANGES);
+        }
+        return present.merge(asked.withStream(stream == null ? null : stream.begunAt(asked.time()))
+                .only(changed, replicas.getAsInt()));
+    }
+
+    /** Notes that an index is built. That changes no property, so it overrides no change at another node. */
+    void built(ControlEvent.IndexBuilt built, List<ControlEffect> effects) {
+        BucketProperties present = table.catalogue().get(built.bucket());
+        if (present != null) {
+            Indexes known =
+                    present.indexes().knowing(Indexes.of(List.of(built.index().built())));
+            if (!known.equals(present.indexes())) {
+                changes.addAll(publish(List.of(present.with(known)), effects));
+            }
+        }
+    }
+
+    /** Names the feature of the bucket that needs the newest version, for error messages. */
+    private static String newestProperty(BucketProperties asked) {
+        if (asked.newestTagged() instanceof PropertySlot.Tagged<?> newest) {
+            return newest.name();
+        }
+        if (asked.indexes().isAnyComposite()) {
+            return "index keys of several attributes";
+        }
+        if (asked.hasResetQuorum()) {
+            return "resetting r or w to the default";
+        }
+        if (!asked.endedStreams().isEmpty()) {
+            return "streams that can be read after their end";
+        }
+        if (asked.isLocal()) {
+            return "quorum local";
+        }
+        if (asked.stream() != null) {
+            return "streams of changes";
+        }
+        if (asked.indexes().isAnyOverArray()) {
+            return "indexes over arrays";
+        }
+        return switch (asked.policy()) {
+            case MERGE -> "conflictPolicy merge";
+            case STRONG -> "consistency strong";
+            case SIBLINGS, LAST_WRITE_WINS -> {
+                if (asked.indexes().wereAny()) {
+                    yield "indexes";
+                }
+                yield asked.hasRecords() ? "records" : "resolve";
+            }
+        };
+    }
+
+    /**
+     * Objects to a feature that needs a newer format if this node has not heard from every member of the ring since it
+     * started; empty if it has. Such a member may run an older version, and {@link #objectionTo} would then refuse it
+     * when it comes back.
+     */
+    private static String objectionToUnknown(
+            SortedMap<NodeId, MemberRecord> members, SortedSet<NodeId> ringMembers, BucketProperties asked) {
+        for (NodeId id : ringMembers) {
+            if (!members.containsKey(id)) {
+                return id + " has been down since this node started, and may run a version that does not support "
+                        + newestProperty(asked) + ": start it with the new version first, or remove it";
+            }
+        }
+        return "";
+    }
+
+    /**
+     * Returns why a node can't be a member while the buckets are as they are; empty if it can. A version that does not
+     * know documents would show its clients their encoding, and let them overwrite what others have changed.
+     */
+    String objectionTo(MemberRecord node) {
+        if (node.wireFormat() >= MessageCodec.FORMAT) {
+            return "";
+        }
+        if (isOlder(node) && !table.fitsOlderMembers()) {
+            return "its version (" + node.program() + ") can't hold as many buckets and tables as the cluster has."
+                    + " Upgrade that node";
+        }
+        for (BucketProperties bucket : table.catalogue().values()) {
+            if (node.wireFormat() < MessageCodec.formatFor(bucket)) {
+                return "its version (" + node.program() + ") does not support " + newestProperty(bucket)
+                        + ", which the bucket " + bucket.bucket() + " has. Upgrade that node";
+            }
+            // A node that has a ring was here before, so N has not changed.
+            if (node.wireFormat() < Formats.PLACEMENT
+                    && node.progress().settled() == 0
+                    && bucket.hasQuorumsOfOtherReplicas(replicas.getAsInt())) {
+                return "its version (" + node.program() + ") would use the quorums that the bucket " + bucket.bucket()
+                        + " had before N was changed. Upgrade that node";
+            }
+        }
+        return "";
+    }
+
+    /** Merges properties that another node has sent or agreed to. Returns whether anything has changed. */
+    boolean merge(Message.BucketTable other, Now now, List<ControlEffect> effects) {
+        List<BucketProperties> changed = publish(other.buckets(), effects);
+        observe(changed, now);
+        // A message with segments is part of a comparison of whole catalogues. The other members have most of that
+        // already, so only the changes in other messages are passed on.
+        if (other.segments().isEmpty()) {
+            changes.addAll(changed);
+        }
+        return !changed.isEmpty();
+    }
+
+    /** Merges properties into the table, and returns those that have changed. */
+    private List<BucketProperties> publish(List<BucketProperties> buckets, List<ControlEffect> effects) {
+        List<BucketProperties> changed = table.merge(buckets);
+        if (!changed.isEmpty()) {
+            ofOlderMembers = null;
+            effects.add(new ControlEffect.PublishBuckets(table.catalogue(), changed));
+        }
+        return changed;
+    }
+
+    private void observe(Collection<BucketProperties> buckets, Now now) {
+        buckets.forEach(bucket -> clock.observe(bucket.time(), now.wallMillis()));
+    }
+}

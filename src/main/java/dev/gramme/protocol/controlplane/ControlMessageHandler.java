@@ -1,0 +1,385 @@
+package dev.gramme.protocol.controlplane;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.ring.Topology;
+import dev.gramme.model.version.Now;
+import dev.gramme.protocol.controlplane.admin.ClusterJoin;
+import dev.gramme.protocol.controlplane.admin.KeyAgreement;
+import dev.gramme.protocol.controlplane.identity.ClusterIdAgreement;
+import dev.gramme.protocol.controlplane.identity.MemberAdmission;
+import dev.gramme.protocol.membership.CompatibilityCheck;
+import dev.gramme.protocol.membership.Discovery;
+import dev.gramme.protocol.membership.MemberWarnings;
+import dev.gramme.protocol.membership.MembershipEffects;
+import dev.gramme.protocol.membership.SenderKind;
+import dev.gramme.protocol.membership.StartupRefusal;
+import dev.gramme.protocol.membership.Swim;
+import dev.gramme.protocol.message.Gossip;
+import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.Provenance;
+import dev.gramme.protocol.message.Rumour;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Receives and sends the messages of the {@link ControlPlane}, the state machine that gossips about members and three
+ * <em>tables</em>: the ring, the bucket properties and the access keys. It refuses senders that can't be members of
+ * this cluster, and passes the messages of the others to failure detection ({@link Swim}), {@link Discovery} and the
+ * {@link TableExchange}. It owns these components, and collects what they send as {@link #effects}.
+ *
+ * <p>An <em>exchange</em> here is a {@link Message.Exchange}, by which two nodes introduce themselves and compare their
+ * tables. It has nothing to do with anti-entropy.
+ *
+ * <p>A <em>run id</em> identifies one process, so it tells a restarted or duplicate node from another with the same
+ * node id. A <em>record</em> is what a node gossips about itself. A <em>bridge</em> is the address at which a node
+ * listens to other nodes. Ring version 0 means "no ring yet".
+ */
+final class ControlMessageHandler implements MembershipEffects {
+    /**
+     * Replies to an exchange that begins without knowledge of what the receiver has: the receiver's answer, and then
+     * what the first message left out.
+     */
+    private static final int EXCHANGE_REPLIES = 2;
+
+    /**
+     * After a member refused this process as a duplicate of a running node, it does not claim its id back for this
+     * time. Refusals for other reasons say nothing about the id.
+     */
+    private static final long YIELD_NANOS = 10_000_000_000L;
+
+    private final ControlSettings settings;
+    private final BucketRegistry buckets;
+    private final RingAgreement ring;
+    private final RingConfirmation ringConfirmation;
+    private final ClusterJoin clusterJoin;
+    private final CompatibilityCheck compatibilityCheck;
+    private final MemberWarnings memberWarnings = new MemberWarnings();
+    private final StartupRefusal startupRefusal;
+    private final Swim swim;
+    private final ClusterIdAgreement clusterId;
+    private final MemberAdmission admission;
+    private final KeyAgreement keyAgreement;
+    private final TableExchange tables;
+    private final Discovery discovery;
+    private final long startedNanos;
+    private List<ControlEffect> effects = new ArrayList<>();
+    private Now now;
+    private long duplicateSeenNanos;
+    private boolean isDuplicateSeen;
+    /** Whether a member has sent back the record of this very process, and so takes it for the owner of its id. */
+    private boolean isAccepted;
+
+    ControlMessageHandler(
+            ControlSettings settings,
+            SortedMap<NodeId, String> persistedBridges,
+            BucketRegistry buckets,
+            AccessKeyRegistry accessKeys,
+            boolean mayLackKeys,
+            RingAgreement ring,
+            RingConfirmation ringConfirmation,
+            ClusterJoin clusterJoin,
+            MemberRecord ownRecord,
+            LongSupplier storedBytes,
+            Now now) {
+        this.settings = settings;
+        this.buckets = buckets;
+        this.ring = ring;
+        this.ringConfirmation = ringConfirmation;
+        this.clusterJoin = clusterJoin;
+        this.now = now;
+        this.startedNanos = now.nanos();
+        this.compatibilityCheck = new CompatibilityCheck(settings.cluster(), settings.partitions());
+        this.startupRefusal = new StartupRefusal(settings.runId(), settings.timings(), now.nanos());
+        this.swim = new Swim(ownRecord, settings.timings(), settings.runId(), this, now.nanos());
+        this.clusterId = new ClusterIdAgreement(ring, swim, this, now.nanos());
+        this.admission = new MemberAdmission(ring, swim, clusterJoin::isInProgress, clusterId, storedBytes);
+        this.keyAgreement = new KeyAgreement(settings.self(), settings.runId(), mayLackKeys, swim::ping, now.nanos());
+        this.tables = new TableExchange(
+                settings,
+                buckets,
+                accessKeys,
+                keyAgreement,
+                ring,
+                clusterJoin,
+                swim,
+                memberWarnings,
+                this,
+                now.nanos());
+        SortedMap<NodeId, String> bridges = new TreeMap<>(persistedBridges);
+        bridges.putAll(settings.bridges());
+        bridges.remove(settings.self());
+        SortedMap<NodeId, String> former = new TreeMap<>(persistedBridges);
+        former.entrySet().removeIf(known -> known.getValue().equals(bridges.get(known.getKey())));
+        former.remove(settings.self());
+        this.discovery = new Discovery(swim, bridges, former, settings.timings(), this, now.nanos());
+    }
+
+    Swim swim() {
+        return swim;
+    }
+
+    MemberAdmission admission() {
+        return admission;
+    }
+
+    Discovery discovery() {
+        return discovery;
+    }
+
+    TableExchange tables() {
+        return tables;
+    }
+
+    KeyAgreement keyAgreement() {
+        return keyAgreement;
+    }
+
+    MemberWarnings memberWarnings() {
+        return memberWarnings;
+    }
+
+    MemberStatusEvaluator members(Topology topology) {
+        return new MemberStatusEvaluator(settings, swim, discovery, topology);
+    }
+
+    /** Must be called first for each event. */
+    void beginEvent(Now time) {
+        now = time;
+        swim.advanceTime(time.nanos());
+        swim.setYielding(isDuplicateSeen && time.nanos() - duplicateSeenNanos < YIELD_NANOS);
+        tables.updateDigests();
+    }
+
+    /** When the next {@link #tick} is due. */
+    long dueNanos() {
+        return Math.min(keyAgreement.dueNanos(), Math.min(swim.dueNanos(), discovery.dueNanos()));
+    }
+
+    void tick() {
+        swim.tick();
+        if (swim.forget(ring.topology().members()::contains)) {
+            tables.forgetRemovedMembers();
+            lookForRingMembers();
+        }
+        discovery.tick(now.nanos());
+        clusterJoin.tick(discovery, now);
+        admission.tick(now.nanos());
+        clusterId.tick(now.nanos());
+        ringConfirmation.membersToAsk(ring.topology().settled().memberIds(), now.nanos()).stream()
+                .filter(swim::isAlive)
+                .forEach(id -> exchange(id, /* withAllMembers= */ false));
+    }
+
+    void receive(NodeId from, Message.Control message) {
+        if (message instanceof Message.Refusal refusal) {
+            refused(from, refusal);
+        } else if (message instanceof Message.Exchange exchange) {
+            receive(from, exchange);
+        } else if (message instanceof Message.WithGossip news && !from.equals(settings.self())) {
+            Gossip gossip = news.gossip();
+            if (admission.isInDispute(gossip.runId())) {
+                // Another member has introduced the two, so the reason for the dispute may be gone.
+                exchange(from, /* withAllMembers= */ false);
+                return;
+            }
+            swim.receive(from, message, gossip);
+            if (swim.senderKind(from, gossip.runId()) == SenderKind.MEMBER) {
+                discovery.memberHeard(from);
+                tables.compare(from, gossip, now.nanos());
+                noteRing(from, gossip);
+                if (message instanceof Message.Ack ack) {
+                    tables.answered(from, ack.sequence(), gossip);
+                }
+            }
+        }
+    }
+
+    /** Checks the sender of an exchange, and merges the exchange if the sender is accepted as a member. */
+    private void receive(NodeId from, Message.Exchange exchange) {
+        long runId = exchange.gossip().runId();
+        // Either a seed address leads back to this very process, or a second process uses this node's id.
+        if (from.equals(settings.self())) {
+            if (runId == settings.runId()) {
+                discovery.contactReachedSelf();
+            } else {
+                refuse(from, runId, Swim.ALREADY_RUNNING);
+            }
+            return;
+        }
+        MemberRecord theirs = recordOf(from, exchange.gossip());
+        String objection = objectionTo(from, exchange, theirs);
+        if (!objection.isEmpty()) {
+            refuse(from, runId, objection);
+        } else if (theirs == null || theirs.runId() != runId) {
+            memberWarnings.warnAboutUnknownSender(
+                    from, from + " did not send its member record, so its messages are ignored", now.nanos());
+        } else if (admits(theirs, exchange) && swim.introduce(theirs) == SenderKind.MEMBER) {
+            merge(from, exchange);
+        }
+    }
+
+    /** Returns whether the exchange may be merged, and otherwise goes on with the handshake. */
+    private boolean admits(MemberRecord sender, Message.Exchange exchange) {
+        MemberAdmission.Step step = admission.judge(sender, exchange, now.nanos());
+        if (step != MemberAdmission.Step.MERGE && exchange.provenance() != null) {
+            discovery.memberHeard(sender.id());
+        }
+        if (step == MemberAdmission.Step.ANSWER || step == MemberAdmission.Step.ANSWER_LAST) {
+            int replies = step == MemberAdmission.Step.ANSWER ? EXCHANGE_REPLIES : 0;
+            Message.Exchange answer = tables.introduction(sender.id(), /* withAllMembers= */ false, replies)
+                    .withProvenance(admission.provenanceFor(sender));
+            boolean isPeer = swim.records().get(sender.id()) instanceof MemberRecord known
+                    && known.bridge().equals(sender.bridge())
+                    && known.wireFormat() == sender.wireFormat();
+            effects.add(
+                    isPeer
+                            ? new ControlEffect.Send(sender.id(), answer)
+                            : new ControlEffect.Contact(sender.bridge(), answer));
+        }
+        return step == MemberAdmission.Step.MERGE;
+    }
+
+    /** Returns why the sender can't be a member; empty if it can. */
+    private String objectionTo(NodeId from, Message.Exchange exchange, @Nullable MemberRecord theirs) {
+        String objection = compatibilityCheck.objection(exchange);
+        if (!objection.isEmpty() || theirs == null) {
+            return objection;
+        }
+        objection = CompatibilityCheck.objection(theirs);
+        if (objection.isEmpty()) {
+            boolean isListed = settings.bridges().containsKey(from);
+            objection = CompatibilityCheck.objectionToReplicas(exchange.replicas(), theirs, ring.table(), isListed);
+        }
+        return objection.isEmpty() ? buckets.objectionTo(theirs) : objection;
+    }
+
+    private static @Nullable MemberRecord recordOf(NodeId id, Gossip gossip) {
+        for (Rumour rumour : gossip.rumours()) {
+            if (rumour instanceof Rumour.Alive alive && alive.member().equals(id)) {
+                return alive.record();
+            }
+        }
+        return null;
+    }
+
+    private void merge(NodeId from, Message.Exchange exchange) {
+        Gossip gossip = exchange.gossip();
+        swim.handleGossip(from, gossip);
+        discovery.memberHeard(from);
+        MemberRecord ours = recordOf(settings.self(), gossip);
+        isAccepted |= ours != null && ours.runId() == settings.runId();
+        Ring before = ring.newestTopology().settled();
+        int answers = tables.merge(from, exchange, now, effects);
+        if (exchange.provenance() instanceof Provenance theirs && !tables.isOfAnotherRing(from, gossip)) {
+            clusterId.heard(from, theirs, before);
+        }
+        noteRing(from, gossip);
+        lookForRingMembers();
+        if (answers > 0) {
+            boolean withAllMembers = gossip.membersHash() != swim.membersHash();
+            send(from, tables.reply(from, withAllMembers, exchange, answers - 1, now.nanos()));
+        }
+    }
+
+    private void noteRing(NodeId from, Gossip gossip) {
+        if (ring.isConfirmedBy(gossip.ringHash())) {
+            ringConfirmation.usesSameRing(from);
+        }
+    }
+
+    /**
+     * Stops searching for nodes that are not in the ring. Call this only after hearing from the cluster, because the
+     * ring on the disk may be too old to name any current member.
+     */
+    private void lookForRingMembers() {
+        if (ring.topology().settled().version() > 0) {
+            discovery.retain(ring.topology().members());
+        }
+    }
+
+    void undeliverable(NodeId to, Message.Control message) {
+        if (message instanceof Message.Exchange) {
+            discovery.undeliverable(to, now.nanos());
+        }
+        swim.undeliverable(to, message);
+    }
+
+    /** Handles another node's refusal of a process with this node's id, which may be this process or a duplicate. */
+    private void refused(NodeId from, Message.Refusal refusal) {
+        if (refusal.runId() != settings.runId()) {
+            memberWarnings.warnAboutMember(
+                    settings.self(),
+                    from + " refuses another process with this node's id: " + refusal.reason(),
+                    now.nanos());
+            return;
+        }
+        // Another cluster may use the address of a former member by now. It can't stop a node that has a ring.
+        if (ring.topology().settled().version() == 0
+                || ring.topology().members().contains(from)) {
+            startupRefusal.handle(refusal, now.nanos());
+        }
+        if (refusal.reason().equals(Swim.ALREADY_RUNNING)) {
+            isDuplicateSeen = true;
+            duplicateSeenNanos = now.nanos();
+        }
+        clusterJoin.refused(from, refusal.reason());
+        warn(from, "it refuses this node: " + refusal.reason());
+    }
+
+    private void warn(NodeId id, String text) {
+        if (swim.records().containsKey(id) || ring.topology().members().contains(id)) {
+            memberWarnings.warnAboutMember(id, text, now.nanos());
+        } else {
+            memberWarnings.warnAboutUnknownSender(id, "node " + id + ": " + text, now.nanos());
+        }
+    }
+
+    /** Why this process must stop; empty if it need not. */
+    String reasonToStop() {
+        long patienceMillis = settings.timings().unansweredMillis();
+        long waitedMillis = TimeUnit.NANOSECONDS.toMillis(now.nanos() - startedNanos);
+        if (patienceMillis > 0 && waitedMillis >= patienceMillis && discovery.isUnanswered()) {
+            return settings.unansweredWarning();
+        }
+        return startupRefusal.reasonToStop(isAccepted, now.nanos());
+    }
+
+    /** Returns the effects since the last call. */
+    List<ControlEffect> effects() {
+        List<ControlEffect> taken = effects;
+        effects = new ArrayList<>();
+        return taken;
+    }
+
+    @Override
+    public void send(NodeId to, Message message) {
+        Message sent = message instanceof Message.Exchange exchange
+                ? exchange.withProvenance(admission.provenanceFor(swim.records().get(to)))
+                : message;
+        effects.add(new ControlEffect.Send(to, sent));
+    }
+
+    @Override
+    public void exchange(NodeId to, boolean withAllMembers) {
+        send(to, tables.introduction(to, withAllMembers, EXCHANGE_REPLIES));
+    }
+
+    @Override
+    public void contact(String address, boolean withAllMembers) {
+        Message.Exchange introduction = tables.introduction(null, withAllMembers, EXCHANGE_REPLIES);
+        effects.add(new ControlEffect.Contact(address, introduction.withProvenance(admission.provenanceFor(address))));
+    }
+
+    @Override
+    public void refuse(NodeId id, long runId, String reason) {
+        warn(id, "refused: " + reason);
+        send(id, new Message.Refusal(settings.self(), runId, /* fatal= */ true, reason));
+    }
+}

@@ -1,0 +1,397 @@
+package dev.gramme.protocol.controlplane;
+
+import dev.gramme.model.access.AccessKeyChange;
+import dev.gramme.model.access.StoredAccessKeys;
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.ring.ClusterIdentity;
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.Liveness;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.ring.Topology;
+import dev.gramme.model.version.Now;
+import dev.gramme.protocol.clock.ClockWatch;
+import dev.gramme.protocol.clock.ClusterTime;
+import dev.gramme.protocol.codec.Formats;
+import dev.gramme.protocol.controlplane.admin.ClaimRequest;
+import dev.gramme.protocol.controlplane.admin.ClusterCommand;
+import dev.gramme.protocol.controlplane.admin.ClusterCommandOutcome;
+import dev.gramme.protocol.controlplane.admin.ClusterJoin;
+import dev.gramme.protocol.controlplane.admin.ClusterSnapshot;
+import dev.gramme.protocol.controlplane.admin.KeyAgreement;
+import dev.gramme.protocol.controlplane.follow.FollowTimings;
+import dev.gramme.protocol.controlplane.rollback.RollbackCheck;
+import dev.gramme.protocol.controlplane.rollback.SavedMarks;
+import dev.gramme.protocol.controlplane.transition.PersistedTopology;
+import dev.gramme.protocol.controlplane.transition.RingStatus;
+import dev.gramme.protocol.membership.Swim;
+import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.StagedChange;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state machine for everything that a node knows about its cluster: the members, the ring, the bucket properties
+ * and the access keys. The runtime, or the simulator, calls {@link #handle} with one event at a time and carries out
+ * the effects that it returns.
+ *
+ * <p>Each event goes to the component that it concerns: {@link ControlMessageHandler} for gossip, {@link RingAgreement}
+ * for the ring, {@link BucketRegistry} and {@link AccessKeyRegistry} for the two other tables. Afterwards, any changes
+ * are published to the other members and to this node's <em>data planes</em>, the state machines that serve the keys.
+ *
+ * <p>An <em>effect</em> is an action such as sending a message or writing a file. The <em>topology</em> is the ring in
+ * use (the <em>settled</em> one; version 0 if there is none) with any change in progress, and the <em>view</em> adds
+ * which members are up. A <em>member record</em> is what a node gossips about itself.
+ *
+ * <p>Not thread-safe: it runs on a serial loop of its own. That loop must tick it when a tick is {@linkplain #dueNanos
+ * due}, because it takes a late tick for a pause of the process.
+ *
+ * <p>It is created after recovery, so it announces this node as ready and writable until {@link ControlEvent.SelfChanged} says
+ * otherwise.
+ */
+public final class ControlPlane {
+    /**
+     * This node's member record can change the ring, and the ring can change the record: a few times for one event at
+     * most.
+     */
+    private static final int MAX_ROUNDS = 16;
+
+    private final ControlSettings settings;
+    private final BucketRegistry buckets;
+    private final AccessKeyRegistry accessKeys;
+    /** The value of {@link #mayLackKeys()} at the start. */
+    private final boolean mayLackKeys;
+
+    private final RingAgreement ring;
+    private final RingConfirmation ringConfirmation;
+    private final RollbackCheck rollbackCheck;
+    private final LocalMemberRecord self;
+    private final ClusterJoin clusterJoin;
+    private final SizeFollowing sizeFollowing;
+    private final ClockWatch clocks;
+    private final SortedMap<NodeId, String> persistedBridges;
+    private final ViewPublisher publisher;
+    private @Nullable ControlMessageHandler controlMessageHandler;
+    private boolean hasStarted;
+    private boolean stopping;
+    /** The value of {@link #changes} when the ring was last given the members' records. */
+    private long memberChangesSeenByRing = -1;
+
+    private long startedNanos;
+
+    /**
+     * @param buckets the bucket properties of the previous run
+     * @param accessKeys the access keys that are on the disk
+     * @param persisted the topology of the previous run; null if there was none, or none with a ring
+     */
+    public ControlPlane(
+            ControlSettings settings,
+            SortedMap<String, BucketProperties> buckets,
+            StoredAccessKeys accessKeys,
+            SavedMarks marks,
+            @Nullable PersistedTopology persisted) {
+        this.settings = settings;
+        this.accessKeys = new AccessKeyRegistry(settings.runId(), accessKeys);
+        this.mayLackKeys = accessKeys.mayLack();
+        this.buckets = new BucketRegistry(this::replicas, buckets);
+        this.ring = new RingAgreement(settings, persisted, this.buckets.table()::catalogue);
+        this.ringConfirmation = new RingConfirmation(settings.self());
+        this.self = new LocalMemberRecord(settings);
+        this.clusterJoin = new ClusterJoin(settings.self(), ring);
+        this.sizeFollowing = new SizeFollowing(settings, ring);
+        this.clocks = new ClockWatch(
+                settings.self(),
+                settings.runId(),
+                ring.topology().settled().memberIds().equals(Set.of(settings.self())));
+        this.persistedBridges = persisted == null ? new TreeMap<>() : new TreeMap<>(persisted.bridges());
+        this.rollbackCheck = new RollbackCheck(settings, marks, persisted == null, ring.topology());
+        this.publisher = new ViewPublisher(settings, ring.topology(), ringConfirmation, rollbackCheck);
+    }
+
+    /**
+     * Makes the ring follow the number of pods in this node's Kubernetes StatefulSet, as {@link ControlEvent.PodObserved}
+     * reports it. Call it before the first event.
+     */
+    public void follow(FollowTimings timings) {
+        sizeFollowing.begin(timings);
+    }
+
+    /**
+     * Handles one event. The caller carries out the effects in order before the next event. The first call publishes
+     * the first view, the peers, and the bucket properties and keys if there are any. That there are no keys is
+     * published when most members have said so.
+     *
+     * @param machine the machine's clocks, which this plane corrects itself
+     */
+    public List<ControlEffect> handle(ControlEvent event, Now machine) {
+        Now now = time().at(machine);
+        List<ControlEffect> effects = new ArrayList<>();
+        ControlMessageHandler messages = messages(now);
+        if (!hasStarted) {
+            hasStarted = true;
+            buckets.start(now, effects);
+            accessKeys.start(effects);
+            publisher.publishPeers(messages, effects);
+            effects.add(new ControlEffect.PublishView(publisher.view()));
+        }
+        messages.beginEvent(now);
+        switch (event) {
+            case ControlEvent.Tick ignored -> {
+                buckets.tick(now, effects);
+                messages.tick();
+            }
+            case ControlEvent.LogAdvanced ignored -> rollbackCheck.logAdvanced();
+            case ControlEvent.MarksSaved saved -> rollbackCheck.writeEnded(saved, effects);
+            case ControlEvent.Received(NodeId from, Message.DiskMarks marks) -> {
+                if (rollbackCheck.received(from, marks, messages.swim(), effects)) {
+                    messages.keyAgreement().forget();
+                }
+            }
+            case ControlEvent.Received(NodeId from, Message.Clock clock) ->
+                clocks.receive(from, clock, machine, messages::send);
+            case ControlEvent.PodObserved pod ->
+                effects.addAll(sizeFollowing.observed(pod.observation(), messages, now));
+            case ControlEvent.Received(NodeId from, Message.PodPoll poll) ->
+                effects.addAll(sizeFollowing.received(from, poll, messages, now));
+            case ControlEvent.Received received -> messages.receive(received.from(), received.message());
+            case ControlEvent.Undeliverable undelivered ->
+                messages.undeliverable(undelivered.to(), undelivered.message());
+            case ControlEvent.SelfChanged changed -> self.changed(changed);
+            case ControlEvent.SetBucket set ->
+                buckets.set(set, messages.swim().records(), ring.topology().members(), now, effects);
+            case ControlEvent.DraftBucket draft ->
+                effects.add(buckets.draft(
+                        draft, messages.swim().records(), ring.topology().members(), now));
+            case ControlEvent.LearnBuckets agreed -> {
+                buckets.merge(new Message.BucketTable(agreed.buckets()), now, effects);
+                effects.add(new ControlEffect.BucketSet(
+                        agreed.request(), agreed.buckets().getFirst(), ""));
+            }
+            case ControlEvent.IndexBuilt built -> buckets.built(built, effects);
+            case ControlEvent.ChangeAccessKeys asked -> {
+                ClusterCommandOutcome outcome = accessKeys.change(
+                        asked.change(), messages.swim().records().values(), now, effects);
+                effects.add(new ControlEffect.Administered(asked.request(), outcome));
+                if (asked.change() instanceof AccessKeyChange.Install install && install.areMembersLost()) {
+                    messages.keyAgreement().membersLost();
+                }
+            }
+            case ControlEvent.CompareAccessKeys asked ->
+                messages.keyAgreement().ask(asked.request(), asked.toAll(), now);
+            case ControlEvent.AccessKeysSaved saved -> accessKeys.saved(saved.accessKeys());
+            case ControlEvent.StoredBytesChanged stored -> {
+                self.stored(stored);
+                ring.handle(stored, now);
+            }
+            case ControlEvent.Administer asked -> administer(asked, messages, now, effects);
+            case ControlEvent.TopologyPersisted persisted -> ring.handle(persisted, now);
+            case ControlEvent.LoopCaughtUp caughtUp -> ring.handle(caughtUp, now);
+            case ControlEvent.PartitionReceived received -> ring.handle(received, now);
+            case ControlEvent.TransferProgressed progressed -> ring.handle(progressed, now);
+            case ControlEvent.TransferRefused refused -> ring.handle(refused, now);
+            case ControlEvent.SeedsResolved seeds -> messages.discovery().seeds(seeds.addresses(), now.nanos());
+        }
+        compareClocks(messages, machine);
+        publishChanges(messages, now, effects);
+        return effects;
+    }
+
+    /** Gives the time that all other parts of the node must use. Each event can change it. */
+    public ClusterTime time() {
+        return clocks.time();
+    }
+
+    private void compareClocks(ControlMessageHandler messages, Now machine) {
+        Swim swim = messages.swim();
+        clocks.advance(
+                ring.topology().settled().memberIds(),
+                id -> swim.records().get(id) instanceof MemberRecord known && known.wireFormat() < Formats.CLOCKS,
+                id -> swim.isAlive(id) && swim.isReachable(id),
+                machine,
+                messages::send);
+    }
+
+    /**
+     * When the next {@link ControlEvent.Tick} is due. Each event can make it earlier. A tick that comes too early does no
+     * harm.
+     */
+    public long dueNanos(long nowNanos) {
+        return controlMessageHandler == null ? nowNanos : controlMessageHandler.dueNanos();
+    }
+
+    /** The view that was published last. Before the first event this node is up in it, and all others are down. */
+    public ClusterView view() {
+        return publisher.view();
+    }
+
+    /** A counter that grows with each change of a member's record. */
+    public long changes() {
+        return controlMessageHandler == null ? 0 : controlMessageHandler.swim().changes();
+    }
+
+    /**
+     * The members as this node knows them now. Call it on the control loop; other threads may use the immutable result.
+     */
+    public ClusterSnapshot snapshot(Now now) {
+        ControlMessageHandler messages = messages(now);
+
+        RingStatus status = ring.status(new TreeMap<>(messages.swim().records()), liveness(messages), now);
+        return messages.members(status.topology())
+                .snapshot(
+                        messages.memberWarnings(),
+                        status,
+                        ClusterIdentity.text(ring.storedClusterId()),
+                        messages.admission().disputes(),
+                        now.nanos());
+    }
+
+    /** Created by the first event, because nothing was sent or received before it. */
+    private ControlMessageHandler messages(Now now) {
+        ControlMessageHandler messages = controlMessageHandler;
+        if (messages == null) {
+            startedNanos = now.nanos();
+            messages = new ControlMessageHandler(
+                    settings,
+                    persistedBridges,
+                    buckets,
+                    accessKeys,
+                    mayLackKeys,
+                    ring,
+                    ringConfirmation,
+                    clusterJoin,
+                    self.initial(ring.progress(now), now),
+                    self::storedBytes,
+                    now);
+            controlMessageHandler = messages;
+        }
+        return messages;
+    }
+
+    private int replicas() {
+        return ring.topology().fewestReplicas();
+    }
+
+    private SortedMap<NodeId, Liveness> liveness(ControlMessageHandler messages) {
+        return messages.members(ring.topology()).livenessOfAll();
+    }
+
+    private void administer(
+            ControlEvent.Administer asked, ControlMessageHandler messages, Now now, List<ControlEffect> effects) {
+        // A node that already knows the ring need not look for a cluster. For it, "join" just stages its own join.
+        ClusterCommand command =
+                asked.command() instanceof ClusterCommand.Join && isOutside() ? stageOwnJoin() : asked.command();
+        if (command instanceof ClusterCommand.Join join) {
+            clusterJoin.begin(asked.request(), join, self.storedBytes(), messages.discovery(), now);
+        } else {
+            SortedMap<NodeId, MemberRecord> records =
+                    new TreeMap<>(messages.swim().records());
+            ClusterCommandOutcome answer = ring.administer(command, records, liveness(messages));
+            effects.add(new ControlEffect.Administered(asked.request(), answer));
+        }
+    }
+
+    /**
+     * The claim that {@code command} would have to compute; null if there is none. A caller can compute it on another
+     * thread and hand it over with {@link #cacheClaim} before it sends the command, so that this loop does not fall
+     * silent for so long. Otherwise, or if another change is staged meanwhile, this loop computes it.
+     *
+     * <p>A claim is the assignment of partitions to the members of a new ring, which can take long to compute.
+     */
+    public @Nullable ClaimRequest claimRequest(ClusterCommand command, Now now) {
+        boolean plans = command instanceof ClusterCommand.Plan
+                || command instanceof ClusterCommand.Commit
+                || command instanceof ClusterCommand.Follow;
+        ControlMessageHandler messages = messages(now);
+        return plans ? ring.claimRequest(command, new TreeMap<>(messages.swim().records()), liveness(messages)) : null;
+    }
+
+    /** Hands over the result of a {@link #claimRequest}. */
+    public void cacheClaim(ClaimRequest request, Ring answer) {
+        ring.cacheClaim(request, answer);
+    }
+
+    /** Whether this node knows the ring and is not in it, because its join was cancelled or because it has left. */
+    private boolean isOutside() {
+        Topology topology = ring.topology();
+        return topology.settled().version() > 0 && !topology.members().contains(settings.self());
+    }
+
+    private ClusterCommand stageOwnJoin() {
+        return new ClusterCommand.Stage(StagedChange.Kind.JOIN, settings.self(), 0, null);
+    }
+
+    /**
+     * Updates this node's member record, the ring and the published snapshots after an event. The first two depend on
+     * each other, so they are updated in turn until no record changes any more.
+     */
+    private void publishChanges(ControlMessageHandler messages, Now now, List<ControlEffect> effects) {
+        for (int round = 0; round < MAX_ROUNDS; round++) {
+            Topology topology = ring.topology();
+            self.update(messages.swim(), ring.progress(now), topology.serves(settings.self()), now);
+            if (messages.swim().changes() == memberChangesSeenByRing) {
+                break;
+            }
+            memberChangesSeenByRing = messages.swim().changes();
+            ring.membersChanged(new TreeMap<>(messages.swim().records()));
+        }
+        publisher.publishPeers(messages, effects);
+        effects.addAll(ring.effects());
+        messages.tables().push(now.nanos());
+        effects.addAll(compareAccessKeys(messages, now));
+        effects.addAll(messages.effects());
+        publishOpenAccess(messages, now, effects);
+        effects.addAll(clusterJoin.effects());
+        rollbackCheck.advance(ring.topology(), messages.swim(), now.nanos(), effects);
+        publisher.publishView(ring.topology(), time(), messages, effects);
+        stopIfRefused(messages, effects);
+    }
+
+    /**
+     * Publishes the access keys of a node that started without a stored table. An empty table admits every client, but
+     * the node may have been away when the cluster got its first key, or have lost its disk. So it first waits to hear
+     * from a majority. If too few members answer in time, it serves with what it knows.
+     */
+    private void publishOpenAccess(ControlMessageHandler messages, Now now, List<ControlEffect> effects) {
+        long patienceNanos = TimeUnit.MILLISECONDS.toNanos(settings.timings().joinMillis());
+        if (!accessKeys.isPublished()
+                && (messages.tables().areAccessKeysKnown() || now.nanos() - startedNanos >= patienceNanos)) {
+            accessKeys.publish(effects);
+        }
+    }
+
+    /** Whether this node may have forgotten access keys with its disk. */
+    boolean mayLackKeys() {
+        return controlMessageHandler == null
+                ? mayLackKeys
+                : controlMessageHandler.keyAgreement().mayLack();
+    }
+
+    private List<ControlEffect> compareAccessKeys(ControlMessageHandler messages, Now now) {
+        SortedMap<NodeId, MemberRecord> records = messages.swim().records();
+        Topology topology = ring.topology();
+        boolean areKeysSaved = accessKeys.savedHash() == accessKeys.hash();
+        return messages.keyAgreement()
+                .advance(
+                        new KeyAgreement.Situation(
+                                topology,
+                                records,
+                                messages.swim()::isAlive,
+                                ringConfirmation.isCurrent(topology, records.values()) && rollbackCheck.isPassed(),
+                                areKeysSaved),
+                        now);
+    }
+
+    private void stopIfRefused(ControlMessageHandler messages, List<ControlEffect> effects) {
+        String reason = messages.reasonToStop();
+        if (!reason.isEmpty() && !stopping) {
+            stopping = true;
+            effects.add(new ControlEffect.Stop(reason));
+        }
+    }
+}

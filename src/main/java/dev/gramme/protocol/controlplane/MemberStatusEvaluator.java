@@ -1,0 +1,175 @@
+package dev.gramme.protocol.controlplane;
+
+import dev.gramme.model.ring.Liveness;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.RingMember;
+import dev.gramme.model.ring.Topology;
+import dev.gramme.protocol.controlplane.admin.ClusterSnapshot;
+import dev.gramme.protocol.controlplane.admin.ClusterSnapshot.MemberState;
+import dev.gramme.protocol.controlplane.identity.Disputes;
+import dev.gramme.protocol.controlplane.transition.RingStatus;
+import dev.gramme.protocol.membership.Discovery;
+import dev.gramme.protocol.membership.MemberStatus;
+import dev.gramme.protocol.membership.MemberWarnings;
+import dev.gramme.protocol.membership.Swim;
+import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.MemberRecord.Standing;
+import dev.gramme.protocol.message.TransitionProgress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Derives the status of each node from gossip, the ring, and this node's own probes. {@link ViewPublisher} takes the
+ * liveness for routing from it, and {@link ControlPlane#snapshot} the status for operators. An instance is made for one
+ * topology, and used at once.
+ *
+ * <p><em>Liveness</em> says whether a node is up, suspect or down, and whether its disk takes writes. Each node gossips
+ * a <em>record</em> about itself, whose <em>standing</em> says whether it takes requests. The <em>topology</em> is the
+ * ring in use (the <em>settled</em> one) together with the proposed next ring, if a change is in progress.
+ */
+public final class MemberStatusEvaluator {
+    private final ControlSettings settings;
+    private final Swim swim;
+    private final Discovery discovery;
+    private final Topology topology;
+
+    public MemberStatusEvaluator(ControlSettings settings, Swim swim, Discovery discovery, Topology topology) {
+        this.settings = settings;
+        this.swim = swim;
+        this.discovery = discovery;
+        this.topology = topology;
+    }
+
+    /**
+     * The liveness of every known node, in the ring or not. A member that leaves to be restarted is down, and a member
+     * that this node can't reach is suspect, even if others reach it.
+     */
+    public SortedMap<NodeId, Liveness> livenessOfAll() {
+        SortedMap<NodeId, Liveness> livenessOfAll = new TreeMap<>();
+        allNodes().forEach(id -> livenessOfAll.put(id, liveness(id)));
+        return livenessOfAll;
+    }
+
+    /**
+     * The liveness of every member of the ring, for routing. Unlike in {@link #livenessOfAll}, another member also
+     * counts as down if an operator has declared it permanently gone in the ring change in progress, or if it has not
+     * announced that it is serving.
+     */
+    public SortedMap<NodeId, Liveness> livenessForRouting() {
+        SortedMap<NodeId, Liveness> livenessForRouting = new TreeMap<>();
+        SortedSet<NodeId> serving = topology.requiredMembers();
+        for (NodeId id : topology.members()) {
+            livenessForRouting.put(
+                    id, serving.contains(id) && standing(id) == Standing.SERVING ? liveness(id) : Liveness.DOWN);
+        }
+        livenessForRouting.put(settings.self(), liveness(settings.self()));
+        return livenessForRouting;
+    }
+
+    /** Known nodes that are in neither the settled nor the proposed ring: not yet, or no longer. */
+    public SortedSet<NodeId> nonMembers() {
+        SortedSet<NodeId> nonMembers = new TreeSet<>(swim.records().keySet());
+        nonMembers.removeAll(topology.members());
+        return nonMembers;
+    }
+
+    private SortedSet<NodeId> allNodes() {
+        SortedSet<NodeId> allNodes = new TreeSet<>(topology.members());
+        allNodes.addAll(swim.records().keySet());
+        return allNodes;
+    }
+
+    private Standing standing(NodeId id) {
+        MemberRecord record = swim.records().get(id);
+        return record == null ? Standing.IDLE : record.standing();
+    }
+
+    private Liveness liveness(NodeId id) {
+        MemberRecord record = swim.records().get(id);
+        if (id.equals(settings.self())) {
+            return new Liveness(Liveness.State.UP, swim.localRecord().writable());
+        }
+        if (record == null || !swim.isAlive(id)) {
+            return Liveness.DOWN;
+        }
+        boolean isDoubtful = swim.status(id) == MemberStatus.SUSPECT || !swim.isReachable(id);
+        return new Liveness(isDoubtful ? Liveness.State.SUSPECT : Liveness.State.UP, record.writable());
+    }
+
+    public ClusterSnapshot snapshot(
+            MemberWarnings memberWarnings, RingStatus ring, String clusterId, Disputes disputes, long nowNanos) {
+        SortedMap<NodeId, String> addresses = discovery.addresses();
+        addresses.put(settings.self(), settings.bridge());
+        List<MemberState> states = new ArrayList<>();
+        for (NodeId id : allNodes()) {
+            states.add(state(id, addresses.getOrDefault(id, ""), memberWarnings.ofMember(id, nowNanos)));
+        }
+        List<String> lines = new ArrayList<>(memberWarnings.unknownSenders(nowNanos));
+        String seeds = discovery.seedProblem(nowNanos);
+        if (!seeds.isEmpty()) {
+            lines.add(seeds);
+        }
+        if (discovery.isUnanswered()) {
+            lines.add(settings.unansweredWarning());
+        }
+        disputes.problem().ifPresent(lines::add);
+        return new ClusterSnapshot(states, lines, ring, clusterId, disputes);
+    }
+
+    /** Describes a node for operators. It has no record if this process has not heard of it yet. */
+    private MemberState state(NodeId id, String bridge, String problem) {
+        MemberRecord record = swim.records().get(id);
+        long lastHeardMillis = lastHeardMillis(id);
+        return new MemberState(
+                id,
+                record == null || topology.members().contains(id)
+                        ? ringMember(id).zone()
+                        : record.zone(),
+                weight(id, record),
+                bridge,
+                record == null ? "" : record.http(),
+                liveness(id).state(),
+                record != null && record.standing() == Standing.SERVING,
+                record == null || record.writable(),
+                lastHeardMillis,
+                topology.settled().ownedPartitions(id),
+                problem,
+                standing(id),
+                record == null ? "" : record.program(),
+                record == null ? 0 : record.storedBytes(),
+                record == null ? TransitionProgress.NONE : record.progress(),
+                topology.latest().ownedPartitions(id),
+                swim.roundTripNanos(id));
+    }
+
+    /** The age of the node's last message; 0 for this node, and -1 if none has come. */
+    private long lastHeardMillis(NodeId id) {
+        long silenceNanos = swim.silenceNanos(id);
+        if (id.equals(settings.self())) {
+            return 0;
+        }
+        return silenceNanos < 0 ? -1 : TimeUnit.NANOSECONDS.toMillis(silenceNanos);
+    }
+
+    /** The weight by which the node is given partitions: the ring's if it is in the ring, otherwise its own setting. */
+    private int weight(NodeId id, @Nullable MemberRecord record) {
+        return record == null || topology.members().contains(id)
+                ? ringMember(id).weight()
+                : record.weight();
+    }
+
+    private RingMember ringMember(NodeId id) {
+        RingMember latest = topology.latest().members().get(id);
+        RingMember settled = topology.settled().members().get(id);
+        if (latest != null) {
+            return latest;
+        }
+        return settled != null ? settled : new RingMember(id, "", RingMember.DEFAULT_WEIGHT);
+    }
+}

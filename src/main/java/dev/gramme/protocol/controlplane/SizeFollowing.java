@@ -1,0 +1,99 @@
+package dev.gramme.protocol.controlplane;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.claim.Claim;
+import dev.gramme.model.version.Now;
+import dev.gramme.protocol.controlplane.follow.FollowDecision;
+import dev.gramme.protocol.controlplane.follow.FollowTimings;
+import dev.gramme.protocol.controlplane.follow.KnownCluster;
+import dev.gramme.protocol.controlplane.follow.PodObservation;
+import dev.gramme.protocol.controlplane.follow.RingStep;
+import dev.gramme.protocol.controlplane.follow.SizeFollower;
+import dev.gramme.protocol.message.Message;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Connects a {@link SizeFollower} to the control plane: gives it the current ring and members, and turns its output
+ * into effects. A node has a follower only if it was started with {@code --follow}, to make pods join and leave the
+ * ring as their Kubernetes StatefulSet is scaled. Before followers act, they <em>poll</em> the other nodes for their
+ * state, and a node without a follower answers too.
+ *
+ * <p>The control plane is the state machine for members and the ring, and its <em>effects</em> are the actions that it
+ * asks the runtime to carry out.
+ */
+final class SizeFollowing implements SizeFollower.Out {
+    private final ControlSettings settings;
+    private final RingAgreement ring;
+    private final List<ControlEffect> effects = new ArrayList<>();
+    private @Nullable SizeFollower follower;
+    /** Whether discovery was told to keep contacting the seeds, which it should exactly while there is no ring. */
+    private boolean isSearching;
+
+    SizeFollowing(ControlSettings settings, RingAgreement ring) {
+        this.settings = settings;
+        this.ring = ring;
+    }
+
+    void begin(FollowTimings timings) {
+        follower = new SizeFollower(settings.self(), settings.runId(), timings);
+    }
+
+    List<ControlEffect> observed(PodObservation observation, ControlMessageHandler messages, Now now) {
+        if (isSearching == hasRing()) {
+            // New pods that have found only each other would otherwise stop looking for the rest.
+            isSearching = !hasRing();
+            messages.discovery().setJoining(isSearching, now.nanos());
+        }
+        if (observation.isTerminating() && messages.admission().disputes().isShutOut()) {
+            // The members will neither take this pod's data nor give it a turn.
+            return List.of(
+                    new ControlEffect.Followed(new FollowDecision(RingStep.NONE, /* mayStop= */ true, "", List.of())));
+        }
+        Objects.requireNonNull(follower).observed(observation, cluster(messages), now.nanos(), this);
+        return takeEffects();
+    }
+
+    List<ControlEffect> received(NodeId from, Message.PodPoll poll, ControlMessageHandler messages, Now now) {
+        if (follower != null) {
+            follower.received(from, poll, cluster(messages), now.nanos(), this);
+        } else if (!poll.isAnswer()) {
+            send(from, SizeFollower.answerOfBystander(poll, hasRing()));
+        }
+        return takeEffects();
+    }
+
+    @Override
+    public void send(NodeId to, Message.PodPoll poll) {
+        effects.add(new ControlEffect.Send(to, poll));
+    }
+
+    @Override
+    public void decided(FollowDecision decision) {
+        // If the node was given a list of members, that list makes the first ring.
+        if (decision.ring() instanceof RingStep.Create create && settings.initial() == null) {
+            ring.adoptFirst(Claim.first(settings.partitions(), settings.replicas(), create.members()));
+        }
+        effects.add(new ControlEffect.Followed(decision));
+    }
+
+    private boolean hasRing() {
+        return ring.topology().settled().version() > 0;
+    }
+
+    private KnownCluster cluster(ControlMessageHandler messages) {
+        return new KnownCluster(
+                ring.topology(),
+                messages.swim().records(),
+                messages.members(ring.topology()).livenessOfAll(),
+                settings.timings().zoneRoundTripMillis() > 0);
+    }
+
+    private List<ControlEffect> takeEffects() {
+        List<ControlEffect> taken = List.copyOf(effects);
+        effects.clear();
+        return taken;
+    }
+}

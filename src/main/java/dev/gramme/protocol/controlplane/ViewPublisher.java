@@ -1,0 +1,168 @@
+package dev.gramme.protocol.controlplane;
+
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.Liveness;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Sites;
+import dev.gramme.model.ring.Topology;
+import dev.gramme.protocol.clock.ClusterTime;
+import dev.gramme.protocol.codec.MessageCodec;
+import dev.gramme.protocol.controlplane.identity.Disputes;
+import dev.gramme.protocol.controlplane.rollback.RollbackCheck;
+import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.membership.Swim;
+import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.MemberRecord.Standing;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells the rest of the node what the {@link ControlPlane} has learned from gossip. The <em>view</em> goes to the data
+ * planes, which route requests by it: the ring with any change in progress (the <em>topology</em>), which members are
+ * up, and which message formats they understand. The <em>peers</em> go to the transport: the addresses to stay
+ * connected to. Both are checked after each event, and published only when they have changed.
+ *
+ * <p>The view also says whether the ring is <em>current</em>, which means that a majority of the members has confirmed
+ * it since this node started and none reports a later one. It says the same for the members of this node's
+ * <em>site</em> (data centre) alone. Only the former also needs a confirmed time.
+ */
+final class ViewPublisher {
+    private final ControlSettings settings;
+    private final RingConfirmation ringConfirmation;
+    private final RollbackCheck rollbackCheck;
+    private ControlEffect.PublishPeers peers = new ControlEffect.PublishPeers(new TreeMap<>());
+    private ClusterView view;
+    private Sites sites;
+    /** The count of changes to the members when the peers were last computed; likewise for the view. */
+    private long lastPeersChange = -1;
+
+    private long lastViewChange = -1;
+
+    private Disputes lastDisputes = Disputes.NONE;
+
+    ViewPublisher(
+            ControlSettings settings,
+            Topology topology,
+            RingConfirmation ringConfirmation,
+            RollbackCheck rollbackCheck) {
+        this.rollbackCheck = rollbackCheck;
+
+        this.settings = settings;
+        this.ringConfirmation = ringConfirmation;
+        SortedMap<NodeId, Liveness> alone = new TreeMap<>();
+        topology.members().forEach(id -> alone.put(id, Liveness.DOWN));
+        alone.put(settings.self(), Liveness.UP);
+        SortedMap<NodeId, Long> ownRunId = new TreeMap<>();
+        ownRunId.put(settings.self(), settings.runId());
+        boolean current = ringConfirmation.isCurrent(topology, List.of()) && rollbackCheck.isPassed();
+        this.sites = sitesOf(topology);
+        this.view = new ClusterView(
+                topology, alone, new TreeSet<>(), new TreeMap<>(), ownRunId, current, sites, rollbackCheck.isPassed());
+    }
+
+    private Sites sitesOf(Topology topology) {
+        return Sites.of(
+                topology, settings.self(), settings.zone(), settings.timings().zoneRoundTripMillis());
+    }
+
+    /** The latest view. In the first one this node is up, and all others are down. */
+    ClusterView view() {
+        return view;
+    }
+
+    void publishPeers(ControlMessageHandler messages, List<ControlEffect> effects) {
+        if (messages.swim().changes() == lastPeersChange) {
+            return;
+        }
+        lastPeersChange = messages.swim().changes();
+        SortedMap<NodeId, Integer> formats = new TreeMap<>();
+        messages.swim().records().forEach((id, record) -> formats.put(id, record.wireFormat()));
+        formats.remove(settings.self());
+        ControlEffect.PublishPeers now =
+                new ControlEffect.PublishPeers(messages.discovery().addresses(), formats);
+        if (!now.equals(peers)) {
+            peers = now;
+            effects.add(now);
+        }
+    }
+
+    void publishView(Topology topology, ClusterTime time, ControlMessageHandler messages, List<ControlEffect> effects) {
+        SortedMap<NodeId, MemberRecord> records = messages.swim().records();
+        MemberStatusEvaluator members = messages.members(topology);
+        SortedMap<NodeId, Liveness> liveness = members.livenessForRouting();
+        // Proposers delete expired values and forget old requests, so strict requests also wait for the time.
+        boolean knowsTime = time.isConfirmed() || topology.settled().members().size() <= 1;
+        boolean current =
+                ringConfirmation.isCurrent(topology, records.values()) && rollbackCheck.isPassed() && knowsTime;
+        boolean isSameTopology = topology.equals(view.topology());
+        sites = isSameTopology ? sites : sitesOf(topology);
+        sites = sites.confirmed(ringConfirmation.isCurrentInSite(topology, records.values(), sites)
+                && rollbackCheck.isPassedInSite(sites));
+        boolean seemsSame = liveness.equals(view.liveness())
+                && isSameTopology
+                && current == view.isCurrent()
+                && rollbackCheck.isPassed() == view.isDiskChecked()
+                && sites.isConfirmed() == view.sites().isConfirmed();
+        // The rest of the view follows from the topology, the members' records and the disputes.
+        Disputes disputes = messages.admission().disputes();
+        if (seemsSame && disputes.equals(lastDisputes) && messages.swim().changes() == lastViewChange) {
+            return;
+        }
+        lastViewChange = messages.swim().changes();
+        lastDisputes = disputes;
+        SortedSet<NodeId> outsiders = members.nonMembers();
+        SortedMap<NodeId, Integer> olderFormats = olderFormats(records);
+        SortedMap<NodeId, Long> runIds = runIds(messages);
+        if (seemsSame
+                && outsiders.equals(view.nonMembers())
+                && olderFormats.equals(view.olderFormats())
+                && runIds.equals(view.runIds())) {
+            return;
+        }
+        liveness.forEach((id, verdict) -> countLivenessChange(id, verdict, records.get(id), effects));
+        view = new ClusterView(
+                topology, liveness, outsiders, olderFormats, runIds, current, sites, rollbackCheck.isPassed());
+        effects.add(new ControlEffect.PublishView(view));
+    }
+
+    private SortedMap<NodeId, Integer> olderFormats(SortedMap<NodeId, MemberRecord> records) {
+        SortedMap<NodeId, Integer> olderFormats = new TreeMap<>();
+        records.forEach((id, record) -> {
+            if (record.wireFormat() < MessageCodec.FORMAT && !id.equals(settings.self())) {
+                olderFormats.put(id, record.wireFormat());
+            }
+        });
+        return olderFormats;
+    }
+
+    /** A node that is not admitted has the run id 0. */
+    private SortedMap<NodeId, Long> runIds(ControlMessageHandler messages) {
+        SortedMap<NodeId, Long> runIds = new TreeMap<>();
+        Swim swim = messages.swim();
+        swim.records().forEach((id, record) -> {
+            // If a node has been down since this one started, another cluster's node may be using its name.
+            boolean hasBeenUp = view.runId(id) != 0 || swim.isAlive(id) || swim.silenceNanos(id) >= 0;
+            runIds.put(id, hasBeenUp && !messages.admission().isInDispute(record.runId()) ? record.runId() : 0);
+        });
+        runIds.put(settings.self(), settings.runId());
+        return runIds;
+    }
+
+    /** Counts members that come up or go down. A member that announced its own restart is not counted as down. */
+    private void countLivenessChange(
+            NodeId id, Liveness verdict, @Nullable MemberRecord record, List<ControlEffect> effects) {
+        Liveness before = view.liveness().getOrDefault(id, Liveness.DOWN);
+        if (verdict.isReadable() && !before.isReadable()) {
+            effects.add(new ControlEffect.Observed(MetricEvent.MEMBER_UP, 1));
+        } else if (!verdict.isReadable()
+                && before.isReadable()
+                && record != null
+                && record.standing() == Standing.SERVING) {
+            effects.add(new ControlEffect.Observed(MetricEvent.MEMBER_DOWN, 1));
+        }
+    }
+}

@@ -1,0 +1,281 @@
+package dev.gramme.protocol.controlplane.admin;
+
+import dev.gramme.model.bucket.Catalogue;
+import dev.gramme.model.ring.Liveness;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Phase;
+import dev.gramme.model.ring.Proposal;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.text.Units;
+import dev.gramme.protocol.controlplane.transition.RingTransition;
+import dev.gramme.protocol.controlplane.transition.StagedChanges;
+import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.StagedChange;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Carries out one {@link ClusterCommand} of an operator. {@link RingOperations} creates an instance for each command.
+ *
+ * <p>A ring is changed in three steps. The operator <em>stages</em> changes, such as a join or a leave, looks at the
+ * <em>plan</em> that {@link RingPlanner} makes of them, and <em>commits</em> it. The commit becomes a {@link Proposal},
+ * the next ring, which gossip spreads. In the <em>transition</em> that follows, all members copy the partitions that
+ * they gain, then reach {@link Phase#LOCKED}, and then switch to the new ring, which becomes the <em>settled</em> one.
+ * The change can be cancelled until a member is LOCKED.
+ *
+ * <p>A LOCKED member keeps its proposal, so that the change can complete. A lock is <em>assumed</em> if this node
+ * adopted the proposal with an empty disk and may have been LOCKED before; it is <em>seen</em> if this node or a
+ * required member is known to be LOCKED. A <em>withdrawal</em> is a proposal without a ring, which cancels a lower one:
+ * of two proposals, the one with the higher number wins. The <em>required</em> members are those of either ring, except
+ * for the dead ones that an operator has <em>excluded</em>.
+ */
+public final class ClusterAdmin {
+    /** The share of a disk's free space that a plan may fill if no operator has reviewed it. Merges need the rest. */
+    private static final double MAX_SHARE_OF_FREE_SPACE = 0.8;
+
+    private final NodeId self;
+    private final RingTransition transition;
+    private final StagedChanges staged;
+    private final @Nullable Proposal rival;
+    private final SortedMap<NodeId, MemberRecord> records;
+    private final SortedMap<NodeId, Liveness> liveness;
+    private final Catalogue buckets;
+    private final ClaimCache claimCache;
+    private final boolean hasSites;
+
+    /** @param rival a higher proposal that this node can't switch to; null if there is none */
+    public ClusterAdmin(
+            NodeId self,
+            RingTransition transition,
+            StagedChanges staged,
+            @Nullable Proposal rival,
+            SortedMap<NodeId, MemberRecord> records,
+            SortedMap<NodeId, Liveness> liveness,
+            Catalogue buckets,
+            ClaimCache claimCache,
+            boolean hasSites) {
+        this.self = self;
+        this.transition = transition;
+        this.staged = staged;
+        this.rival = rival;
+        this.records = records;
+        this.liveness = liveness;
+        this.buckets = buckets;
+        this.claimCache = claimCache;
+        this.hasSites = hasSites;
+    }
+
+    /** @param propose receives the proposal that a command makes */
+    public ClusterCommandOutcome administer(ClusterCommand command, Consumer<Proposal> propose) {
+        if (transition.settled().version() == 0) {
+            return ClusterCommandOutcome.refused(
+                    self + " knows no ring yet: wait until it has heard from a member, or ask a member");
+        }
+        if (shouldAskAnotherMember() && !(command instanceof ClusterCommand.Join)) {
+            return ClusterCommandOutcome.refused(self + " has lost its disk during this change of the ring, and does"
+                    + " not know how far it went: ask another member");
+        }
+        return switch (command) {
+            case ClusterCommand.Join ignored ->
+                ClusterCommandOutcome.refused(self + " is in a cluster already, with ring "
+                        + transition.settled().version());
+            case ClusterCommand.Stage stage -> stage(stage);
+            case ClusterCommand.Plan ignored -> plan();
+            case ClusterCommand.Commit commit -> commit(commit, propose);
+            case ClusterCommand.Follow follow -> follow(follow, propose);
+            case ClusterCommand.Cancel ignored -> cancel(propose);
+        };
+    }
+
+    /** Whether this node has lost its disk during a transition, and another member knows better how far that is. */
+    private boolean shouldAskAnotherMember() {
+        Proposal mine = transition.proposal();
+        return mine != null
+                && transition.isLockAssumed()
+                && !isLockSeen(mine)
+                && isAnotherUp()
+                && transition.topology().serves(self);
+    }
+
+    private ClusterCommandOutcome stage(ClusterCommand.Stage stage) {
+        StagedChange change = stage.on(transition.settled().version());
+        List<StagedChange> others = new ArrayList<>(staged.wanted());
+        others.removeIf(other -> other.node().equals(stage.node()));
+        String objection = validator().objection(change, others);
+        if (!objection.isEmpty()) {
+            return ClusterCommandOutcome.refused(objection);
+        }
+        staged.stage(change);
+        return ClusterCommandOutcome.DONE;
+    }
+
+    private ClusterCommandOutcome plan() {
+        Proposal locked = lockedProposal();
+        return locked == null ? planner().plan(staged.wanted()) : planExclusions(locked);
+    }
+
+    /**
+     * The assignment of partitions that a plan or its commit would compute, so that another thread can do that in
+     * advance; null if none is needed.
+     */
+    public @Nullable ClaimRequest claimRequest(ClusterCommand command) {
+        List<StagedChange> changes =
+                command instanceof ClusterCommand.Follow follow ? follow.changes() : staged.wanted();
+        boolean none = transition.settled().version() == 0 || lockedProposal() != null;
+        return none ? null : planner().claimRequest(changes);
+    }
+
+    private @Nullable Proposal lockedProposal() {
+        Proposal mine = transition.proposal();
+        return mine != null && !mine.isWithdrawal() && isLockedByAny(mine) ? mine : null;
+    }
+
+    /**
+     * Once a member has LOCKED a proposal, only one change is possible: members that are permanently gone can be
+     * excluded, so that the others no longer wait for them.
+     */
+    private ClusterCommandOutcome planExclusions(Proposal mine) {
+        SortedSet<NodeId> dead = new TreeSet<>();
+        for (StagedChange change : staged.wanted()) {
+            boolean gone = change.kind() == StagedChange.Kind.REMOVE;
+            if (gone && transition.topology().requiredMembers().contains(change.node())) {
+                dead.add(change.node());
+            }
+        }
+        if (dead.isEmpty()) {
+            return ClusterCommandOutcome.refused("the change to ring " + (mine.base() + 1)
+                    + " is about to complete and can't be cancelled any more: wait for it (`gramme cluster"
+                    + " status`), then plan again. If it waits for a member that is permanently gone: `gramme"
+                    + " cluster remove --force`");
+        }
+        return planner().planExclusions(mine, dead, staged.wanted());
+    }
+
+    /** Whether there is another member that can tell how far the change is. */
+    private boolean isAnotherUp() {
+        return transition.topology().requiredMembers().stream()
+                .anyMatch(node -> !node.equals(self)
+                        && liveness.getOrDefault(node, Liveness.UP).state() != Liveness.State.DOWN);
+    }
+
+    private boolean isLockedByAny(Proposal mine) {
+        return transition.isLockAssumed() || isLockSeen(mine);
+    }
+
+    private boolean isLockSeen(Proposal mine) {
+        Phase own = transition.phase();
+        if (own != null && own.isAtLeast(Phase.LOCKED)) {
+            return true;
+        }
+        return transition.topology().requiredMembers().stream().anyMatch(node -> {
+            MemberRecord record = records.get(node);
+            Phase phase = record == null ? null : record.progress().phase();
+            return record != null
+                    && phase != null
+                    && phase.isAtLeast(Phase.LOCKED)
+                    && mine.id().equals(record.progress().proposal());
+        });
+    }
+
+    private ClusterCommandOutcome commit(ClusterCommand.Commit commit, Consumer<Proposal> propose) {
+        if (!transition.topology().serves(self)) {
+            return ClusterCommandOutcome.refused(self + " is not in the ring: commit at one of its members");
+        }
+        ClusterCommandOutcome answer = plan();
+        RingPlan plan = answer.plan();
+        if (plan == null) {
+            return answer;
+        }
+        if (!plan.id().equals(commit.plan())) {
+            return ClusterCommandOutcome.refused(
+                    "stale plan: " + commit.plan() + " does not match the present staged changes, " + plan.id()
+                            + " does; look at it with `gramme cluster plan`");
+        }
+        Proposal mine = transition.proposal();
+        Ring target = mine == null ? null : mine.target();
+        // The plan has the same ring as the change in progress, so it can only add exclusions. A locked proposal is
+        // amended with them; any other is replaced by a new proposal below.
+        if (mine != null && target != null && plan.after().equals(target)) {
+            if (mine.excluded().containsAll(plan.excluded())) {
+                return ClusterCommandOutcome.refused("this change is already in progress: see `gramme cluster status`");
+            }
+            if (isLockedByAny(mine)) {
+                propose.accept(mine.without(plan.excluded()));
+                return answer;
+            }
+        }
+        propose.accept(new Proposal(nextNumber(), self, plan.before().version(), plan.after(), plan.excluded()));
+        return answer;
+    }
+
+    /** Plans and commits in one step, without an operator, the changes that follow the size of a StatefulSet. */
+    private ClusterCommandOutcome follow(ClusterCommand.Follow follow, Consumer<Proposal> propose) {
+        if (transition.settled().version() != follow.base()
+                || transition.topology().target() != null) {
+            return ClusterCommandOutcome.refused("another change of the ring came first");
+        }
+        for (StagedChange change : follow.changes()) {
+            // The planner would leave such a node out, and data would move twice.
+            String objection =
+                    change.kind() == StagedChange.Kind.JOIN ? validator().objectionToJoin(change.node()) : "";
+            if (!objection.isEmpty()) {
+                return ClusterCommandOutcome.refused(objection);
+            }
+        }
+        ClusterCommandOutcome answer = planner().plan(follow.changes());
+        RingPlan plan = answer.plan();
+        if (plan == null) {
+            return answer;
+        }
+        for (RingPlan.Share share : plan.shares()) {
+            long freeBytes = follow.freeBytes().getOrDefault(share.id(), 0L);
+            if (share.bytesToReceive() > MAX_SHARE_OF_FREE_SPACE * freeBytes) {
+                return ClusterCommandOutcome.refused(
+                        share.id() + " would receive about " + Units.bytes(share.bytesToReceive()) + ", but has only "
+                                + Units.bytes(freeBytes) + " free. Enlarge its disk, or go back to the previous size");
+            }
+        }
+        propose.accept(new Proposal(nextNumber(), self, follow.base(), plan.after(), plan.excluded()));
+        return answer;
+    }
+
+    private ClusterCommandOutcome cancel(Consumer<Proposal> propose) {
+        Proposal mine = transition.proposal();
+        if (mine != null && !mine.isWithdrawal()) {
+            if (!transition.topology().serves(self)) {
+                return ClusterCommandOutcome.refused(self + " is not in the ring: cancel at one of its members");
+            }
+            if (isLockedByAny(mine)) {
+                return ClusterCommandOutcome.refused("the change to ring " + (mine.base() + 1)
+                        + " is about to complete and can't be cancelled any more: once it has, plan the"
+                        + " opposite change");
+            }
+            staged.cancel();
+            propose.accept(new Proposal(nextNumber(), self, mine.base(), null, new TreeSet<>()));
+            return ClusterCommandOutcome.DONE;
+        }
+        return staged.cancel()
+                ? ClusterCommandOutcome.DONE
+                : ClusterCommandOutcome.refused(
+                        "nothing is staged and no change is in progress: there is nothing to cancel");
+    }
+
+    /** A number above those of all proposals known here, so that the new one supersedes them. */
+    private long nextNumber() {
+        Proposal mine = transition.proposal();
+        return 1 + Math.max(mine == null ? 0 : mine.number(), rival == null ? 0 : rival.number());
+    }
+
+    private ChangeValidator validator() {
+        return new ChangeValidator(transition.topology(), records, liveness, buckets);
+    }
+
+    private RingPlanner planner() {
+        return new RingPlanner(transition.settled(), records, validator(), claimCache, hasSites);
+    }
+}

@@ -1,0 +1,92 @@
+package dev.gramme.protocol.controlplane.admin;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.controlplane.ControlEffect;
+import dev.gramme.protocol.message.StagedChange;
+import java.util.List;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An operator's command about the ring, at any node. {@link ControlEffect.Administered} answers.
+ *
+ * <p>A ring is changed in three steps: the operator <em>stages</em> changes such as joins and leaves, reviews the
+ * <em>plan</em> that shows their effect, and <em>commits</em> it. That starts a <em>transition</em>, in which the
+ * members move the data and switch to the new ring.
+ */
+public sealed interface ClusterCommand {
+    /**
+     * This node is to join the cluster that it finds at these addresses (host:port, where its members listen to other
+     * nodes). It must not hold any data.
+     */
+    record Join(List<String> seeds) implements ClusterCommand {}
+
+    /**
+     * Stage a change. It takes effect with the next commit.
+     *
+     * @param node the node that joins, leaves or changes; {@link StagedChange#CLUSTER} for a change of N
+     * @param weight the node's new share of the partitions, relative to the others; only for WEIGHT
+     * @param successor the new node that takes over the partitions of the dead {@code node}; only for REPLACE
+     * @param zone the node's new failure domain; only for ZONE
+     * @param replicas the new N; only for REPLICAS
+     */
+    record Stage(
+            StagedChange.Kind kind,
+            NodeId node,
+            int weight,
+            @Nullable NodeId successor,
+            String zone,
+            int replicas) implements ClusterCommand {
+        /** A change of neither a zone nor N. */
+        public Stage(StagedChange.Kind kind, NodeId node, int weight, @Nullable NodeId successor) {
+            this(kind, node, weight, successor, "", 0);
+        }
+
+        public static Stage zone(NodeId node, String zone) {
+            return new Stage(StagedChange.Kind.ZONE, node, 0, null, zone, 0);
+        }
+
+        public static Stage replicas(int replicas) {
+            return new Stage(StagedChange.Kind.REPLICAS, StagedChange.CLUSTER, 0, null, "", replicas);
+        }
+
+        /**
+         * Returns this as a change of the ring with version {@code base}, without the number that orders it among the
+         * staged changes.
+         */
+        StagedChange on(long base) {
+            return new StagedChange(
+                    node,
+                    0,
+                    base,
+                    kind,
+                    kind == StagedChange.Kind.WEIGHT ? weight : 0,
+                    kind == StagedChange.Kind.REPLACE ? successor : null,
+                    zone,
+                    replicas);
+        }
+    }
+
+    /** Show what the staged changes would do. */
+    record Plan() implements ClusterCommand {}
+
+    /**
+     * Start the staged changes.
+     *
+     * @param plan the {@link RingPlan#id} that was shown; the commit is refused if the plan would be another one now
+     */
+    record Commit(String plan) implements ClusterCommand {}
+
+    /**
+     * Start exactly these changes, whatever is staged. A node sends this to itself when its Kubernetes StatefulSet was
+     * scaled, or its pods have moved to other zones.
+     *
+     * @param base the version of the ring for which they were decided
+     * @param changes in order of node
+     * @param freeBytes the free disk space of each node
+     */
+    record Follow(long base, List<StagedChange> changes, SortedMap<NodeId, Long> freeBytes) implements ClusterCommand {}
+
+    /** Forget the staged changes, and withdraw the transition in progress if that is still possible. */
+    record Cancel() implements ClusterCommand {}
+}

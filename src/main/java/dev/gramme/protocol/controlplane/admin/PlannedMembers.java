@@ -1,0 +1,139 @@
+package dev.gramme.protocol.controlplane.admin;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.ring.RingMember;
+import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.StagedChange;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies the changes that an operator has requested (<em>staged</em>) to the members of the ring in use (the
+ * <em>settled</em> one), and computes the next ring from the result, for {@link RingPlanner}. Most changes need a new
+ * {@linkplain ClaimRequest claim}, which reassigns partitions. A replacement alone does not, because the successor
+ * inherits the old member's <em>places</em>, its positions in the partitions' lists of owners.
+ */
+final class PlannedMembers {
+    private final Ring settled;
+    private final TreeMap<NodeId, RingMember> byId;
+    private final TreeSet<NodeId> excluded = new TreeSet<>();
+    private final TreeMap<NodeId, RingMember> successors = new TreeMap<>();
+    private int replicas;
+    private boolean needsClaim;
+
+    PlannedMembers(Ring settled) {
+        this.settled = settled;
+        this.replicas = settled.replicas();
+        this.byId = new TreeMap<>(settled.members());
+    }
+
+    SortedMap<NodeId, RingMember> byId() {
+        return byId;
+    }
+
+    /** The dead members that are removed by force or replaced. The ring change does not wait for them. */
+    SortedSet<NodeId> excluded() {
+        return excluded;
+    }
+
+    /** @param records what each node has gossiped about itself, which gives a new member its zone and weight */
+    void apply(StagedChange change, SortedMap<NodeId, MemberRecord> records) {
+        NodeId node = change.node();
+        NodeId successor = change.successor();
+        RingMember member = byId.get(node);
+        switch (change.kind()) {
+            case NONE -> {}
+            case JOIN -> join(node, records);
+            case LEAVE -> needsClaim |= byId.remove(node) != null;
+            case REMOVE -> {
+                if (byId.remove(node) != null) {
+                    needsClaim = true;
+                    excluded.add(node);
+                }
+            }
+            case WEIGHT -> {
+                if (member != null && member.weight() != change.weight()) {
+                    byId.put(node, new RingMember(node, member.zone(), change.weight()));
+                    needsClaim = true;
+                }
+            }
+            case ZONE -> {
+                if (member != null && !member.zone().equals(change.zone())) {
+                    byId.put(node, new RingMember(node, change.zone(), member.weight()));
+                    needsClaim = true;
+                }
+            }
+            case REPLICAS -> {
+                replicas = change.replicas();
+                needsClaim |= replicas != settled.replicas();
+            }
+            case REPLACE -> {
+                MemberRecord record = successor == null ? null : records.get(successor);
+                if (member != null && record != null) {
+                    replace(member, record);
+                }
+            }
+        }
+    }
+
+    private void join(NodeId node, SortedMap<NodeId, MemberRecord> records) {
+        MemberRecord record = records.get(node);
+        if (record != null) {
+            byId.put(node, new RingMember(node, record.zone(), record.weight()));
+            needsClaim = true;
+        }
+    }
+
+    /**
+     * The successor takes the weight, too: it takes exactly the places of the old member, so it can't have a share of
+     * its own.
+     */
+    private void replace(RingMember old, MemberRecord record) {
+        RingMember successor = new RingMember(record.id(), record.zone(), old.weight());
+        byId.remove(old.id());
+        byId.put(successor.id(), successor);
+        successors.put(old.id(), successor);
+        excluded.add(old.id());
+    }
+
+    /**
+     * The next ring. A successor takes exactly the places of the member that it replaces. If other changes need a
+     * claim, that claim starts from there.
+     */
+    Ring ring(ClaimCache claimCache) {
+        ClaimRequest claimRequest = claimRequest();
+        return claimRequest == null ? withSuccessors(settled.version() + 1) : claimCache.claim(claimRequest);
+    }
+
+    /** The claim that these changes need; null if none. */
+    @Nullable
+    ClaimRequest claimRequest() {
+        return needsClaim
+                ? new ClaimRequest(withSuccessors(settled.version()), replicas, List.copyOf(byId.values()))
+                : null;
+    }
+
+    private Ring withSuccessors(long version) {
+        TreeMap<NodeId, RingMember> members = new TreeMap<>(settled.members());
+        successors.forEach((old, successor) -> {
+            members.remove(old);
+            members.put(successor.id(), successor);
+        });
+        UnaryOperator<NodeId> rename = id -> {
+            RingMember successor = successors.get(id);
+            return successor == null ? id : successor.id();
+        };
+        List<List<NodeId>> owners = new ArrayList<>(settled.partitions());
+        for (List<NodeId> before : settled.owners()) {
+            owners.add(before.stream().map(rename).toList());
+        }
+        return new Ring(version, settled.replicas(), members, owners);
+    }
+}

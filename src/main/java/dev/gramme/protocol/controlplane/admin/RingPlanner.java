@@ -1,0 +1,232 @@
+package dev.gramme.protocol.controlplane.admin;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Proposal;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.ring.RingDiff;
+import dev.gramme.model.ring.RingMember;
+import dev.gramme.protocol.codec.Formats;
+import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.StagedChange;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes the {@link RingPlan} that an operator reviews before committing the <em>staged</em> changes, such as joins and
+ * leaves that were requested so far: the members afterwards, the next ring, and what it costs. It changes nothing.
+ *
+ * <p>A <em>claim</em> assigns the partitions to the members of the next ring. A <em>place</em> is one replica of one
+ * partition. The <em>settled</em> ring is the one in use, and a <em>transition</em> is the move to the next.
+ * <em>Excluded</em> members were declared permanently gone, so the transition does not wait for them. {@code records}
+ * holds what each node has gossiped about itself, and {@code hasSites} says whether zones are separate data centres.
+ */
+final class RingPlanner {
+    private final Ring settled;
+    private final SortedMap<NodeId, MemberRecord> records;
+    private final ChangeValidator changeValidator;
+    private final ClaimCache claimCache;
+    private final boolean hasSites;
+
+    RingPlanner(
+            Ring settled,
+            SortedMap<NodeId, MemberRecord> records,
+            ChangeValidator changeValidator,
+            ClaimCache claimCache,
+            boolean hasSites) {
+        this.settled = settled;
+        this.records = records;
+        this.changeValidator = changeValidator;
+        this.claimCache = claimCache;
+        this.hasSites = hasSites;
+    }
+
+    /**
+     * The members of the next ring, before its claim.
+     *
+     * @param refusal why there can be no plan; empty if there can be
+     */
+    private record Draft(String refusal, List<StagedChange> changes, PlannedMembers members, List<String> warnings) {}
+
+    /**
+     * The claim that {@link #plan} needs; null if none.
+     *
+     * @param staged in order of node
+     */
+    @Nullable
+    ClaimRequest claimRequest(List<StagedChange> staged) {
+        Draft draft = draft(staged);
+        return draft.refusal().isEmpty() ? draft.members().claimRequest() : null;
+    }
+
+    /** @param staged in order of node */
+    ClusterCommandOutcome plan(List<StagedChange> staged) {
+        Draft draft = draft(staged);
+        if (!draft.refusal().isEmpty()) {
+            return ClusterCommandOutcome.refused(draft.refusal());
+        }
+        Ring after = draft.members().ring(claimCache);
+        if (after.replicas() == settled.replicas()
+                && after.members().equals(settled.members())
+                && after.owners().equals(settled.owners())) {
+            return ClusterCommandOutcome.refused(
+                    "nothing would change: the ring is already what the changes ask for. To withdraw a change in progress: `gramme cluster cancel`");
+        }
+        SortedSet<NodeId> excluded = draft.members().excluded();
+        List<String> warnings = new ArrayList<>(draft.warnings());
+        warnings.addAll(PlanWarnings.of(settled, after, excluded));
+        warnings.addAll(ChosenQuorums.warnings(changeValidator.buckets(), settled, after));
+        warnings.addAll(PlanWarnings.ofConfiguredZones(after, records.values()));
+        List<NodeId> older = records.values().stream()
+                .filter(record -> record.wireFormat() < Formats.SHRINKING)
+                .map(MemberRecord::id)
+                .toList();
+        warnings.addAll(PlanWarnings.ofOlderMembers(settled, after, older));
+        if (hasSites) {
+            warnings.addAll(PlanWarnings.ofSites(settled, after, excluded));
+        }
+        return new ClusterCommandOutcome("", plan(after, draft.changes(), excluded, warnings));
+    }
+
+    /**
+     * Validates the changes and applies them to the members. An impossible join, or an impossible change of a node
+     * outside the ring, is left out with a warning. Any other objection refuses the whole plan.
+     */
+    private Draft draft(List<StagedChange> staged) {
+        List<String> warnings = new ArrayList<>();
+        List<StagedChange> changes = new ArrayList<>();
+
+        for (StagedChange change : staged) {
+            // A node that replaces a member enters the ring by that change, so its own join is skipped.
+            if (change.kind() == StagedChange.Kind.JOIN
+                    && staged.stream().anyMatch(other -> change.node().equals(other.successor()))) {
+                continue;
+            }
+            List<StagedChange> others = new ArrayList<>(staged);
+            others.remove(change);
+            String objection = changeValidator.objection(change, others);
+            if (objection.isEmpty()) {
+                changes.add(change);
+            } else if (change.kind() == StagedChange.Kind.JOIN
+                    || (change.kind() != StagedChange.Kind.REPLICAS
+                            && !settled.members().containsKey(change.node()))) {
+                warnings.add("left out: " + objection);
+            } else {
+                String refusal = objection + ". To forget all staged changes: `gramme cluster cancel`";
+                return new Draft(refusal, changes, new PlannedMembers(settled), warnings);
+            }
+        }
+        PlannedMembers members = new PlannedMembers(settled);
+        changes.forEach(change -> members.apply(change, records));
+        return new Draft(objectionToMembers(changes, members, warnings), changes, members, warnings);
+    }
+
+    private String objectionToMembers(List<StagedChange> changes, PlannedMembers members, List<String> warnings) {
+        if (changes.isEmpty()) {
+            return "nothing is staged" + (warnings.isEmpty() ? "" : " that is possible now (" + warnings.get(0) + ")")
+                    + ": stage a change first, with `gramme cluster join`, `leave`, `replace`, `remove`, `weight`,"
+                    + " `zone` or `replicas`";
+        }
+        if (members.byId().isEmpty()) {
+            return "no member would be left";
+        }
+        return members.byId().size() <= Ring.MAX_MEMBERS
+                ? ""
+                : members.byId().size() + " members would be in the ring, which may have " + Ring.MAX_MEMBERS;
+    }
+
+    /** Plans the transition in progress without the {@code dead} members: the others no longer wait for them. */
+    ClusterCommandOutcome planExclusions(Proposal inProgress, SortedSet<NodeId> dead, List<StagedChange> staged) {
+        Ring target = inProgress.target();
+        List<StagedChange> changes =
+                staged.stream().filter(c -> dead.contains(c.node())).toList();
+        for (StagedChange change : changes) {
+            String objection = changeValidator.objection(change, List.of());
+            if (!objection.isEmpty()) {
+                return ClusterCommandOutcome.refused(objection);
+            }
+        }
+        if (target == null) {
+            return ClusterCommandOutcome.refused("no change is in progress");
+        }
+        SortedSet<NodeId> excluded = inProgress.without(dead).excluded();
+        List<String> warnings = new ArrayList<>();
+        warnings.add("the change in progress can't be altered any more, and completes without waiting for " + dead);
+        for (NodeId node : dead) {
+            if (target.members().containsKey(node)) {
+                warnings.add(node + " is still in ring " + target.version()
+                        + ": once that ring is settled, remove it again");
+            }
+        }
+        return new ClusterCommandOutcome("", plan(target, changes, excluded, warnings));
+    }
+
+    private RingPlan plan(Ring after, List<StagedChange> changes, SortedSet<NodeId> excluded, List<String> warnings) {
+        RingDiff diff = RingDiff.between(settled, after);
+        SortedMap<NodeId, Integer> gains = new TreeMap<>();
+        diff.gained().forEach(gain -> gains.merge(gain.node(), 1, Integer::sum));
+        double bytesPerPlace = bytesPerPlace();
+        SortedMap<NodeId, RingMember> allMembers = new TreeMap<>(settled.members());
+        allMembers.putAll(after.members());
+        List<RingPlan.Share> shares = new ArrayList<>();
+        for (RingMember member : allMembers.values()) {
+            NodeId id = member.id();
+            int gained = gains.getOrDefault(id, 0);
+            shares.add(new RingPlan.Share(
+                    id,
+                    member.zone(),
+                    member.weight(),
+                    settled.ownedPartitions(id),
+                    after.ownedPartitions(id),
+                    gained,
+                    Math.round(gained * bytesPerPlace)));
+        }
+        int moves = diff.gained().size();
+        return new RingPlan(
+                id(after, changes, excluded),
+                settled,
+                after,
+                changes,
+                excluded,
+                shares,
+                moves,
+                diff.leastPossible(),
+                Math.round(moves * bytesPerPlace),
+                warnings);
+    }
+
+    /** An estimate that takes all partitions to be of the same size. */
+    private double bytesPerPlace() {
+        long bytes = 0;
+        long places = 0;
+        for (NodeId member : settled.memberIds()) {
+            MemberRecord record = records.get(member);
+            if (record != null && record.storedBytes() > 0) {
+                bytes += record.storedBytes();
+                places += settled.ownedPartitions(member);
+            }
+        }
+        return places == 0 ? 0 : (double) bytes / places;
+    }
+
+    /**
+     * The plan's id, which a commit must name so that it starts only what was reviewed. Eight hexadecimal digits are
+     * enough against mistakes, and short enough to type.
+     */
+    private String id(Ring after, List<StagedChange> changes, SortedSet<NodeId> excluded) {
+        long hash = settled.hash();
+        for (StagedChange change : changes) {
+            String description = change.node() + " " + change.kind() + " " + change.weight() + " " + change.successor();
+            hash = 31 * hash + description.hashCode();
+        }
+        hash = 31 * hash
+                + new Proposal(0, after.members().firstKey(), settled.version(), after, excluded)
+                        .id()
+                        .hash();
+        return HexFormat.of().toHexDigits((int) (hash ^ hash >>> 32));
+    }
+}

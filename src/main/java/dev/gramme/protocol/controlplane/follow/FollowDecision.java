@@ -1,0 +1,26 @@
+package dev.gramme.protocol.controlplane.follow;
+
+import dev.gramme.model.ring.NodeId;
+import java.util.List;
+
+/**
+ * Tells a node that runs as a Kubernetes pod what to do next. With {@code --follow}, the ring follows the <em>size</em>
+ * of the StatefulSet, the number of pods that it asks for: added pods join, and surplus pods leave. A pod that has
+ * received SIGTERM keeps running until it has handed off its data or, if it is only being restarted, until it is its
+ * turn.
+ *
+ * <p>The {@link SizeFollower} decides both matters about once a second. The runtime then commits the ring change or
+ * stops the process, and shows operators what is in the way.
+ *
+ * @param ring the next step towards a ring of that size: none, create the first ring, commit a change, or report an
+ *     obstacle
+ * @param mayStop whether this node has received SIGTERM and need not wait any longer
+ * @param stopObstacle why this node keeps running after SIGTERM, as text for operators; empty before SIGTERM, and once
+ *     it may stop
+ * @param stalledLeaves the surplus pods that are down but still in the ring. They can't hand off their data, and
+ *     Kubernetes does not start them again, so an operator must act
+ */
+public record FollowDecision(RingStep ring, boolean mayStop, String stopObstacle, List<NodeId> stalledLeaves) {
+    /** Nothing to do, and the node keeps running. */
+    public static final FollowDecision NONE = new FollowDecision(RingStep.NONE, false, "", List.of());
+}

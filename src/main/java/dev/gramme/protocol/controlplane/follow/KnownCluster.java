@@ -1,0 +1,54 @@
+package dev.gramme.protocol.controlplane.follow;
+
+import dev.gramme.model.ring.Liveness;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Topology;
+import dev.gramme.protocol.codec.Formats;
+import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.PodStatus;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The ring and the nodes as gossip shows them to this node. From this, the {@link SizeFollower} decides which
+ * Kubernetes pods join or leave the ring, and when its own may stop. Gossip lags, so it also <em>polls</em> the other
+ * nodes, asking each directly for its present state.
+ *
+ * @param topology the ring in use (the <em>settled</em> one; version 0 if there is none), and any change to it in
+ *     progress
+ * @param records what each node has published about itself
+ * @param liveness of all known nodes, in the ring or not
+ * @param hasSites whether zones are data centres
+ */
+public record KnownCluster(
+        Topology topology,
+        SortedMap<NodeId, MemberRecord> records,
+        SortedMap<NodeId, Liveness> liveness,
+        boolean hasSites) {
+    boolean hasRing() {
+        return topology.settled().version() > 0;
+    }
+
+    boolean isUp(NodeId id) {
+        return liveness.getOrDefault(id, Liveness.DOWN).state() == Liveness.State.UP;
+    }
+
+    boolean isDown(NodeId id) {
+        return liveness.getOrDefault(id, Liveness.DOWN).state() == Liveness.State.DOWN;
+    }
+
+    /** Whether the node runs a version that answers no polls. */
+    boolean isOlder(NodeId id) {
+        MemberRecord record = records.get(id);
+        return record != null && record.wireFormat() < Formats.FOLLOWING;
+    }
+
+    /**
+     * Whether a node is up and has not decided to stop.
+     *
+     * @param answer its answer to the latest poll; null if there was none, which is excused only for an older version
+     */
+    boolean isPresent(NodeId id, @Nullable PodStatus answer) {
+        return isUp(id) && (answer == null ? isOlder(id) : answer.stage() != PodStatus.Stage.STOPPING);
+    }
+}

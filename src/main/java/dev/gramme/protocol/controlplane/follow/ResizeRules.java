@@ -1,0 +1,189 @@
+package dev.gramme.protocol.controlplane.follow;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.ring.RingMember;
+import dev.gramme.protocol.controlplane.admin.ClusterCommand;
+import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.PodStatus;
+import dev.gramme.protocol.message.StagedChange;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Decides which change makes the ring match the <em>size</em> of a Kubernetes StatefulSet, the number of pods that it
+ * asks for. With size 3, the pods with the ordinals 0 to 2 are <em>wanted</em> and must join, and any higher one is
+ * <em>surplus</em> and must leave. The rules also create the first ring, and update the zone (failure domain) of a pod
+ * that has moved.
+ *
+ * <p>This is a pure function of a {@link Situation}: the size, the ring, the members' gossiped records, and the
+ * <em>answers</em> that the other nodes have just given about their own state.
+ *
+ * <p>Every pod evaluates the rules, so that each can report what blocks a change. Only the member with the lowest
+ * ordinal acts, so that pods do not commit rival changes.
+ */
+final class ResizeRules {
+    /** The zones of a node without {@code --zone}, and of a pod whose host has no label. */
+    private static final List<String> NO_ZONES = List.of("default", RingMember.UNLABELLED_ZONE);
+
+    private ResizeRules() {}
+
+    static RingStep decide(Situation situation) {
+        WantedSize size = situation.own().size();
+        if (!size.isKnown()) {
+            return new RingStep.Blocked("the size can't be read: " + size.failure());
+        }
+        if (size.pods() == 0) {
+            return RingStep.NONE;
+        }
+        if (size.pods() < situation.leastSize()) {
+            return new RingStep.Blocked("a size of " + size.pods() + " is too small for "
+                    + situation.topology().latest().replicas() + " replicas. Scale up to at least "
+                    + situation.leastSize());
+        }
+        List<NodeId> stalled = stalledLeaves(situation);
+        if (!stalled.isEmpty()) {
+            return new RingStep.Blocked(
+                    stalled + " stopped before handing off their data. Scale up again, wait until all pods are ready,"
+                            + " and then scale down");
+        }
+        return situation.cluster().hasRing() ? change(situation) : create(situation);
+    }
+
+    /**
+     * The surplus pods that are down but still in the ring. Kubernetes never restarts them, so they need an operator.
+     */
+    static List<NodeId> stalledLeaves(Situation situation) {
+        return situation.topology().requiredMembers().stream()
+                .filter(id -> situation.pods().isSurplus(id, situation.size()))
+                .filter(situation.cluster()::isDown)
+                .toList();
+    }
+
+    /**
+     * Lets pod 0 create the first ring. That needs an answer from every wanted pod, so that pod 0 does not create a
+     * second ring after it has lost its disk.
+     */
+    private static RingStep create(Situation situation) {
+        if (situation.doesAnyNodeKnowARing()) {
+            return RingStep.NONE;
+        }
+        List<RingMember> members = new ArrayList<>();
+        for (NodeId pod : situation.pods().wanted(situation.size())) {
+            String obstacle = obstacle(pod, situation);
+            if (!obstacle.isEmpty()) {
+                return new RingStep.Blocked(obstacle);
+            }
+            MemberRecord record =
+                    Objects.requireNonNull(situation.cluster().records().get(pod));
+            members.add(new RingMember(pod, record.zone(), record.weight()));
+        }
+        return situation.pods().ordinal(situation.self()) == 0 ? new RingStep.Create(members) : RingStep.NONE;
+    }
+
+    private static RingStep change(Situation situation) {
+        List<StagedChange> changes = dueChanges(situation);
+        if (changes.isEmpty()) {
+            return RingStep.NONE;
+        }
+        Ring ring = situation.topology().settled();
+        SortedSet<NodeId> needed = new TreeSet<>(ring.memberIds());
+        needed.addAll(situation.pods().wanted(situation.size()));
+        SortedMap<NodeId, Long> freeBytes = new TreeMap<>();
+        for (NodeId node : needed) {
+            String obstacle = obstacle(node, situation);
+            if (!obstacle.isEmpty()) {
+                return new RingStep.Blocked(obstacle);
+            }
+            freeBytes.put(
+                    node, Objects.requireNonNull(situation.answers().get(node)).freeBytes());
+        }
+        Optional<NodeId> lowest =
+                ring.memberIds().stream().filter(situation.pods()::contains).min(PodSet.ORDER);
+        if (lowest.isEmpty()) {
+            return new RingStep.Blocked("no pod of " + situation.pods().name()
+                    + " is a member yet. Let the first ones in with `gramme cluster commit`");
+        }
+        return lowest.get().equals(situation.self())
+                ? new RingStep.Commit(new ClusterCommand.Follow(ring.version(), changes, freeBytes))
+                : RingStep.NONE;
+    }
+
+    /**
+     * The joins, leaves and changes of zones that are due, in order of node. A size or a zone counts only once it has
+     * been the same for a while. Empty while another ring change is in progress.
+     */
+    static List<StagedChange> dueChanges(Situation situation) {
+        if (!situation.elapsed().isSizeStable() || situation.topology().target() != null) {
+            return List.of();
+        }
+        Ring ring = situation.topology().settled();
+        SortedMap<NodeId, StagedChange> changes = new TreeMap<>();
+        if (situation.elapsed().areZonesStable()) {
+            movedPods(situation.pods(), situation.cluster())
+                    .forEach((pod, zone) -> changes.put(
+                            pod, new StagedChange(pod, 0, ring.version(), StagedChange.Kind.ZONE, 0, null, zone, 0)));
+        }
+        for (NodeId pod : situation.pods().wanted(situation.size())) {
+            if (!ring.members().containsKey(pod)) {
+                changes.put(pod, new StagedChange(pod, 0, ring.version(), StagedChange.Kind.JOIN, 0, null));
+            }
+        }
+        for (NodeId member : ring.memberIds()) {
+            if (situation.pods().isSurplus(member, situation.size())) {
+                changes.put(member, new StagedChange(member, 0, ring.version(), StagedChange.Kind.LEAVE, 0, null));
+            }
+        }
+        return List.copyOf(changes.values());
+    }
+
+    /**
+     * The pods that announce another zone than the ring has, with that zone. Empty if the zones are separate data
+     * centres (sites), because only an operator moves a node between those.
+     */
+    static SortedMap<NodeId, String> movedPods(PodSet pods, KnownCluster cluster) {
+        SortedMap<NodeId, String> moved = new TreeMap<>();
+        if (cluster.hasSites()) {
+            return moved;
+        }
+        for (RingMember member : cluster.topology().settled().members().values()) {
+            MemberRecord record = cluster.records().get(member.id());
+            if (record != null
+                    && pods.contains(member.id())
+                    && !NO_ZONES.contains(record.zone())
+                    && !record.zone().equals(member.zone())) {
+                moved.put(member.id(), record.zone());
+            } else if (pods.contains(member.id()) && NO_ZONES.contains(member.zone())) {
+                // The first pod with a label would be alone in its zone, and so receive every partition.
+                return new TreeMap<>();
+            }
+        }
+        return moved;
+    }
+
+    /** Why a node can't take part in a change now; empty if it can. */
+    private static String obstacle(NodeId node, Situation situation) {
+        PodStatus answer = situation.answers().get(node);
+        if (!situation.cluster().isPresent(node, answer)) {
+            return node + " is not running, or can't be reached";
+        }
+        if (answer == null) {
+            return node + " runs an older version. Upgrade it";
+        }
+        if (situation.pods().contains(node) && answer.size() != situation.size()) {
+            return node + " reads "
+                    + (answer.size() == PodStatus.UNKNOWN_SIZE ? "no size" : "the size " + answer.size())
+                    + " instead of " + situation.size() + ". Check its --follow";
+        }
+        if (situation.topology().settled().members().containsKey(node)) {
+            return answer.isComplete() ? "" : node + " is rebuilding its data";
+        }
+        return answer.stage() == PodStatus.Stage.RUNNING ? "" : node + " is about to restart";
+    }
+}

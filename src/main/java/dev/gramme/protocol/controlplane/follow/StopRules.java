@@ -1,0 +1,140 @@
+package dev.gramme.protocol.controlplane.follow;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Topology;
+import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.PodStatus;
+import java.util.Objects;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * Decides when a Kubernetes pod that has received SIGTERM may stop. Until then it serves its peers. This is a pure
+ * function of a {@link Situation}: the <em>size</em> (the number of pods) that the StatefulSet asks for, the ring, and
+ * the <em>answers</em> that the other nodes have just given to a poll about their state.
+ *
+ * <p>A <em>surplus</em> pod, whose ordinal is not below the size of the StatefulSet, is never started again. It waits
+ * until it has left the ring and handed off its data. Any other pod is only being restarted. It waits until the other
+ * owners of its partitions are up, so that they restart one at a time, the highest ordinal first. If the whole set is
+ * stopping, no pod waits.
+ */
+final class StopRules {
+    private StopRules() {}
+
+    /** Returns what the node waits for; empty if it may stop. */
+    static String obstacle(Situation situation) {
+        if (isWholeSetStopping(situation)) {
+            return "";
+        }
+        if (situation.pods().isSurplus(situation.self(), situation.size())) {
+            return obstacleToLeaving(situation);
+        }
+        if (mayBeSurplus(situation) && !situation.elapsed().isOutOfPatience()) {
+            return "it is not yet certain whether it restarts or leaves";
+        }
+        return otherOwners(situation).stream()
+                .map(owner -> obstacleToRestart(owner, situation))
+                .filter(obstacle -> !obstacle.isEmpty())
+                .findFirst()
+                .orElse("");
+    }
+
+    /**
+     * Whether the size is 0, or the StatefulSet seems to be uninstalled: this pod may no longer read it, and no pod
+     * answers that it is running. An uninstall also deletes the Kubernetes Role that permits the read, so the pods may
+     * never be told that the set is gone.
+     */
+    private static boolean isWholeSetStopping(Situation situation) {
+        boolean isAnyRunning = situation.answers().entrySet().stream()
+                .anyMatch(answer -> situation.pods().contains(answer.getKey())
+                        && answer.getValue().stage() == PodStatus.Stage.RUNNING);
+        // One unanswered poll must not end a pod that is never started again.
+        boolean isCertainEnough = !situation.pods().isSurplus(situation.self(), situation.size())
+                || !situation.elapsed().longAbsent().isEmpty();
+        return situation.size() == 0 || (situation.own().size().isDenied() && !isAnyRunning && isCertainEnough);
+    }
+
+    private static String obstacleToLeaving(Situation situation) {
+        if (situation.topology().members().contains(situation.self())
+                || !situation.own().isEmpty()) {
+            return "it has yet to hand off its data";
+        }
+        if (!situation.elapsed().isSizeStable()) {
+            return "the size has only just changed, and a join may be in flight";
+        }
+        if (!situation.cluster().hasRing()) {
+            return situation.doesAnyNodeKnowARing() ? "it does not know yet whether it is a member" : "";
+        }
+        for (NodeId member : situation.topology().requiredMembers()) {
+            if (!hasSameRing(member, situation)
+                    && !situation.elapsed().longAbsent().contains(member)) {
+                return member + " has not confirmed that it has left";
+            }
+        }
+        return "";
+    }
+
+    /**
+     * Whether the member has published the same ring, and the same change in progress, as this node. Otherwise it may
+     * still need this node to complete a change.
+     */
+    private static boolean hasSameRing(NodeId member, Situation situation) {
+        MemberRecord theirs = situation.cluster().records().get(member);
+        MemberRecord own = Objects.requireNonNull(situation.cluster().records().get(situation.self()));
+        return theirs != null
+                && theirs.progress().settled() == own.progress().settled()
+                && Objects.equals(theirs.progress().proposal(), own.progress().proposal());
+    }
+
+    /**
+     * Whether this pod could be surplus although its last known size says otherwise. That size is in doubt if it can't
+     * be read now, has just changed, or if another pod reads one that makes this pod surplus. The doubt does not matter
+     * for a pod that even the smallest permitted set includes, such as pods 0 to 2 with N = 3.
+     */
+    private static boolean mayBeSurplus(Situation situation) {
+        boolean isDoubtful = !situation.own().size().isKnown()
+                || !situation.elapsed().isSizeStable()
+                || situation.answers().entrySet().stream()
+                        .filter(answer -> situation.pods().contains(answer.getKey()))
+                        .anyMatch(answer -> situation
+                                .pods()
+                                .isSurplus(situation.self(), answer.getValue().size()));
+        return isDoubtful && situation.pods().isSurplus(situation.self(), situation.leastSize());
+    }
+
+    private static SortedSet<NodeId> otherOwners(Situation situation) {
+        Topology topology = situation.topology();
+        SortedSet<NodeId> owners = new TreeSet<>();
+        for (int partition = 0; partition < topology.settled().partitions(); partition++) {
+            if (topology.owns(situation.self(), partition)) {
+                owners.addAll(topology.owners(partition));
+            }
+        }
+        owners.retainAll(topology.requiredMembers());
+        owners.remove(situation.self());
+        return owners;
+    }
+
+    /** Returns why this pod must wait for another owner before it restarts; empty if it need not. */
+    private static String obstacleToRestart(NodeId owner, Situation situation) {
+        PodStatus answer = situation.answers().get(owner);
+        if (!situation.cluster().isPresent(owner, answer)) {
+            // The wait is limited, because the rollout may be what cures that owner.
+            return situation.elapsed().longAbsent().contains(owner)
+                    ? ""
+                    : owner + ", another owner of its partitions, is down";
+        }
+        if (answer == null) {
+            return "";
+        }
+        // A rebuild needs all other owners, so it may itself be waiting for the absent one.
+        if (!answer.isComplete()
+                && situation.elapsed().longAbsent().isEmpty()
+                && situation.topology().settled().members().containsKey(owner)) {
+            return owner + ", another owner of its partitions, is rebuilding its data";
+        }
+        boolean goesFirst =
+                answer.stage() == PodStatus.Stage.WAITING && PodSet.ORDER.compare(owner, situation.self()) > 0;
+        return goesFirst ? owner + " restarts first" : "";
+    }
+}

@@ -1,0 +1,105 @@
+package dev.gramme.protocol.controlplane.identity;
+
+import dev.gramme.model.ring.ClusterIdentity;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.ring.Topology;
+import dev.gramme.protocol.codec.Formats;
+import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.Provenance;
+import dev.gramme.protocol.message.Provenance.Fact;
+import java.util.List;
+import java.util.function.Supplier;
+
+/**
+ * Decides whether another node's data directory may be part of this node's cluster.
+ *
+ * @param isEmpty whether this node stores no values
+ * @param isFirstRun whether this process started without a ring on its disk
+ */
+record AdmissionRules(NodeId self, Topology topology, ClusterIdentity identity, boolean isEmpty, boolean isFirstRun) {
+
+    /**
+     * A node's statement that the ring has reached a version.
+     *
+     * @param isBacked see {@link Fact#BACKED}
+     */
+    record Witness(NodeId node, long ringVersion, boolean isBacked) {}
+
+    /** Returns why the sender is refused, in words that suit both sides; empty if it is accepted. */
+    String objection(MemberRecord sender, Provenance theirs, Supplier<List<Witness>> witnesses) {
+        if (topology.settled().version() == 0 || theirs.ringVersion() == 0 || hasFoundedByMistake(theirs)) {
+            return "";
+        }
+        String objection = objectionToIdentity(sender, theirs);
+        if (objection.isEmpty() && isUnknownChange(theirs) && !isWitnessed(theirs.ringVersion(), witnesses.get())) {
+            return sender.id() + " has ring " + theirs.ringVersion() + ", a change that " + self
+                    + " took no part in and that the other members of its ring "
+                    + topology.settled().version() + " do not confirm";
+        }
+        return objection;
+    }
+
+    /** Returns what shows, without any witness, that the directory is not of this cluster; empty if nothing does. */
+    String objectionToIdentity(MemberRecord sender, Provenance theirs) {
+        NodeId node = sender.id();
+        boolean isListed = topology.members().contains(node);
+        // Such a founder may be a member that has lost its disk. It refuses this node unless it gives up its cluster.
+        boolean mayYield =
+                theirs.has(Fact.LONE_FOUNDER) && isListed && topology.settled().version() > 1;
+        if (sender.wireFormat() < Formats.CLUSTER_IDS || mayYield) {
+            return "";
+        }
+        if (identity.id() != 0 && theirs.clusterId() != 0 && identity.id() != theirs.clusterId()) {
+            return node + " belongs to another cluster (id " + ClusterIdentity.text(theirs.clusterId()) + ") than "
+                    + self + " (id " + ClusterIdentity.text(identity.id()) + ")";
+        }
+        // Every member took part in choosing the id, and has carried it through all ring changes since.
+        if (identity.id() != 0
+                && theirs.clusterId() == 0
+                && theirs.has(Fact.PREDATES_IDS)
+                && (!identity.predatesIds() || isUnknownChange(theirs) || (theirs.has(Fact.MEMBER) && !isListed))) {
+            return node + " has a directory without a cluster id, which does not fit the history of " + self + " (id "
+                    + ClusterIdentity.text(identity.id()) + ")";
+        }
+        return identity.contradicts(theirs.ringVersion(), theirs.ringHash())
+                ? node + " and " + self + " have used different rings of version " + theirs.ringVersion()
+                : "";
+    }
+
+    /**
+     * Whether this node has a first ring only because its disk was lost or restored. That ring has no witnesses. So a
+     * node with data believes only a process that knew it before, which one on a leftover volume can't have done.
+     */
+    private boolean hasFoundedByMistake(Provenance theirs) {
+        Ring ring = topology.settled();
+        boolean isProvisional =
+                ring.isOfLoneFounder() || (ring.version() == 1 && identity.id() == 0 && !identity.predatesIds());
+        if (!isProvisional || theirs.ringVersion() == 1 || !theirs.has(Fact.LISTS_RECEIVER)) {
+            return false;
+        }
+        boolean isSameCluster = identity.id() == theirs.clusterId();
+        return ((isFirstRun || isSameCluster) && theirs.has(Fact.KNEW_RECEIVER))
+                || (isEmpty && (ring.isOfLoneFounder() || theirs.has(Fact.BACKED)));
+    }
+
+    private boolean isUnknownChange(Provenance theirs) {
+        Ring latest = topology.latest();
+        boolean isProposedHere = theirs.ringVersion() == latest.version() && theirs.ringHash() == latest.hash();
+        return theirs.ringVersion() > topology.settled().version() && !isProposedHere;
+    }
+
+    /**
+     * Every ring change needs all members that it does not remove by force, so only the members of this node's own ring
+     * are witnesses. If most of them were removed or restored, one is enough, provided that its ring backs it.
+     */
+    private boolean isWitnessed(long version, List<Witness> all) {
+        List<Witness> witnesses = all.stream()
+                .filter(witness ->
+                        witness.ringVersion() >= version && topology.members().contains(witness.node()))
+                .toList();
+        return witnesses.stream().anyMatch(Witness::isBacked)
+                || 2 * witnesses.stream().map(Witness::node).distinct().count()
+                        > topology.members().size();
+    }
+}

@@ -1,0 +1,57 @@
+package dev.gramme.protocol.controlplane.identity;
+
+import dev.gramme.model.ring.Ring;
+import dev.gramme.protocol.membership.MemberWarnings;
+import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.Provenance;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The processes that have shown their provenance lately, whether they were admitted or not. */
+final class Callers {
+
+    /** Shorter disagreements are normal while an outdated node collects its witnesses. */
+    private static final long DISPUTE_NANOS = 1_000_000_000L;
+
+    private static final int MAX_CALLERS = 2 * Ring.MAX_MEMBERS;
+
+    /**
+     * @param objection of either side; empty if there is none
+     * @param sinceNanos when the objections began
+     */
+    record Caller(MemberRecord record, Provenance provenance, String objection, long sinceNanos, long heardNanos) {
+
+        boolean isInDispute() {
+            return !objection.isEmpty() && heardNanos - sinceNanos >= DISPUTE_NANOS;
+        }
+    }
+
+    /** By run id, because two clusters may use the same node ids. */
+    private final SortedMap<Long, Caller> byRun = new TreeMap<>();
+
+    void heard(MemberRecord record, Provenance provenance, String objection, long nowNanos) {
+        Caller before = byRun.get(record.runId());
+        if (before == null) {
+            byRun.values().removeIf(earlier -> earlier.record().bridge().equals(record.bridge()));
+        }
+        if (before != null || byRun.size() < MAX_CALLERS) {
+            long sinceNanos = before == null || before.objection().isEmpty() ? nowNanos : before.sinceNanos();
+            byRun.put(record.runId(), new Caller(record, provenance, objection, sinceNanos, nowNanos));
+        }
+    }
+
+    void expire(long nowNanos) {
+        byRun.values().removeIf(caller -> nowNanos - caller.heardNanos() > MemberWarnings.REMEMBERED_NANOS);
+    }
+
+    @Nullable
+    Caller of(long runId) {
+        return byRun.get(runId);
+    }
+
+    Stream<Caller> all() {
+        return byRun.values().stream();
+    }
+}

@@ -1,0 +1,110 @@
+package dev.gramme.protocol.controlplane.identity;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.ring.Topology;
+import dev.gramme.protocol.codec.Formats;
+import dev.gramme.protocol.controlplane.RingAgreement;
+import dev.gramme.protocol.membership.MembershipEffects;
+import dev.gramme.protocol.membership.Swim;
+import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.Provenance;
+import dev.gramme.protocol.message.Provenance.Fact;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+
+/**
+ * Gives a cluster its id. The first member of the ring draws it once every other member has said that it has none, and
+ * announces it once it is on its disk. The others ask until they have it.
+ *
+ * <p>A majority would not do: two members of three that start on empty mount points, or on snapshots from before the
+ * id, would choose a second one and shut out the member that has the data.
+ */
+public final class ClusterIdAgreement {
+
+    /** Also the time in which a running cluster reaches founders that have all lost their disks. */
+    private static final long ASK_NANOS = 1_000_000_000L;
+
+    private final NodeId self;
+    private final RingAgreement ring;
+    private final Swim swim;
+    private final MembershipEffects out;
+    private final long startedNanos;
+
+    /** The members without an id, with the hash of the ring that they had when they said so. */
+    private final SortedMap<NodeId, Long> withoutId = new TreeMap<>();
+
+    private long nextQuestionNanos;
+    private long drawn;
+
+    public ClusterIdAgreement(RingAgreement ring, Swim swim, MembershipEffects out, long nowNanos) {
+        this.self = swim.localRecord().id();
+        this.ring = ring;
+        this.swim = swim;
+        this.out = out;
+        this.startedNanos = nowNanos;
+        this.nextQuestionNanos = nowNanos;
+    }
+
+    /** The id that other nodes may hear of; 0 if there is none. */
+    long announced() {
+        long id = ring.identity().id();
+        return id == drawn && id != ring.storedClusterId() ? 0 : id;
+    }
+
+    /**
+     * Learns from an admitted node, after its ring was merged.
+     *
+     * @param before this node's ring before that
+     */
+    public void heard(NodeId from, Provenance theirs, Ring before) {
+        Topology topology = ring.newestTopology();
+        if (theirs.has(Fact.PREDATES_IDS)) {
+            ring.setIdentity(ring.identity().predatingIds());
+        }
+        if (before.version() > 0 && !topology.members().contains(from)) {
+            return;
+        }
+        // A lone founder may yet turn out to be a member of another cluster, so its id does not spread.
+        boolean isFinal = topology.settled().version() > 0
+                && !topology.settled().isOfLoneFounder()
+                && !theirs.has(Fact.LONE_FOUNDER);
+        if (theirs.clusterId() == 0) {
+            withoutId.put(from, theirs.ringHash());
+        } else if (isFinal && (ring.identity().id() == 0 || before.isOfLoneFounder())) {
+            ring.setIdentity(ring.identity().withId(theirs.clusterId()));
+        }
+    }
+
+    public void tick(long nowNanos) {
+        Ring settled = ring.newestTopology().settled();
+        if (ring.identity().id() != 0 || !settled.memberIds().contains(self) || !canAgree(settled)) {
+            return;
+        }
+        NodeId first = settled.memberIds().first();
+        List<NodeId> toAsk = !first.equals(self)
+                ? List.of(first)
+                : settled.memberIds().stream()
+                        .filter(member ->
+                                !member.equals(self) && !Objects.equals(withoutId.get(member), settled.hash()))
+                        .toList();
+        if (toAsk.isEmpty() && (settled.members().size() == 1 || nowNanos - startedNanos >= ASK_NANOS)) {
+            drawn = new SplittableRandom(~swim.localRecord().runId()).nextLong();
+            ring.setIdentity(ring.identity().withId(drawn));
+        } else if (!toAsk.isEmpty() && nowNanos >= nextQuestionNanos) {
+            nextQuestionNanos = nowNanos + ASK_NANOS / 2;
+            out.exchange(toAsk.getFirst(), /* everything= */ false);
+        }
+    }
+
+    private boolean canAgree(Ring settled) {
+        return ring.newestTopology().target() == null
+                && settled.memberIds().stream()
+                        .allMatch(member -> swim.records().get(member) instanceof MemberRecord record
+                                && record.wireFormat() >= Formats.CLUSTER_IDS
+                                && swim.isAlive(member));
+    }
+}

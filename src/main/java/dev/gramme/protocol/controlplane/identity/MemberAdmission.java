@@ -1,0 +1,216 @@
+package dev.gramme.protocol.controlplane.identity;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.protocol.codec.Formats;
+import dev.gramme.protocol.controlplane.RingAgreement;
+import dev.gramme.protocol.controlplane.identity.AdmissionRules.Witness;
+import dev.gramme.protocol.controlplane.identity.Callers.Caller;
+import dev.gramme.protocol.membership.SenderKind;
+import dev.gramme.protocol.membership.Swim;
+import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.Provenance;
+import dev.gramme.protocol.message.Provenance.Fact;
+import dev.gramme.protocol.message.RingSnapshot;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The handshake by which two nodes accept each other's {@link Provenance} before either merges an exchange.
+ *
+ * <p>A node's first message has none, because the receiver may run an older version. The receiver answers with its
+ * own, the node judges it and sends its own with the verdict, and then both can decide. Every later exchange is judged
+ * again. A node without a ring needs no handshake, and an older version is judged by its ring alone.
+ */
+public final class MemberAdmission {
+
+    /** The reaction to an exchange. */
+    public enum Step {
+        MERGE,
+        /** Merge nothing, and send this node's provenance. */
+        ANSWER,
+        /** The same, but ask for no reply: both sides have judged, and one objects. */
+        ANSWER_LAST,
+        IGNORE
+    }
+
+    private final NodeId self;
+    private final RingAgreement ring;
+    private final Swim swim;
+    private final BooleanSupplier isJoining;
+    private final ClusterIdAgreement clusterId;
+    private final LongSupplier storedBytes;
+    private final Callers callers = new Callers();
+
+    /** @param isJoining whether an operator has told this node to give up its ring for another cluster's */
+    public MemberAdmission(
+            RingAgreement ring,
+            Swim swim,
+            BooleanSupplier isJoining,
+            ClusterIdAgreement clusterId,
+            LongSupplier storedBytes) {
+        this.self = swim.localRecord().id();
+        this.ring = ring;
+        this.swim = swim;
+        this.isJoining = isJoining;
+        this.clusterId = clusterId;
+        this.storedBytes = storedBytes;
+    }
+
+    public void tick(long nowNanos) {
+        callers.expire(nowNanos);
+    }
+
+    public Step judge(MemberRecord sender, Message.Exchange exchange, long nowNanos) {
+        boolean isOlder = sender.wireFormat() < Formats.CLUSTER_IDS;
+        Provenance theirs = isOlder ? ofOlderVersion(sender, exchange.ring()) : exchange.provenance();
+        boolean hasRing = (theirs == null ? sender.progress().settled() : theirs.ringVersion()) > 0;
+        if (!hasRing && disputes().isShutOut()) {
+            // An empty node takes the first ring that it gets.
+            return Step.IGNORE;
+        }
+        if (theirs == null) {
+            boolean isAdmitted = swim.senderKind(sender.id(), sender.runId()) == SenderKind.MEMBER;
+            return !hasRing || (isAdmitted && !isInDispute(sender.runId())) ? Step.MERGE : Step.ANSWER;
+        }
+        boolean hasJudged = isOlder || theirs.judgedRun() == swim.localRecord().runId();
+        String ours = objectionTo(sender, theirs);
+        boolean isDecided = hasJudged || !hasRing;
+        String objection = ours.isEmpty() && hasJudged ? theirs.objection() : ours;
+        if (!isDecided && objection.isEmpty() && callers.of(sender.runId()) instanceof Caller before) {
+            // The message was meant for this node's previous process, so it ends no dispute.
+            objection = before.objection();
+        }
+        callers.heard(sender, theirs, objection, nowNanos);
+        if (objection.isEmpty() && isDecided) {
+            return Step.MERGE;
+        }
+        if (!hasJudged) {
+            return Step.ANSWER;
+        }
+        return isOlder || exchange.answersToFollow() == 0 ? Step.IGNORE : Step.ANSWER_LAST;
+    }
+
+    /** An older version tells only its ring, and gets the benefit of the doubt for the rest. */
+    private Provenance ofOlderVersion(MemberRecord sender, @Nullable RingSnapshot table) {
+        return new Provenance(
+                0,
+                table == null ? sender.progress().settled() : table.settled().version(),
+                (table == null ? ring.newestTopology().latest() : table.settled()).hash(),
+                EnumSet.of(Fact.BACKED, Fact.LISTS_RECEIVER, Fact.KNEW_RECEIVER),
+                0,
+                "");
+    }
+
+    private String objectionTo(MemberRecord sender, Provenance theirs) {
+        AdmissionRules rules = new AdmissionRules(
+                self, ring.newestTopology(), ring.identity(), storedBytes.getAsLong() == 0, ring.isFirstRun());
+        return isJoining.getAsBoolean()
+                ? ""
+                : rules.objection(sender, theirs, () -> {
+                    List<Witness> witnesses = new ArrayList<>(List.of(witness(sender, theirs)));
+                    admitted()
+                            .forEach(record -> witnesses.add(
+                                    new Witness(record.id(), record.progress().settled(), false)));
+                    callers.all()
+                            .filter(caller -> rules.objectionToIdentity(caller.record(), caller.provenance())
+                                    .isEmpty())
+                            .forEach(caller -> witnesses.add(witness(caller.record(), caller.provenance())));
+                    return witnesses;
+                });
+    }
+
+    private static Witness witness(MemberRecord node, Provenance provenance) {
+        return new Witness(node.id(), provenance.ringVersion(), provenance.has(Fact.BACKED));
+    }
+
+    /** Returns what to show to the process that has called from this address; null if none has. */
+    public @Nullable Provenance provenanceFor(String address) {
+        return callers.all()
+                .map(Caller::record)
+                .filter(record -> record.bridge().equals(address))
+                .findFirst()
+                .map(this::provenanceFor)
+                .orElse(null);
+    }
+
+    /** Returns what to show to this process; null if it is unknown, or would not understand it. */
+    public @Nullable Provenance provenanceFor(@Nullable MemberRecord to) {
+        if (to == null || to.wireFormat() < Formats.CLUSTER_IDS) {
+            return null;
+        }
+        Ring settled = ring.newestTopology().settled();
+        Provenance own = isJoining.getAsBoolean()
+                ? new Provenance(0, 0, 0, EnumSet.noneOf(Fact.class), 0, "")
+                : new Provenance(
+                        clusterId.announced(), settled.version(), settled.hash(), facts(settled, to.id()), 0, "");
+        Caller caller = callers.of(to.runId());
+        if (caller != null) {
+            return own.judging(to.runId(), caller.objection().isEmpty() ? "" : objectionTo(to, caller.provenance()));
+        }
+        return swim.senderKind(to.id(), to.runId()) == SenderKind.MEMBER ? own.judging(to.runId(), "") : own;
+    }
+
+    private Set<Fact> facts(Ring settled, NodeId to) {
+        Set<Fact> facts = EnumSet.allOf(Fact.class);
+        facts.removeIf(fact -> !holds(fact, settled, to));
+        return facts;
+    }
+
+    private boolean holds(Fact fact, Ring settled, NodeId to) {
+        return switch (fact) {
+            case PREDATES_IDS -> ring.identity().predatesIds();
+            case MEMBER -> settled.memberIds().contains(self);
+            case LONE_FOUNDER ->
+                settled.isOfLoneFounder() && settled.memberIds().contains(self);
+            case BACKED -> hasMajority(settled) || hasHeardFromAll(settled);
+            case LISTS_RECEIVER -> settled.memberIds().contains(to);
+            case KNEW_RECEIVER -> swim.records().containsKey(to);
+        };
+    }
+
+    private Stream<MemberRecord> admitted() {
+        return swim.records().values().stream().filter(record -> !isInDispute(record.runId()));
+    }
+
+    private boolean hasMajority(Ring settled) {
+        return 2
+                        * admitted()
+                                .map(MemberRecord::id)
+                                .filter(settled.memberIds()::contains)
+                                .count()
+                > settled.members().size();
+    }
+
+    private boolean hasHeardFromAll(Ring settled) {
+        SortedSet<NodeId> heard = new TreeSet<>(swim.records().keySet());
+        callers.all().forEach(caller -> heard.add(caller.record().id()));
+        return heard.containsAll(settled.memberIds());
+    }
+
+    /** Whether nothing but the handshake may be taken from this process, even if gossip has introduced it. */
+    public boolean isInDispute(long runId) {
+        return callers.of(runId) instanceof Caller caller && caller.isInDispute();
+    }
+
+    public Disputes disputes() {
+        SortedMap<NodeId, String> reasons = new TreeMap<>();
+        callers.all()
+                .filter(Caller::isInDispute)
+                .forEach(caller -> reasons.put(caller.record().id(), caller.objection()));
+        Ring settled = ring.newestTopology().settled();
+        return new Disputes(
+                reasons, reasons.keySet().stream().anyMatch(settled.memberIds()::contains) && !hasMajority(settled));
+    }
+}

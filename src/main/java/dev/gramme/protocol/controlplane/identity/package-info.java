@@ -1,0 +1,19 @@
+/**
+ * Keeps data directories that do not belong to this cluster out of it. Two installations can have the same name, key,
+ * node ids and first ring, and a cluster that was restored from snapshots can meet a volume from after them.
+ *
+ * <p>Two nodes work together only after each has accepted the other's provenance ({@link MemberAdmission}), by the
+ * {@link AdmissionRules}. Until then they merge no member records, rings, buckets or access keys, and handle none of
+ * each other's requests ({@link HeldMessages}). A refusal changes nothing on either disk, and both sides report it
+ * ({@link Disputes}).
+ *
+ * <p>A directory changes only while its node is stopped, so it is enough that a node that has started talks to nobody
+ * until one member has admitted it. From then on, gossip introduces it to the others.
+ *
+ * <p>{@link ClusterIdAgreement} gives a cluster its id. The manual's page {@code docs/internals/cluster-identity.md}
+ * lists the cases, and what can't be detected.
+ */
+@NullMarked
+package dev.gramme.protocol.controlplane.identity;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,123 @@
+package dev.gramme.protocol.controlplane.rollback;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.controlplane.ControlEffect;
+import dev.gramme.protocol.controlplane.ControlEvent;
+import dev.gramme.protocol.message.DiskMark;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Keeps this node's {@link SavedMarks} up to date, and decides when they are written. One write runs at a time. */
+final class MarkJournal {
+    /** The time between two writes, unless a node has started or a rollback was found. */
+    private static final long INTERVAL_NANOS = 1_000_000_000L;
+
+    private final long runId;
+    private SavedMarks latest;
+    private SavedMarks durable;
+    private ControlEffect.@Nullable SaveMarks inFlight;
+    /** The witness of a rollback for which the partitions have yet to be marked incomplete. */
+    private @Nullable NodeId witness;
+
+    /** Whether an earlier disk was lost, and the partitions have yet to be marked damaged. */
+    private boolean isWiped;
+
+    private boolean isChanged;
+    private long nextWriteNanos = Long.MIN_VALUE;
+
+    MarkJournal(long runId, SavedMarks saved) {
+        this.runId = runId;
+        this.latest = saved;
+        this.durable = saved;
+    }
+
+    SavedMarks latest() {
+        return latest;
+    }
+
+    SavedMarks durable() {
+        return durable;
+    }
+
+    /** Whether a rollback or a wipe is known, and the partitions may still pass for intact. */
+    boolean isRollbackPending() {
+        return witness != null || isWiped || (inFlight != null && (inFlight.witness() != null || inFlight.isWiped()));
+    }
+
+    /** Makes this run's first mark. It waits for a witness, so that a crash loop does not fill the history. */
+    void beginRun() {
+        if (!hasBegun()) {
+            change(latest.withNextMark(runId), /* isUrgent= */ true);
+        }
+    }
+
+    void logAdvanced() {
+        if (hasBegun()) {
+            change(latest.withNextMark(runId), /* isUrgent= */ false);
+        }
+    }
+
+    private boolean hasBegun() {
+        return !latest.latestOf(runId).equals(DiskMark.NONE);
+    }
+
+    void wiped(DiskMark lost) {
+        isWiped = true;
+        beginGenerationAfter(lost);
+    }
+
+    private void beginGenerationAfter(DiskMark lost) {
+        change(latest.withGenerationAfter(lost, runId), /* isUrgent= */ true);
+    }
+
+    void rolledBack(DiskMark lost, NodeId by) {
+        witness = by;
+        beginGenerationAfter(lost);
+    }
+
+    void remember(NodeId member, DiskMark mark) {
+        DiskMark known = latest.of(member);
+        if (!mark.equals(DiskMark.NONE) && !known.covers(mark)) {
+            change(latest.with(member, mark), /* isUrgent= */ !known.isOfSameRun(mark));
+        }
+    }
+
+    void retain(Collection<NodeId> members) {
+        latest = latest.retaining(members);
+    }
+
+    private void change(SavedMarks next, boolean isUrgent) {
+        latest = next;
+        isChanged = true;
+        if (isUrgent) {
+            nextWriteNanos = Long.MIN_VALUE;
+        }
+    }
+
+    void writeIfDue(long nowNanos, List<ControlEffect> effects) {
+        if (isChanged && inFlight == null && nowNanos >= nextWriteNanos) {
+            inFlight = new ControlEffect.SaveMarks(latest, witness, isWiped);
+            effects.add(inFlight);
+            witness = null;
+            isWiped = false;
+            isChanged = false;
+            nextWriteNanos = nowNanos + INTERVAL_NANOS;
+        }
+    }
+
+    void writeEnded(ControlEvent.MarksSaved outcome) {
+        ControlEffect.SaveMarks write = Objects.requireNonNull(inFlight);
+        inFlight = null;
+        if (outcome.isSaved()) {
+            durable = write.marks();
+        } else {
+            isChanged = true;
+        }
+        isWiped |= write.isWiped() && !outcome.isRebuilding();
+        if (!outcome.isRebuilding() && witness == null) {
+            witness = write.witness();
+        }
+    }
+}

@@ -1,0 +1,211 @@
+package dev.gramme.protocol.controlplane.rollback;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Sites;
+import dev.gramme.model.ring.Topology;
+import dev.gramme.protocol.codec.Formats;
+import dev.gramme.protocol.controlplane.ControlEffect;
+import dev.gramme.protocol.controlplane.ControlEvent;
+import dev.gramme.protocol.controlplane.ControlSettings;
+import dev.gramme.protocol.membership.SenderKind;
+import dev.gramme.protocol.membership.Swim;
+import dev.gramme.protocol.message.DiskMark;
+import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.Message;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Finds out from the other members whether this node's disk was rolled back, and serves as their witness in turn. The
+ * package description has the rules. The control plane calls {@link #advance} after each event.
+ */
+public final class RollbackCheck {
+    /** How long the check waits for silent members after the first answer, in addition to two round trips. */
+    private static final long PATIENCE_NANOS = 1_000_000_000L;
+
+    private static final long NEVER = Long.MAX_VALUE;
+
+    private final NodeId self;
+    private final long runId;
+    private final long roundTripNanos;
+    private final boolean isDiskNew;
+    private final MarkJournal journal;
+    private final SortedMap<NodeId, Witness> witnesses = new TreeMap<>();
+    private final SortedSet<NodeId> sharingPartitions = new TreeSet<>();
+    private Topology topology;
+    private long deadlineNanos = NEVER;
+    private long deadlineAloneNanos = NEVER;
+    private boolean hasHeardEnough;
+    private boolean hasWaitedAlone;
+    private boolean isActorResumed;
+
+    /** @param isDiskNew whether the disk holds no ring */
+    public RollbackCheck(ControlSettings settings, SavedMarks saved, boolean isDiskNew, Topology topology) {
+        this.self = settings.self();
+        this.runId = settings.runId();
+        this.roundTripNanos = settings.timings().zoneRoundTripMillis() * 1_000_000L;
+        this.isDiskNew = isDiskNew;
+        this.journal = new MarkJournal(runId, saved);
+        this.topology = topology;
+        findWitnesses();
+        this.hasHeardEnough = hasRing() && awaited().isEmpty();
+    }
+
+    private boolean hasRing() {
+        return topology.settled().version() > 0;
+    }
+
+    /** Whether the partitions that this node takes for complete may count in quorums. */
+    public boolean isPassed() {
+        return hasHeardEnough && !journal.isRollbackPending();
+    }
+
+    /** The same for local quorums. The only member of a site must serve them even if it reaches no witness. */
+    public boolean isPassedInSite(Sites sites) {
+        return (hasHeardEnough || (hasWaitedAlone && sites.near(awaited()).isEmpty())) && !journal.isRollbackPending();
+    }
+
+    public void logAdvanced() {
+        if (!witnesses.isEmpty()) {
+            journal.logAdvanced();
+        }
+    }
+
+    /** Returns whether the message has revealed a rollback. */
+    public boolean received(NodeId from, Message.DiskMarks marks, Swim swim, List<ControlEffect> effects) {
+        if (from.equals(self)) {
+            return false;
+        }
+        boolean isRolledBack = false;
+        if (swim.senderKind(from, marks.runId()) == SenderKind.MEMBER && marks.receiverRunId() == runId) {
+            journal.remember(from, marks.own());
+            Witness witness = witnesses.get(from);
+            if (witness != null) {
+                witness.heard(marks);
+                isRolledBack = compare(marks.remembered(), from);
+            }
+        }
+        if (!marks.isAnswer()) {
+            effects.add(answer(from, marks.runId()));
+        }
+        return isRolledBack;
+    }
+
+    private boolean compare(DiskMark remembered, NodeId witness) {
+        if (journal.latest().accountsFor(remembered)) {
+            journal.beginRun();
+            return false;
+        }
+        if (isDiskNew && remembered.runId() != runId) {
+            journal.wiped(remembered);
+            return false;
+        }
+        journal.rolledBack(remembered, witness);
+        return true;
+    }
+
+    /** Tells the members whose new runs are on the disk now, because they wait for that to resume their actors. */
+    public void writeEnded(ControlEvent.MarksSaved outcome, List<ControlEffect> effects) {
+        SavedMarks before = journal.durable();
+        journal.writeEnded(outcome);
+        journal.durable().ofMembers().forEach((member, mark) -> {
+            if (!mark.isOfSameRun(before.of(member))) {
+                effects.add(answer(member, mark.runId()));
+            }
+        });
+    }
+
+    public void advance(Topology current, Swim swim, long nowNanos, List<ControlEffect> effects) {
+        if (!current.equals(topology)) {
+            topology = current;
+            findWitnesses();
+        }
+        journal.writeIfDue(nowNanos, effects);
+        witnesses.forEach((member, witness) -> {
+            MemberRecord record = swim.records().get(member);
+            if (record != null && swim.isAlive(member) && !isOlder(record)) {
+                DiskMark mark = witness.markToTell(journal.durable(), runId);
+                if (witness.isDue(mark, sharingPartitions.contains(member), roundTripNanos, nowNanos)) {
+                    witness.sent(mark, nowNanos);
+                    effects.add(message(member, record.runId(), mark, /* isAnswer= */ false));
+                }
+            }
+        });
+        if (!hasHeardEnough && hasRing()) {
+            countAnswers(swim, nowNanos);
+        }
+        if (!isActorResumed && isPassed() && isRunKnownToAll()) {
+            isActorResumed = true;
+            effects.add(new ControlEffect.ResumeActor());
+        }
+    }
+
+    private void findWitnesses() {
+        if (topology.members().isEmpty()) {
+            return;
+        }
+        journal.retain(topology.members());
+        witnesses.keySet().retainAll(topology.members());
+        topology.members().forEach(member -> witnesses.putIfAbsent(member, new Witness()));
+        witnesses.remove(self);
+        sharingPartitions.clear();
+        for (int partition = 0; partition < topology.settled().partitions(); partition++) {
+            if (topology.owns(self, partition)) {
+                sharingPartitions.addAll(topology.owners(partition));
+            }
+        }
+    }
+
+    /** The witnesses without those that are joining, which may know nothing, or are being removed by force. */
+    private List<NodeId> awaited() {
+        return topology.settled().memberIds().stream()
+                .filter(member -> !member.equals(self) && topology.serves(member))
+                .toList();
+    }
+
+    private void countAnswers(Swim swim, long nowNanos) {
+        long patienceEndNanos = nowNanos + PATIENCE_NANOS + 2 * roundTripNanos;
+        deadlineAloneNanos = Math.min(deadlineAloneNanos, patienceEndNanos);
+        hasWaitedAlone = nowNanos >= deadlineAloneNanos;
+
+        List<NodeId> awaited = awaited();
+        List<NodeId> silent =
+                awaited.stream().filter(member -> isSilent(member, swim)).toList();
+        if (awaited.isEmpty() || silent.size() < awaited.size()) {
+            deadlineNanos = Math.min(deadlineNanos, patienceEndNanos);
+            hasHeardEnough = nowNanos >= deadlineNanos
+                    || silent.stream().allMatch(member -> swim.records().containsKey(member) && !swim.isAlive(member));
+        }
+    }
+
+    /** A member with an older version has nothing to tell, so it is enough to know of it. */
+    private boolean isSilent(NodeId member, Swim swim) {
+        MemberRecord record = swim.records().get(member);
+        return record == null
+                || !(isOlder(record)
+                        || Objects.requireNonNull(witnesses.get(member)).hasAnswered());
+    }
+
+    private static boolean isOlder(MemberRecord record) {
+        return record.wireFormat() < Formats.DISK_MARKS;
+    }
+
+    private boolean isRunKnownToAll() {
+        return hasRing() && witnesses.values().stream().allMatch(witness -> witness.hasSavedRun(runId));
+    }
+
+    private ControlEffect answer(NodeId to, long receiverRunId) {
+        return message(to, receiverRunId, DiskMark.NONE, /* isAnswer= */ true);
+    }
+
+    private ControlEffect message(NodeId to, long receiverRunId, DiskMark own, boolean isAnswer) {
+        DiskMark remembered = journal.latest().of(to);
+        boolean isSaved = journal.durable().of(to).isOfSameRun(remembered);
+        return new ControlEffect.Send(
+                to, new Message.DiskMarks(runId, receiverRunId, own, remembered, isSaved, isAnswer));
+    }
+}

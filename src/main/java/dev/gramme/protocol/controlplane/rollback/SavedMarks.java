@@ -1,0 +1,98 @@
+package dev.gramme.protocol.controlplane.rollback;
+
+import dev.gramme.model.encoding.ByteReader;
+import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.codec.DiskMarkCodec;
+import dev.gramme.protocol.message.DiskMark;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The marks that a node keeps on its disk.
+ *
+ * @param own the last mark of each of its runs in the current generation, the oldest first
+ * @param ofMembers the latest mark of each other member
+ */
+public record SavedMarks(List<DiskMark> own, SortedMap<NodeId, DiskMark> ofMembers) {
+    public static final SavedMarks NONE = new SavedMarks(List.of(), new TreeMap<>());
+
+    /** A witness that has missed more runs than this causes a needless rebuild. */
+    static final int MAX_RUNS = 256;
+
+    private static final int FORMAT = 1;
+
+    public SavedMarks {
+        own = List.copyOf(own);
+        ofMembers = Collections.unmodifiableSortedMap(new TreeMap<>(ofMembers));
+    }
+
+    /** Whether this disk has everything up to {@code mark}, or has been marked for a rebuild since. */
+    public boolean accountsFor(DiskMark mark) {
+        return mark.generation() < generation() || own.reversed().stream().anyMatch(last -> last.covers(mark));
+    }
+
+    private long generation() {
+        return own.isEmpty() ? 1 : own.getLast().generation();
+    }
+
+    /** The latest mark if that run made it; otherwise {@link DiskMark#NONE}. */
+    DiskMark latestOf(long runId) {
+        return !own.isEmpty() && own.getLast().runId() == runId ? own.getLast() : DiskMark.NONE;
+    }
+
+    public DiskMark of(NodeId member) {
+        return ofMembers.getOrDefault(member, DiskMark.NONE);
+    }
+
+    SavedMarks withNextMark(long runId) {
+        List<DiskMark> next = new ArrayList<>(own);
+        next.removeIf(mark -> mark.runId() == runId);
+        next.add(new DiskMark(generation(), runId, latestOf(runId).count() + 1));
+        return new SavedMarks(next.subList(Math.max(0, next.size() - MAX_RUNS), next.size()), ofMembers);
+    }
+
+    SavedMarks withGenerationAfter(DiskMark lost, long runId) {
+        return new SavedMarks(List.of(new DiskMark(lost.generation() + 1, runId, 1)), ofMembers);
+    }
+
+    SavedMarks with(NodeId member, DiskMark mark) {
+        SortedMap<NodeId, DiskMark> next = new TreeMap<>(ofMembers);
+        next.put(member, mark);
+        return new SavedMarks(own, next);
+    }
+
+    SavedMarks retaining(Collection<NodeId> members) {
+        SortedMap<NodeId, DiskMark> next = new TreeMap<>(ofMembers);
+        next.keySet().retainAll(members);
+        return new SavedMarks(own, next);
+    }
+
+    public byte[] encode() {
+        ByteWriter out = new ByteWriter(256).u8(FORMAT);
+        out.list(own, mark -> DiskMarkCodec.writeMark(out, mark));
+        out.count(ofMembers.size());
+        ofMembers.forEach((member, mark) -> DiskMarkCodec.writeMark(out.text(member.name()), mark));
+        return out.toBytes().array();
+    }
+
+    /** @throws dev.gramme.model.encoding.MalformedException if a newer version wrote the bytes */
+    public static SavedMarks decode(byte[] bytes) {
+        ByteReader in = new ByteReader(bytes, 0, bytes.length);
+        int format = in.u8("the format");
+        if (format != FORMAT) {
+            throw in.malformed("format " + format + " is not known");
+        }
+        List<DiskMark> own = in.list("runs", DiskMarkCodec.MIN_MARK_BYTES, () -> DiskMarkCodec.readMark(in));
+        SortedMap<NodeId, DiskMark> ofMembers = new TreeMap<>();
+        for (int left = in.items("members", DiskMarkCodec.MIN_MARK_BYTES); left > 0; left--) {
+            ofMembers.put(new NodeId(in.text("a member")), DiskMarkCodec.readMark(in));
+        }
+        in.end("the marks");
+        return new SavedMarks(own, ofMembers);
+    }
+}

@@ -1,0 +1,40 @@
+/**
+ * Detects that a node's disk has gone back in time, as when a machine is restored from a snapshot. Nothing on such a
+ * disk shows it, but the node has forgotten votes, acknowledged writes and the dots that it has used.
+ *
+ * <h2>Marks and witnesses</h2>
+ *
+ * <p>A node fsyncs a new {@link dev.gramme.protocol.message.DiskMark} after each start, and once a second while its log
+ * grows. It then tells the other members, its <em>witnesses</em>, which save the mark within a second. An idle cluster
+ * makes no marks and sends nothing. No crash can take back a mark that a witness knows, so a disk that lacks one was
+ * rolled back. The node then takes new actors and marks all its partitions incomplete. That discards nothing, so one
+ * witness is enough, however late it answers. An empty disk whose node has made marks before was wiped, so its
+ * partitions are also marked damaged.
+ *
+ * <p>Two rules preserve the evidence until it has been used:
+ *
+ * <ul>
+ *   <li>A disk keeps the last mark of each run, and a run counts only its own marks. So new writes and further crashes
+ *       never make up for a lost mark.
+ *   <li>A witness gets a new mark only after the node has checked the old one, and any verdict is on the disk.
+ * </ul>
+ *
+ * <p>A verdict begins a generation above that of the lost mark. Marks of earlier generations prove nothing any more, so
+ * further witnesses of the same rollback cause no second rebuild. If the snapshot is restored again, it lacks the new
+ * generation.
+ *
+ * <h2>Until the verdict</h2>
+ *
+ * <p>A node that has started does not vote, count for strict reads or send partitions to new owners until all members
+ * that are not known to be down have answered. It needs at least one answer, and waits a second for the rest. It does
+ * not need a majority of the ring, because two owners can serve their keys while most other members are down.
+ *
+ * <p>Sloppy writes can't wait. After a crash they get new actors anyway. After a clean shutdown the node writes as a
+ * provisional actor, and resumes its old one once every member has saved a mark of this run. Any one of them can then
+ * tell a later run that the old actor's counter has moved on. A new actor at every start would be simpler, but each
+ * restart would lengthen the context of every key that is written afterwards.
+ */
+@NullMarked
+package dev.gramme.protocol.controlplane.rollback;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,180 @@
+package dev.gramme.protocol.controlplane.transition;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Phase;
+import dev.gramme.model.ring.Proposal;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.RingSnapshot;
+import java.util.Objects;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether this node adopts the ring that another member has sent. Members gossip a <em>ring table</em>: their
+ * <em>settled</em> ring, the last one that all members completed, and the <em>proposal</em> for the next one if a
+ * change (a <em>transition</em>) is in progress. {@link dev.gramme.protocol.controlplane.RingAgreement} asks for each ring
+ * table that arrives, and carries out the {@link Verdict}.
+ *
+ * <p>Normally the ring with the higher version wins. This class recognises the exceptions:
+ *
+ * <ul>
+ *   <li>The ring belongs to another cluster. Each cluster has a <em>lineage</em>, a number derived from its first ring
+ *       ({@link Ring#lineageIfFirst}), which this class keeps.
+ *   <li>The ring shows that this node was a member before it lost its disk, so its partitions lack acknowledged writes.
+ *   <li>The ring shows that this node was removed by force, so it may hold writes that no owner has.
+ * </ul>
+ *
+ * <p>Ring version 0 means "no ring". READY is the last phase of a transition, in which a member reads from the new
+ * owners.
+ */
+public final class RingAdoption {
+    /** The decision about another member's ring. */
+    public sealed interface Verdict {
+        /** The sender has no ring, or a transition that this node must not take from it. Nothing is merged. */
+        record Ignore() implements Verdict {}
+
+        /** The two rings are incompatible. The reason is for operators. */
+        record Refuse(String reason) implements Verdict {}
+
+        /** The sender's ring is the same as this node's, or older. */
+        record KeepOwn() implements Verdict {}
+
+        /**
+         * The sender's ring is a later one.
+         *
+         * @param isLeftOut whether this node was removed from it by force
+         */
+        record AdoptLater(boolean isLeftOut) implements Verdict {}
+
+        /**
+         * This node takes the sender's ring and its transition in progress, of which it remembers nothing.
+         *
+         * @param isForgotten whether this node knew them before it lost its disk; otherwise it just has no ring
+         */
+        record AdoptWithoutMemory(boolean isForgotten) implements Verdict {}
+    }
+
+    private final NodeId self;
+    private final RingTransition transition;
+    private final RingBootstrap bootstrap;
+    private final WipedFirstNode wipedFirstNode;
+
+    private long lineage;
+
+    /** @param lineage of the ring on this node's disk; 0 if there is none, or if it is not known */
+    public RingAdoption(NodeId self, RingTransition transition, RingBootstrap bootstrap, long lineage) {
+        this.self = self;
+        this.transition = transition;
+        this.bootstrap = bootstrap;
+        this.wipedFirstNode = new WipedFirstNode(self);
+        this.lineage = lineage;
+    }
+
+    /** The lineage of the ring that this node uses; 0 if it is not known. */
+    public long lineage() {
+        return lineage;
+    }
+
+    /** Notes that this node has made the first ring of a cluster itself. */
+    public void founded(Ring first) {
+        lineage = first.lineageIfFirst();
+        if (first.members().size() == 1) {
+            wipedFirstNode.clusterStarted();
+        }
+    }
+
+    /** Notes that this node has given up its ring, to join another cluster. */
+    public void forgetLineage() {
+        lineage = 0;
+    }
+
+    /** Must be called with all known members before this node answers the next message. */
+    public void membersChanged(SortedMap<NodeId, MemberRecord> records) {
+        wipedFirstNode.membersChanged(records);
+    }
+
+    /**
+     * Judges the ring table of a member, and learns the lineage from it if this node does not know its own.
+     *
+     * @param theirLineage 0 if it is not known
+     */
+    public Verdict judge(RingSnapshot other, long theirLineage, NodeId from, SortedMap<NodeId, MemberRecord> records) {
+        Ring theirs = other.settled();
+        Ring mine = transition.settled();
+        if (theirs.version() == 0) {
+            return new Verdict.Ignore();
+        }
+        bootstrap.ringReceived();
+        String shapeObjection = RingGossip.shapeObjection(theirs, mine);
+        if (!shapeObjection.isEmpty()) {
+            return new Verdict.Refuse("its ring " + shapeObjection + ": it belongs to another cluster");
+        }
+        // A wiped founder that restarts with another N derives another lineage, although the cluster is the same.
+        if (lineage != theirLineage && wipedFirstNode.isRefoundedWithLaterReplicas(mine, theirs, theirLineage)) {
+            lineage = theirLineage;
+        }
+        String lineageObjection = RingGossip.lineageObjection(theirs, mine, lineage, theirLineage);
+        if (!lineageObjection.isEmpty()) {
+            return new Verdict.Refuse(lineageObjection);
+        }
+        Verdict verdict = judgeRingOfSameCluster(other, from, records);
+        boolean isAccepted = !(verdict instanceof Verdict.Ignore || verdict instanceof Verdict.Refuse);
+        if (isAccepted && lineage == 0) {
+            lineage = theirLineage;
+        }
+        return verdict;
+    }
+
+    private Verdict judgeRingOfSameCluster(RingSnapshot other, NodeId from, SortedMap<NodeId, MemberRecord> records) {
+        Ring theirs = other.settled();
+        Ring mine = transition.settled();
+        Proposal proposal = other.proposal();
+        boolean isForgotten =
+                hasForgottenRing(theirs) || (theirs.equals(mine) && hasForgottenTransition(proposal, records));
+        if (mine.version() == 0 || isForgotten) {
+            boolean mayAdopt = proposal == null || bootstrap.mayAdoptTransitionFrom(from, theirs, proposal, records);
+            return mayAdopt ? new Verdict.AdoptWithoutMemory(isForgotten) : new Verdict.Ignore();
+        }
+        if (theirs.version() > mine.version()) {
+            return new Verdict.AdoptLater(isLeftOut(theirs, mine));
+        }
+        if (theirs.version() == mine.version() && !theirs.equals(mine)) {
+            return new Verdict.Refuse("its ring differs from this node's ring of the same version " + mine.version()
+                    + ": their lists of members, zones, weights or --replicas differ; make them the same, and start the node whose"
+                    + " list was wrong with an empty data directory, because the ring on its disk takes precedence");
+        }
+        return new Verdict.KeepOwn();
+    }
+
+    /**
+     * Whether this node has lost its disk since it became a member of {@code theirs}. No transition completes without
+     * its members, so a member that knows nothing of the transition was one with another disk. Examples: the first node
+     * of a cluster that has grown was wiped and has started a cluster of its own again; or an old disk was put back.
+     */
+    private boolean hasForgottenRing(Ring theirs) {
+        boolean hasFinishedItsPart =
+                Objects.equals(theirs, transition.topology().target())
+                        && (transition.phase() == Phase.READY || transition.isLockAssumed());
+        return theirs.version() > transition.settled().version()
+                && theirs.members().containsKey(self)
+                && !hasFinishedItsPart;
+    }
+
+    /**
+     * Whether the others made {@code theirs} without this member, because it was removed by force. It may have the only
+     * copy of its data, so it hands that over before it drops it. A member that leaves in order is READY by then.
+     */
+    private boolean isLeftOut(Ring theirs, Ring mine) {
+        Ring target = transition.topology().target();
+        boolean hasLeft = transition.phase() == Phase.READY
+                && target != null
+                && !target.members().containsKey(self);
+        return mine.members().containsKey(self) && !theirs.members().containsKey(self) && !hasLeft;
+    }
+
+    /** Whether this node took part in this transition before it lost its disk. */
+    private boolean hasForgottenTransition(@Nullable Proposal inProgress, SortedMap<NodeId, MemberRecord> records) {
+        return inProgress != null && transition.proposal() == null && wipedFirstNode.tookPartIn(inProgress, records);
+    }
+}

@@ -1,0 +1,145 @@
+package dev.gramme.protocol.controlplane.transition;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Proposal;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.RingSnapshot;
+import dev.gramme.protocol.message.StagedChange;
+import dev.gramme.protocol.message.TransitionProgress;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Functions for the gossip about the ring: the digest and the progress that a member publishes, and the checks that
+ * another member's ring belongs to the same cluster. A <em>lineage</em> is the number that identifies a cluster by its
+ * first ring ({@link Ring#lineageIfFirst}).
+ *
+ * <p>Members gossip a <em>table</em> with the <em>settled</em> ring, which is in use; the <em>proposal</em>, the next
+ * ring, while a change is in progress; and the <em>staged</em> changes, which operators have not committed yet. Ring
+ * version 0 means "no ring", and version 1 is a cluster's first.
+ */
+public final class RingGossip {
+    private RingGossip() {}
+
+    /** The digest by which members notice that their tables differ. It must be the same on all nodes and versions. */
+    public static long hash(RingSnapshot table) {
+        Proposal proposal = table.proposal();
+        long hash = table.settled().hash();
+        if (proposal != null) {
+            Proposal.Id id = proposal.id();
+            hash = 31 * (31 * (31 * hash + id.number()) + id.proposer().hashCode()) + id.hash();
+        }
+        for (StagedChange change : table.staged()) {
+            // Not the record's own hash code, because that of an enum differs from process to process.
+            hash = 31 * hash + change.node().hashCode();
+            hash = 31 * hash + change.number();
+            hash = 31 * hash + change.base();
+            hash = 31 * hash + change.kind().ordinal();
+            hash = 31 * hash + change.weight();
+            hash = 31 * hash
+                    + (change.successor() == null ? 0 : change.successor().hashCode());
+            // Both are 0 in the changes that older versions know, so these compute the same hash.
+            hash += change.zone().hashCode() + (long) change.replicas();
+        }
+        return hash;
+    }
+
+    /** Whether {@code table} has the same settled ring and the same proposal as {@code transition}. */
+    public static boolean matches(RingSnapshot table, RingTransition transition) {
+        Proposal persisted = table.proposal();
+        Proposal mine = transition.proposal();
+        boolean same = persisted == null || mine == null
+                ? persisted == mine
+                : persisted.id().equals(mine.id());
+        return same && table.settled().version() == transition.settled().version();
+    }
+
+    /** @param gained the number of partitions that the member gains */
+    public static TransitionProgress progressOf(
+            PersistedTopology durable, int gained, TransferProgress transferProgress) {
+        Proposal proposal = durable.table().proposal();
+        return new TransitionProgress(
+                durable.table().settled().version(),
+                proposal == null ? null : proposal.id(),
+                durable.phase(),
+                gained,
+                Math.min(durable.received().cardinality(), gained),
+                transferProgress.bytes(),
+                transferProgress.bytesPerSecond());
+    }
+
+    /** How the two rings differ in what is fixed for the life of a cluster; empty if they do not. */
+    public static String shapeObjection(Ring other, Ring mine) {
+        return other.partitions() == mine.partitions()
+                ? ""
+                : "has Q = " + other.partitions() + ", this node Q = " + mine.partitions()
+                        + ", which is fixed for a cluster's life";
+    }
+
+    /**
+     * The stored lineage. If a version without lineages stored the ring, it follows from the first ring, or is unknown
+     * (0) if that ring is gone.
+     */
+    public static long lineage(PersistedTopology persisted) {
+        Ring settled = persisted.table().settled();
+        if (persisted.lineage() != 0) {
+            return persisted.lineage();
+        }
+        return settled.version() == 1 ? settled.lineageIfFirst() : 0;
+    }
+
+    /**
+     * Why the two can't be rings of one cluster: they descend from different first rings, or have no member in common.
+     * Empty if they can.
+     *
+     * <p>Members are replaced one by one. So a node that finds no common member was away while all members were
+     * replaced, and an operator has removed it.
+     *
+     * @param lineage of this node's ring; 0 if it is not known
+     * @param theirLineage of the other ring; 0 if it is not known
+     */
+    public static String lineageObjection(Ring other, Ring mine, long lineage, long theirLineage) {
+        Set<NodeId> theirs = other.memberIds();
+        Set<NodeId> ours = mine.memberIds();
+        if (ours.isEmpty() || theirs.isEmpty()) {
+            return "";
+        }
+        // Two first rings with a common member are not told apart by lineage: their lists of members probably just
+        // differ, which RingAdoption reports with a more helpful text.
+        boolean first = other.version() == 1 && mine.version() == 1;
+        boolean isOtherLineage = !first && lineage != 0 && theirLineage != 0 && lineage != theirLineage;
+        if (!isOtherLineage && !Collections.disjoint(theirs, ours)) {
+            return "";
+        }
+        return "its ring " + other.version() + " of " + theirs
+                + (isOtherLineage ? " descends from another first ring than" : " has no member in common with")
+                + " this node's ring " + mine.version() + " of " + ours
+                + ": it belongs to another cluster of the same name and key,"
+                + " and this node adopts nothing of it. Correct the seeds, or give the clusters different names;"
+                + " a node that was away while all others were replaced must begin with an empty data directory";
+    }
+
+    /**
+     * The addresses of the other members: as they published them, or else as they were before. Returns {@code before}
+     * if none is known.
+     */
+    public static SortedMap<NodeId, String> bridges(
+            Collection<NodeId> members,
+            NodeId self,
+            SortedMap<NodeId, MemberRecord> records,
+            SortedMap<NodeId, String> before) {
+        SortedMap<NodeId, String> bridges = new TreeMap<>();
+        for (NodeId member : members) {
+            MemberRecord record = records.get(member);
+            String bridge = record == null ? before.get(member) : record.bridge();
+            if (bridge != null && !bridge.isEmpty() && !member.equals(self)) {
+                bridges.put(member, bridge);
+            }
+        }
+        return bridges.isEmpty() ? before : bridges;
+    }
+}

@@ -1,0 +1,97 @@
+package dev.gramme.protocol.controlplane.transition;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.protocol.message.StagedChange;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The changes that operators have asked for and not yet committed, such as joins and leaves: at most one for each node.
+ * They apply to one version of the ring in use (the <em>settled</em> ring), and are dropped when another takes effect.
+ *
+ * <p>Changes can be staged at any node, and gossip spreads them. Each gets a number above all that its node has seen.
+ * Of two changes for the same node, the higher number wins, and the other fields break ties, so all members reach the
+ * same result in any order.
+ */
+public final class StagedChanges {
+    private static final Comparator<StagedChange> ORDER = Comparator.comparingLong(StagedChange::number)
+            .thenComparing(StagedChange::kind)
+            .thenComparingInt(StagedChange::weight)
+            .thenComparing(StagedChange::successor, Comparator.nullsFirst(Comparator.naturalOrder()))
+            .thenComparing(StagedChange::zone)
+            .thenComparingInt(StagedChange::replicas);
+
+    /** Room for every member of a ring, and for as many nodes that join. */
+    static final int MAX_CHANGES = 2 * Ring.MAX_MEMBERS;
+
+    private final TreeMap<NodeId, StagedChange> byNode = new TreeMap<>();
+    /** The version of the settled ring for which the changes are staged. */
+    private long base;
+
+    public StagedChanges(long base, Collection<StagedChange> changes) {
+        this.base = base;
+        merge(changes);
+    }
+
+    /** Ignores changes that were staged for another ring. */
+    public void merge(Collection<StagedChange> others) {
+        for (StagedChange change : others) {
+            StagedChange mine = byNode.get(change.node());
+            if (change.base() == base
+                    && (mine == null ? byNode.size() < MAX_CHANGES : ORDER.compare(change, mine) > 0)) {
+                byNode.put(change.node(), change);
+            }
+        }
+    }
+
+    /** Replaces what was staged for the node. */
+    public void stage(StagedChange.Kind kind, NodeId node, int weight, @Nullable NodeId successor) {
+        stage(new StagedChange(node, 0, base, kind, weight, successor));
+    }
+
+    /** Replaces what was staged for the node of this change, which gets the next number. */
+    public void stage(StagedChange next) {
+        long number = 1;
+        for (StagedChange change : byNode.values()) {
+            number = Math.max(number, change.number() + 1);
+        }
+        merge(List.of(next.withNumber(number)));
+    }
+
+    /**
+     * Replaces every change by one of kind NONE, because gossip would bring a removed one back. Returns whether there
+     * was anything to cancel.
+     */
+    public boolean cancel() {
+        List<StagedChange> wanted = wanted();
+        wanted.forEach(change -> stage(StagedChange.Kind.NONE, change.node(), 0, null));
+        return !wanted.isEmpty();
+    }
+
+    /** Another ring has settled, so changes that were staged for the one before no longer count. */
+    void rebase(long settled) {
+        base = settled;
+        byNode.clear();
+    }
+
+    /** In order of node, with cancelled changes: what other members must know. */
+    public List<StagedChange> all() {
+        return List.copyOf(byNode.values());
+    }
+
+    /** In order of node. */
+    public List<StagedChange> wanted() {
+        return byNode.values().stream()
+                .filter(change -> change.kind() != StagedChange.Kind.NONE)
+                .toList();
+    }
+
+    @Nullable
+    StagedChange of(NodeId node) {
+        return byNode.get(node);
+    }
+}

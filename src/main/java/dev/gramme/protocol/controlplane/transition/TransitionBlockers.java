@@ -1,0 +1,95 @@
+package dev.gramme.protocol.controlplane.transition;
+
+import dev.gramme.model.ring.Liveness;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Phase;
+import dev.gramme.model.ring.Proposal;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.ring.Topology;
+import dev.gramme.protocol.message.TransitionProgress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells operators which members a ring change (<em>transition</em>) waits for, and what they can do. The members take
+ * the <em>proposal</em>, the next ring, through four phases: PREPARED (they write to the new owners too), RECEIVED
+ * (they have copied the partitions that they gain), LOCKED (they keep this proposal) and READY (they read from the new
+ * owners). Nobody goes on until all have reached the same phase, so the blockers are those in the lowest one.
+ */
+public final class TransitionBlockers {
+    private TransitionBlockers() {}
+
+    /** @param rival a competing proposal that would win, had this node not locked its own; null if there is none */
+    public static List<String> lines(
+            Topology topology,
+            @Nullable Proposal rival,
+            SortedMap<NodeId, TransitionProgress> progressOfAll,
+            SortedMap<NodeId, Liveness> liveness) {
+        List<String> lines = new ArrayList<>();
+        Ring target = topology.target();
+        Proposal proposal = topology.proposal();
+        if (topology.settled().version() == 0) {
+            lines.add("no ring is known here yet: waiting for a member of the cluster to answer");
+        }
+        if (target == null || proposal == null) {
+            return lines;
+        }
+        if (rival != null) {
+            lines.add("another change was committed at " + rival.proposer()
+                    + "; this one is about to complete, unless one of its members has switched to the other");
+        }
+        int leastReached = topology.requiredMembers().stream()
+                .mapToInt(node -> reached(progressOfAll.get(node), proposal))
+                .min()
+                .orElse(0);
+        for (NodeId node : topology.requiredMembers()) {
+            if (reached(progressOfAll.get(node), proposal) == leastReached) {
+                lines.add(line(node, target.version(), leastReached, progressOfAll.get(node), liveness.get(node)));
+            }
+        }
+        return lines;
+    }
+
+    /**
+     * The number of phases that a member has published for the proposal: 0 for none, 1 for PREPARED, up to 4 for READY.
+     */
+    private static int reached(@Nullable TransitionProgress progress, Proposal proposal) {
+        Phase phase = progress == null ? null : progress.phase();
+        return phase == null || progress == null || !proposal.id().equals(progress.proposal())
+                ? 0
+                : 1 + phase.ordinal();
+    }
+
+    private static String line(
+            NodeId node,
+            long version,
+            int reached,
+            @Nullable TransitionProgress progress,
+            @Nullable Liveness liveness) {
+        boolean pulling = reached == 1 + Phase.PREPARED.ordinal();
+        String transfers = pulling && progress != null && progress.gained() > 0
+                ? "transfers: " + node + " has " + progress.received() + " of " + progress.gained() + " partitions"
+                : "";
+        if (liveness != null && liveness.state() != Liveness.State.DOWN) {
+            return transfers.isEmpty()
+                    ? node + " has not " + nextStep(reached) + " ring " + version + " yet"
+                    : transfers;
+        }
+        return (transfers.isEmpty()
+                        ? node + " (down) has not " + nextStep(reached) + " ring " + version
+                        : transfers + ", and is down")
+                + ": bring it back, or `gramme cluster remove --force " + node + "`";
+    }
+
+    private static String nextStep(int reached) {
+        return switch (reached) {
+            case 0 -> "acknowledged";
+            case 1 -> "received its part of";
+            case 2 -> "locked";
+            case 3 -> "begun to read from";
+            default -> "settled";
+        };
+    }
+}

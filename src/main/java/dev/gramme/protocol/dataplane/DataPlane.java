@@ -1,0 +1,338 @@
+package dev.gramme.protocol.dataplane;
+
+import dev.gramme.model.bucket.Catalogue;
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Topology;
+import dev.gramme.model.version.Now;
+import dev.gramme.protocol.antientropy.MerkleTrees;
+import dev.gramme.protocol.core.ClusterState;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.IncompletePartitions;
+import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.core.WriteId;
+import dev.gramme.protocol.dataplane.background.BackgroundAdmission;
+import dev.gramme.protocol.dataplane.background.ForegroundLatency;
+import dev.gramme.protocol.dataplane.reads.ParkedEvents;
+import dev.gramme.protocol.hints.Hints;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.ReplicaStatus;
+import dev.gramme.protocol.outbox.OutboxStore;
+import dev.gramme.protocol.replica.DotSource;
+import dev.gramme.protocol.replica.ReplicaStore;
+import dev.gramme.protocol.transfer.IncomingTransfers;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state machine that serves a share of this node's keys. A node has several, each on a <em>loop</em>, a queue whose
+ * events are handled one at a time, and each has its own {@link LoopPartitions}. The runtime, or
+ * the simulator, calls {@link #handle} with one event at a time and carries out the effects that it returns, such as
+ * messages and log writes. A separate <em>control plane</em> gossips with other nodes, and sends this one the bucket
+ * properties and the <em>view</em>: the ring, and which members are up. Not thread-safe.
+ *
+ * <p>The work is done by the {@link PlaneComponents}: coordinator, replica, anti-entropy and so on. This class takes
+ * each event through four steps:
+ *
+ * <ol>
+ *   <li>It adopts the new view or bucket properties, if the event brings any.
+ *   <li>It parks the event if its keys must be read from the disk first ({@link ParkedEvents}), and refuses it if this
+ *       node is not in the ring ({@link RingAccess}) or has just been paused ({@link StaleRequestGuard}).
+ *   <li>It dispatches the event to the component that it concerns.
+ *   <li>It collects the effects, shows each write to the components that track writes, and schedules the next tick.
+ * </ol>
+ */
+public final class DataPlane {
+    /** Time between two ticks while a request waits, and so the precision of all deadlines. */
+    public static final int TICK_MILLIS = 5;
+
+    private static final long NONE = -1;
+
+    private final NodeId self;
+    private final int loop;
+    /** The source of this loop's version ids (dots). Here its actors only seed the request ids. */
+    private final DotSource dots;
+
+    private final ReplicaStore store;
+    private final IncompletePartitions incompletePartitions;
+    private final PlaneComponents parts;
+    private final NextTick nextTick = new NextTick();
+    private final ForegroundLatency foreground;
+
+    private ClusterState clusterState;
+    /** The last epoch that was reported to the control plane as caught up. */
+    private long lastCaughtUpEpoch = NONE;
+
+    /** Created by the first event, because request ids are seeded with its time. */
+    private @Nullable PlaneEffects effects;
+
+    /** @param control throttles background work by the latency that clients see; shared by all planes of the node */
+    public DataPlane(
+            DataPlaneSettings settings,
+            int loop,
+            ClusterView view,
+            ReplicaStore store,
+            MerkleTrees merkleTrees,
+            Hints hints,
+            OutboxStore outboxStore,
+            DotSource dots,
+            IncompletePartitions incompletePartitions,
+            BackgroundAdmission control) {
+        this.self = settings.self();
+        this.loop = loop;
+        this.dots = dots;
+        this.store = store;
+        this.incompletePartitions = incompletePartitions;
+        this.foreground = new ForegroundLatency(control);
+        this.parts = new PlaneComponents(
+                settings,
+                loop,
+                view,
+                store,
+                merkleTrees,
+                hints,
+                outboxStore,
+                dots,
+                incompletePartitions,
+                nextTick.watching(control),
+                this::clusterState,
+                this::effects);
+        this.clusterState = new ClusterState(view, Catalogue.EMPTY, parts.fences);
+    }
+
+    private ClusterState clusterState() {
+        return clusterState;
+    }
+
+    private PlaneEffects effects() {
+        return Objects.requireNonNull(effects, "tasks run only during an event");
+    }
+
+    /** Returns how long the oldest change of this loop has waited for its stream; 0 if none waits. */
+    public long changesLagMillis(long wallMillis) {
+        return parts.notices.lagMillis(wallMillis);
+    }
+
+    /**
+     * Whether {@link #handle} may wait for the disk with this event. If not, a thread that must never block may call
+     * it.
+     */
+    public boolean mayWaitForDisk(DataEvent event) {
+        return parts.diskWaits.arePossible(unwrap(event), clusterState)
+                && !parts.parked.holdsBackRequest(event, clusterState);
+    }
+
+    /** Describes what the requests in flight are waiting for. The cost is proportional to {@link #requestsInFlight}. */
+    public KeyWaits waits() {
+        KeyWaits waits = new KeyWaits(self, store, parts.parked, clusterState);
+        parts.coordinator.describeWaits(waits);
+        return waits;
+    }
+
+    /** Returns the parked event that {@code event} resumes; {@code event} itself if there is none. */
+    public DataEvent unwrap(DataEvent event) {
+        return parts.parked.unwrap(event);
+    }
+
+    /**
+     * Requests in progress: unanswered ones, and answered ones that still wait for a replica. 0 some time after the
+     * last request.
+     */
+    public int requestsInFlight() {
+        return parts.coordinator.requestsInFlight();
+    }
+
+    /**
+     * When the next {@link DataEvent.Tick} is due. Each event can make it earlier. A tick that comes too early does no
+     * harm.
+     */
+    public long dueNanos(long nowNanos) {
+        return nextTick.dueNanos(nowNanos);
+    }
+
+    /**
+     * Handles one event. The caller carries out the effects in order before the next event.
+     *
+     * @param arrived if this is an {@link DataEvent.Resumed}, the parked event that it names is handled in its place
+     */
+    public List<DataEffect> handle(DataEvent arrived, Now now) {
+        DataEvent event = unwrap(arrived);
+        foreground.eventBegins(arrived, nextTick.dueNanos(now.nanos()), now.nanos());
+        PlaneEffects out = eventBegins(event, now);
+        EventContext context = new EventContext(clusterState, now, out);
+        // Decided before the dispatch, in which a joined write that has ended is forgotten.
+        boolean isBundle = isBundle(event);
+        boolean isReady = arrived instanceof DataEvent.Resumed resumed
+                ? parts.parked.resume(resumed.id(), context)
+                : parts.parked.admits(event, context, out);
+        if (isReady) {
+            dispatch(event, context, out);
+        }
+        return eventEnds(event, isBundle, context, out);
+    }
+
+    /**
+     * Whether the event concerns a batch of records (items with a sort key) beneath one key: a message with several
+     * requests, or the end of their joined write. Its replies are then sent together too; see {@link RecordBundles}.
+     */
+    private boolean isBundle(DataEvent event) {
+        return (event instanceof DataEvent.Received received && received.message() instanceof Message.Requests)
+                || (event instanceof DataEvent.Persisted persisted && parts.bundles.isJoined(persisted.writeId()))
+                || (event instanceof DataEvent.PersistFailed failed && parts.bundles.isJoined(failed.writeId()));
+    }
+
+    private void dispatch(DataEvent event, EventContext context, PlaneEffects out) {
+        if (!parts.ringAccess.admits(event, clusterState.view(), out) || !parts.staleRequestGuard.admits(event, out)) {
+            return;
+        }
+        switch (event) {
+            case DataEvent.Put put -> parts.coordinator.put(put.request(), put.command(), context);
+            case DataEvent.PutTogether batch ->
+                parts.coordinator.together(() -> batch.puts().forEach(put -> dispatch(put, context, out)));
+            case DataEvent.Renew renew -> parts.coordinator.renew(renew.request(), renew.renewal(), context);
+            case DataEvent.Get get -> parts.coordinator.get(get.request(), get.command(), context);
+            case DataEvent.ListPage list -> parts.coordinator.list(list.request(), list.command(), context);
+            case DataEvent.Explain explain ->
+                parts.explainOperation.explain(explain.request(), explain.key(), context, out);
+            case DataEvent.BackUp backUp ->
+                parts.backupReader.asked(
+                        backUp.asked(), context, reply -> out.add(new DataEffect.Answer(backUp.request(), reply)));
+            case DataEvent.Snapshot asked ->
+                out.add(new DataEffect.Answer(
+                        asked.request(), parts.snapshot.step(asked.id(), asked.step(), asked.maxBytes(), context)));
+            case DataEvent.Restore restore ->
+                parts.restoreOperation.restore(
+                        restore.records(),
+                        restore.options(),
+                        context,
+                        outcome -> out.add(new DataEffect.Answer(restore.request(), outcome)));
+            case DataEvent.Received received ->
+                parts.messages.received(received.from(), received.message(), context, out);
+            case DataEvent.Undeliverable lost -> parts.messages.undeliverable(lost.to(), lost.message(), context);
+            case DataEvent.Persisted persisted -> writeEnded(persisted.writeId(), ReplicaStatus.OK, context);
+            case DataEvent.PersistFailed failed -> {
+                ReplicaStatus why = failed.full() ? ReplicaStatus.STORAGE_FULL : ReplicaStatus.STORAGE_BROKEN;
+                writeEnded(failed.writeId(), why, context);
+            }
+            case DataEvent.ReadEnded ended -> ended.read().ended(context, out);
+            case DataEvent.Loaded loaded -> loaded.then().accept(context);
+            case DataEvent.Resumed resumed -> throw new IllegalStateException("no event is parked for " + resumed);
+            case DataEvent.ViewChanged changed -> viewChanged(context);
+            case DataEvent.BucketsChanged changed -> clusterChanged();
+            case DataEvent.RepairNow repair -> {
+                parts.exchanges.initiator().compareNow(repair.bucket(), context);
+                parts.indexes.repair(repair.bucket());
+            }
+            case DataEvent.Tick tick -> parts.tasks.tick(context);
+        }
+    }
+
+    private PlaneEffects eventBegins(DataEvent event, Now now) {
+        PlaneEffects out = effects;
+        if (out == null) {
+            RequestIds ids = new RequestIds(loop, dots.actor(), dots.hintActor(), now);
+            out = new PlaneEffects(loop, ids, parts.writeWaiters, parts.reads);
+            effects = out;
+        }
+        parts.staleRequestGuard.beginEvent(now.nanos());
+        parts.replica.eventBegins();
+        clusterState = after(event, clusterState);
+        parts.notices.eventBegins(bringsPartition(event));
+        return out;
+    }
+
+    /**
+     * Whether the event has a page of a partition that this node gains or rebuilds. An owner that stays also gets
+     * transfers, but these bring only the writes that it has missed. Likewise, a further source brings only those that
+     * the first has missed, which matters if most owners depart without them.
+     */
+    private boolean bringsPartition(DataEvent event) {
+        if (!(event instanceof DataEvent.Received(NodeId from, Message.StatesPage page))
+                || page.entries().isEmpty()) {
+            return false;
+        }
+        int partition = clusterState.partitionOf(page.entries().getFirst().key());
+        IncomingTransfers transfers = parts.partitionHandoffs.incomingTransfers();
+        Topology topology = clusterState.view().topology();
+        if (transfers.isAtFurtherSource(partition) && topology.losesMostOwners(partition)) {
+            return false;
+        }
+        return incompletePartitions.isIncomplete(partition)
+                || (transfers.awaits(page.id()) && topology.gains(self, partition));
+    }
+
+    private List<DataEffect> eventEnds(DataEvent event, boolean isBundle, EventContext context, PlaneEffects out) {
+        parts.purge.eventEnded(context);
+        reportCaughtUp(out);
+        List<DataEffect> unbundled = out.take();
+        foreground.eventEnds(unbundled, context.nanos());
+        List<DataEffect> done = parts.bundles.bundle(unbundled, isBundle);
+        for (int i = 0; i < done.size(); i++) {
+            if (done.get(i) instanceof DataEffect.Persist write) {
+                done.set(i, beforeWrite(write, context));
+            }
+        }
+        parts.outbox.eventEnded();
+        nextTick.eventEnded(event, done.isEmpty(), parts.tasks.isAnyBusy(), context.nanos());
+        return done;
+    }
+
+    /**
+     * Shows a write to the components that track writes, and returns it with the outbox entries that it causes. These
+     * note follow-up work, such as an index update, in the same log record, so that a crash keeps both or neither.
+     */
+    private DataEffect.Persist beforeWrite(DataEffect.Persist write, EventContext context) {
+        List<Mutation> record = write.mutations();
+        parts.purge.written(record, context);
+        parts.loads.written(record);
+        parts.snapshot.beforeWrite(record);
+        return new DataEffect.Persist(write.writeId(), parts.outbox.extend(write.writeId(), record, context));
+    }
+
+    private static ClusterState after(DataEvent event, ClusterState before) {
+        return switch (event) {
+            case DataEvent.ViewChanged changed -> before.withView(changed.view());
+            case DataEvent.BucketsChanged changed -> before.withBuckets(changed.buckets());
+            default -> before;
+        };
+    }
+
+    /**
+     * Tells the control plane, once for each topology, that all requests begun under an older one have been answered. A
+     * ring transition waits for this report from every loop.
+     *
+     * <p>A topology is the ring with any change in progress, and the epoch is its version. The report also waits until
+     * this loop knows the purge fences, the numbers by which it recognizes states that are older than a purge of
+     * tombstones.
+     */
+    private void reportCaughtUp(PlaneEffects out) {
+        long epoch = clusterState.view().topology().epoch();
+        if (lastCaughtUpEpoch != epoch && parts.coordinator.isCaughtUp() && parts.purge.knowsFences()) {
+            lastCaughtUpEpoch = epoch;
+            out.add(new DataEffect.CaughtUp(epoch));
+        }
+    }
+
+    private void clusterChanged() {
+        parts.indexes.clusterChanged();
+        parts.notices.clusterChanged();
+    }
+
+    private void viewChanged(EventContext context) {
+        parts.coordinator.viewChanged(context);
+        parts.partitionHandoffs.topologyChanged(context.cluster().view().topology());
+        parts.purge.viewChanged(context);
+        clusterChanged();
+    }
+
+    /** Tells those who wait for a write that it is durable or has failed. A joined write ends each of its parts. */
+    private void writeEnded(WriteId writeId, ReplicaStatus status, EventContext context) {
+        if (parts.bundles.isJoined(writeId)) {
+            parts.bundles.ended(writeId).forEach(part -> writeEnded(part, status, context));
+            return;
+        }
+        parts.replica.stateView().writeEnded(writeId, status == ReplicaStatus.OK);
+        parts.writeWaiters.ended(writeId, status, context);
+    }
+}

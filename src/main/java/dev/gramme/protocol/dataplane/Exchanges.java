@@ -1,0 +1,80 @@
+package dev.gramme.protocol.dataplane;
+
+import dev.gramme.model.ring.LoopPartitions;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.antientropy.ExchangeInitiator;
+import dev.gramme.protocol.antientropy.ExchangeLimits;
+import dev.gramme.protocol.antientropy.ExchangeResponder;
+import dev.gramme.protocol.antientropy.MerkleTrees;
+import dev.gramme.protocol.antientropy.TreeBuildQueue;
+import dev.gramme.protocol.bulk.BulkCopies;
+import dev.gramme.protocol.core.BackgroundBudget;
+import dev.gramme.protocol.core.BackgroundBudgets;
+import dev.gramme.protocol.core.BackgroundWork;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.pending.PendingRequests;
+
+/**
+ * Creates and ticks the anti-entropy components of one data plane, the state machine for a share of this node's
+ * partitions. In an <em>exchange</em>, two owners compare their Merkle trees of a partition and repair the differences.
+ * The {@link ExchangeInitiator} runs the exchanges that this node begins, the {@link ExchangeResponder} answers those
+ * that other owners begin, and a queue builds the trees for both. Each side has a {@link BackgroundBudget}, which
+ * throttles it in favour of clients.
+ */
+final class Exchanges {
+    private final ExchangeInitiator initiator;
+    private final ExchangeResponder responder;
+    private final TreeBuildQueue trees;
+
+    Exchanges(ExchangeInitiator initiator, ExchangeResponder responder, TreeBuildQueue trees) {
+        this.initiator = initiator;
+        this.responder = responder;
+        this.trees = trees;
+    }
+
+    ExchangeInitiator initiator() {
+        return initiator;
+    }
+
+    ExchangeResponder responder() {
+        return responder;
+    }
+
+    TreeBuildQueue trees() {
+        return trees;
+    }
+
+    static Exchanges of(
+            DataPlaneSettings settings,
+            LoopPartitions loopPartitions,
+            LocalStores stores,
+            MerkleTrees trees,
+            BulkCopies bulkCopies,
+            PendingRequests requests,
+            BackgroundBudgets budgets) {
+        BackgroundBudget budget = budgets.of(BackgroundWork.EXCHANGES);
+        TreeBuildQueue builds = new TreeBuildQueue(trees, budget);
+        NodeId self = settings.self();
+
+        ExchangeLimits limits = settings.exchanges().ofLoop(loopPartitions);
+        ExchangeInitiator initiator = new ExchangeInitiator(
+                self,
+                loopPartitions,
+                limits,
+                trees,
+                stores,
+                builds,
+                stores.incompletePartitions(),
+                bulkCopies,
+                requests,
+                budget);
+        BackgroundBudget ofAnswers = budgets.of(BackgroundWork.EXCHANGES);
+        return new Exchanges(
+                initiator, new ExchangeResponder(self, trees, stores, initiator, builds, ofAnswers), builds);
+    }
+
+    void tick(EventContext context) {
+        responder.tick(context);
+        initiator.tick(context);
+    }
+}

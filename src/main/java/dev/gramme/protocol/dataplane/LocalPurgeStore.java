@@ -1,0 +1,293 @@
+package dev.gramme.protocol.dataplane;
+
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Ballot;
+import dev.gramme.model.version.HybridLogicalClock;
+import dev.gramme.model.version.PurgeFence;
+import dev.gramme.model.version.Register;
+import dev.gramme.model.version.Version;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.backup.restore.BackupContents;
+import dev.gramme.protocol.codec.StateDigest;
+import dev.gramme.protocol.coordinator.dispatch.Coordinator;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.IncompletePartitions;
+import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.core.reads.DiskReads;
+import dev.gramme.protocol.core.reads.ReadLane;
+import dev.gramme.protocol.hints.Hints;
+import dev.gramme.protocol.message.KeyDigest;
+import dev.gramme.protocol.message.ReplicaStatus;
+import dev.gramme.protocol.replica.DotSource;
+import dev.gramme.protocol.replica.Replica;
+import dev.gramme.protocol.replica.ReplicaStore;
+import dev.gramme.protocol.replica.StoreBrokenException;
+import dev.gramme.protocol.tombstone.PurgeStore;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives the <em>purge</em>, the garbage collection of tombstones, access to the store, the hints and the coordinator of
+ * one data plane, the state machine for a share of this node's partitions.
+ *
+ * <p>A tombstone may go only when no older copy of its key can return. So in a purge, the owners agree on the keys, all
+ * nodes <em>promise</em> to keep no older hint, and then the owners drop the keys. A node whose disk has missed a purge
+ * sets the partition aside in <em>quarantine</em>, and marks it as <em>incomplete</em> until it has fetched it again
+ * from the other owners.
+ *
+ * <p>Besides delegating, this class decides which states are old enough to be purged: those that hold only tombstones
+ * or expired values, and take part in no undecided write of a strong key or transaction.
+ *
+ * <p>A <em>fence</em> is the number of a purge, and begins with its time. A <em>ballot</em> numbers a proposal in the
+ * consensus on a strong key, and has a time too. An <em>actor</em> is the identity under which this node creates
+ * versions.
+ */
+final class LocalPurgeStore implements PurgeStore {
+    /** The least that an entry counts towards the size of a page. It is low, because candidates are only inspected. */
+    private static final int MIN_ENTRY_BYTES = 128;
+
+    private static final System.Logger LOG = System.getLogger(LocalPurgeStore.class.getName());
+
+    private final Replica replica;
+    private final ReplicaStore store;
+    private final Hints hints;
+    private final DotSource dots;
+    private final Coordinator coordinator;
+    private final IncompletePartitions incompletePartitions;
+    private final BiPredicate<Key, VersionSet> isKept;
+    private final QuarantinePlanner quarantine;
+
+    /** @param isKept tells which states must stay, whatever their age */
+    LocalPurgeStore(
+            Replica replica,
+            ReplicaStore store,
+            Hints hints,
+            DotSource dots,
+            Coordinator coordinator,
+            IncompletePartitions incompletePartitions,
+            BiPredicate<Key, VersionSet> isKept,
+            QuarantinePlanner quarantine) {
+        this.replica = replica;
+        this.store = store;
+        this.hints = hints;
+        this.dots = dots;
+        this.coordinator = coordinator;
+        this.incompletePartitions = incompletePartitions;
+        this.isKept = isKept;
+        this.quarantine = quarantine;
+    }
+
+    @Override
+    public PurgeFence purgedFence(int partition) {
+        return store.purgedFence(partition);
+    }
+
+    @Override
+    public PurgeFence promisedFence(int partition) {
+        return store.promisedFence(partition);
+    }
+
+    @Override
+    public PurgeFence restoreFence(int partition) {
+        return store.restoreFence(partition);
+    }
+
+    @Override
+    public boolean hasOlderRequests(int partition, PurgeFence fence) {
+        return coordinator.hasOlderRequests(partition, fence);
+    }
+
+    @Override
+    public boolean keepsHints(int partition) {
+        return hints.hasAny(partition);
+    }
+
+    @Override
+    public boolean holds(int partition) {
+        return store.holds(partition);
+    }
+
+    @Override
+    public boolean isIncomplete(int partition) {
+        // A purge in a lost partition would make its backups too old to restore.
+        return incompletePartitions.statusOf(partition) != ReplicaStatus.OK;
+    }
+
+    @Override
+    public boolean isWritable() {
+        return store.isWritable();
+    }
+
+    @Override
+    public void purgeableKeys(
+            int partition,
+            @Nullable Key after,
+            int maxBytes,
+            long ageMillis,
+            EventContext event,
+            Consumer<@Nullable Page> then) {
+        long wallMillis = event.now().confirmedMillis();
+        DiskReads reads = event.out().reads();
+        reads.readPage(
+                partition,
+                ReadLane.BACKGROUND,
+                () -> store.purgeCandidates(partition, after, maxBytes, MIN_ENTRY_BYTES, wallMillis - ageMillis),
+                event,
+                (scanned, at) -> {
+                    Page page = purgeable(scanned, wallMillis, ageMillis);
+                    List<Key> keys = page == null
+                            ? List.of()
+                            : page.keys().stream().map(KeyDigest::key).toList();
+                    reads.load(keys, at, loaded -> then.accept(page));
+                },
+                at -> purgeableKeys(partition, after, maxBytes, ageMillis, at, then));
+    }
+
+    private @Nullable Page purgeable(Supplier<ReplicaStore.Candidates> scanned, long wallMillis, long ageMillis) {
+        try {
+            ReplicaStore.Candidates page = scanned.get();
+            return purgeable(page.entries(), page.last(), wallMillis, ageMillis);
+        } catch (StoreBrokenException e) {
+            // The store itself reports what is broken.
+            return null;
+        }
+    }
+
+    @Override
+    public @Nullable Page purgeable(int partition, List<Key> keys, long wallMillis, long ageMillis) {
+        try {
+            List<ReplicaStore.Entry> entries = keys.stream()
+                    .map(key -> new ReplicaStore.Entry(key, store.read(partition, key)))
+                    .toList();
+            return purgeable(entries, null, wallMillis, ageMillis);
+        } catch (StoreBrokenException e) {
+            return null;
+        }
+    }
+
+    /**
+     * Picks the purgeable keys among {@code entries}.
+     *
+     * @param last the key after which the next page begins; null if none follows
+     */
+    private Page purgeable(List<ReplicaStore.Entry> entries, @Nullable Key last, long wallMillis, long ageMillis) {
+        List<KeyDigest> keys = new ArrayList<>();
+        long latestMillis = 0;
+        boolean isInternal = true;
+        for (ReplicaStore.Entry entry : entries) {
+            if (!isKept.test(entry.key(), entry.state()) && isPurgeable(entry.state(), wallMillis - ageMillis)) {
+                keys.add(new KeyDigest(entry.key(), StateDigest.of(entry.state())));
+                latestMillis = Math.max(latestMillis, Math.min(wallMillis, latestMillis(entry.state())));
+                isInternal &= isInternal(entry);
+            }
+        }
+        return new Page(keys, latestMillis, isInternal, last);
+    }
+
+    /**
+     * Whether the key holds nothing that restoring a backup could bring back. Either restores leave the key out, or it
+     * is a strong key that was never written, and only stores ballots. The hidden key with a transaction's outcome
+     * counts too: it is restored, but only until it expires.
+     */
+    private static boolean isInternal(ReplicaStore.Entry entry) {
+        return !BackupContents.isOfClient(entry.key())
+                || entry.state().siblings().stream()
+                        .allMatch(version -> version.dot().equals(Register.NEVER_WRITTEN));
+    }
+
+    @Override
+    public boolean isPurgeable(int partition, KeyDigest key, long wallMillis, long ageMillis) {
+        try {
+            VersionSet state = store.read(partition, key.key());
+            return isPurgeable(state, wallMillis - ageMillis)
+                    && !isKept.test(key.key(), state)
+                    && StateDigest.of(state) == key.digest()
+                    && replica.isOwnedStateDurable(key.key());
+        } catch (StoreBrokenException e) {
+            return false;
+        }
+    }
+
+    /**
+     * Whether all versions were made before {@code millis}, and are deletes or had expired by then. The ballots of a
+     * strong key must be as old.
+     */
+    private static boolean isPurgeable(VersionSet state, long millis) {
+        for (Version version : state.siblings()) {
+            boolean over = HybridLogicalClock.millis(version.time()) <= millis
+                    && (version.content().tombstone() || version.content().isExpired(millis));
+            if (!over) {
+                return false;
+            }
+        }
+        // A proposal that is in progress may replace a delete that was never decided.
+        Register register = Register.of(state);
+        boolean isDecided = register.isAtRest() || register.accepted().equals(Ballot.NONE);
+        return !state.siblings().isEmpty() && isDecided && register.lock() == null && promisedMillis(state) <= millis;
+    }
+
+    private static long latestMillis(VersionSet state) {
+        return state.siblings().stream()
+                .mapToLong(version -> HybridLogicalClock.millis(version.time()))
+                .reduce(promisedMillis(state), Math::max);
+    }
+
+    /**
+     * The time of the highest ballot that a strong key has promised. A purge forgets that promise, and owners then
+     * refuse all ballots before the time of its fence instead, so the fence must be later than this.
+     */
+    private static long promisedMillis(VersionSet state) {
+        return HybridLogicalClock.millis(Register.of(state).promised().time());
+    }
+
+    @Override
+    public boolean prepareQuarantine(int partition) {
+        try {
+            incompletePartitions.markIncomplete(partition);
+        } catch (RuntimeException notWritten) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "partition " + partition + " may hold deleted values, and can't be moved to quarantine now",
+                    notWritten);
+            return false;
+        }
+        dots.renewActor();
+        return true;
+    }
+
+    @Override
+    public boolean hasUnappliedWrites() {
+        return replica.stateView().hasJustWritten();
+    }
+
+    @Override
+    public @Nullable List<Mutation> ownVersionsToKeep(int partition) {
+        return quarantine.mintedInThisRun(partition);
+    }
+
+    @Override
+    public void quarantineFailed(int partition) {
+        // The disk marks the partition as incomplete already. This counts as another loss, and nothing is written.
+        if (incompletePartitions.isIncomplete(partition)) {
+            incompletePartitions.markIncomplete(partition);
+        }
+    }
+
+    @Override
+    public void forgetHintFences() {
+        replica.forgetHintFences();
+    }
+
+    @Override
+    public HintDrops hintDrops(int partition, PurgeFence fence, boolean minted) {
+        HintDrops drops = quarantine.withoutHints(partition, fence, minted);
+        if (!drops.mutations().isEmpty()) {
+            dots.renewHintActor();
+        }
+        return drops;
+    }
+}

@@ -1,0 +1,199 @@
+package dev.gramme.protocol.dataplane;
+
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.PurgeFence;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.bulk.BulkCopies;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.IncompletePartitions;
+import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.core.StateComparison;
+import dev.gramme.protocol.core.WriteId;
+import dev.gramme.protocol.hints.HintDelivery;
+import dev.gramme.protocol.hints.Hints;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.replica.BulkStore;
+import dev.gramme.protocol.replica.DotSource;
+import dev.gramme.protocol.replica.Replica;
+import dev.gramme.protocol.replica.ReplicaStore;
+import dev.gramme.protocol.replica.StoreBrokenException;
+import dev.gramme.protocol.transfer.TransferStore;
+import java.util.List;
+import java.util.function.BiPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives the background work that copies data between nodes access to the local data of one data plane, the state
+ * machine for a share of this node's partitions. That work is anti-entropy, hinted handoff, and moving partitions to
+ * new owners, key by key (a <em>transfer</em>) or as a file (a <em>bulk copy</em>). Each declares an interface for what
+ * it needs, and this class implements them by reading from the store and writing through the {@link Replica}.
+ *
+ * <p>These interfaces report an unreadable store as null or false, so a {@link StoreBrokenException} is dropped here.
+ * The store itself has reported the damage by then. {@link #drop} and {@link #reassign} also return false if the
+ * current event has written the hint's key, because the store does not show that write yet.
+ *
+ * <p>A <em>state</em> is all that a replica holds of one key. A partition is <em>incomplete</em> if this node may have
+ * lost some of it. An <em>actor</em> is an identity under which this node numbers its writes, and a <em>fence</em>
+ * tells which purges of tombstones precede some data.
+ */
+final class LocalStores implements TransferStore, HintDelivery.Holder, BulkCopies.Receiver {
+    private final Replica replica;
+    private final ReplicaStore store;
+    private final Hints hints;
+    private final DotSource dots;
+    private final IncompletePartitions incompletePartitions;
+
+    LocalStores(
+            Replica replica,
+            ReplicaStore store,
+            Hints hints,
+            DotSource dots,
+            IncompletePartitions incompletePartitions) {
+        this.replica = replica;
+        this.store = store;
+        this.hints = hints;
+        this.dots = dots;
+        this.incompletePartitions = incompletePartitions;
+    }
+
+    Replica replica() {
+        return replica;
+    }
+
+    ReplicaStore store() {
+        return store;
+    }
+
+    Hints hints() {
+        return hints;
+    }
+
+    @Override
+    public IncompletePartitions incompletePartitions() {
+        return incompletePartitions;
+    }
+
+    @Override
+    public @Nullable Page page(int partition, @Nullable Key after, @Nullable Key until, int maxBytes) {
+        try {
+            return store.scan(partition, after, until, maxBytes, ReplicaStore.LEAST_ENTRY_BYTES)
+                    .withDigests(true);
+        } catch (StoreBrokenException e) {
+            return null;
+        }
+    }
+
+    @Override
+    public @Nullable VersionSet ownState(int partition, Key key) {
+        try {
+            return store.read(partition, key);
+        } catch (StoreBrokenException e) {
+            return null;
+        }
+    }
+
+    @Override
+    public @Nullable VersionSet uncachedState(int partition, Key key) {
+        try {
+            return store.readUncached(partition, key);
+        } catch (StoreBrokenException e) {
+            return null;
+        }
+    }
+
+    @Override
+    public boolean holds(int partition) {
+        return store.holds(partition);
+    }
+
+    @Override
+    public boolean isLarge(int partition) {
+        return bulk().isLarge(partition);
+    }
+
+    @Override
+    public boolean hasFailedWrites() {
+        return replica.stateView().hasFailedWrites();
+    }
+
+    @Override
+    public BulkStore bulk() {
+        return store.bulk();
+    }
+
+    @Override
+    public BiPredicate<Key, VersionSet> plainStates(long wallMillis) {
+        return new PlainStates(dots.actor(), wallMillis);
+    }
+
+    @Override
+    public boolean isWritable() {
+        return store.isWritable();
+    }
+
+    @Override
+    public @Nullable StateComparison compare(int partition, List<Message.KeyState> offers) {
+        try {
+            return replica.partitionWriter().compare(partition, offers);
+        } catch (StoreBrokenException e) {
+            return null;
+        }
+    }
+
+    @Override
+    public @Nullable List<WriteId> merge(int partition, List<Message.KeyState> entries, EventContext event) {
+        try {
+            return replica.partitionWriter().merge(partition, entries, event.cluster(), event.now(), event.out());
+        } catch (StoreBrokenException e) {
+            return null;
+        }
+    }
+
+    @Override
+    public boolean storeHints(List<Message.KeyState> entries, PurgeFence fence, EventContext event) {
+        try {
+            replica.backupRestore().restore(entries, fence, event.cluster(), event.now(), event.out());
+            return true;
+        } catch (StoreBrokenException e) {
+            return false;
+        }
+    }
+
+    @Override
+    public boolean drop(Hints.Hint hint, EventContext event) {
+        if (replica.stateView().hasJustWritten(hint.key())) {
+            return false;
+        }
+        event.out().persist(List.of(new Mutation.DropHint(hint.partition(), hint.key(), hint.owner())));
+        return true;
+    }
+
+    @Override
+    public boolean reassign(Hints.Hint hint, List<NodeId> newOwners, EventContext event) {
+        if (!replica.isWritable() || replica.stateView().hasJustWritten(hint.key())) {
+            return false;
+        }
+        try {
+            replica.reassignHint(hint.partition(), hint.key(), hint.owner(), hint.state(), newOwners, event);
+            return true;
+        } catch (StoreBrokenException e) {
+            return false;
+        }
+    }
+
+    @Override
+    public boolean isIncomplete(int partition) {
+        return incompletePartitions.isIncomplete(partition);
+    }
+
+    @Override
+    public long hintActor() {
+        return dots.hintActor();
+    }
+
+    @Override
+    public void renewHintActor() {
+        dots.renewHintActor();
+    }
+}

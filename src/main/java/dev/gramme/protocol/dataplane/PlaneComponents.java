@@ -1,0 +1,287 @@
+package dev.gramme.protocol.dataplane;
+
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.LoopPartitions;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Topology;
+import dev.gramme.model.version.KeyLock;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.antientropy.MerkleTrees;
+import dev.gramme.protocol.backup.BackupReader;
+import dev.gramme.protocol.backup.restore.RestoreOperation;
+import dev.gramme.protocol.backup.snapshot.LoopSnapshot;
+import dev.gramme.protocol.bulk.BulkCopies;
+import dev.gramme.protocol.changes.Expiries;
+import dev.gramme.protocol.changes.Flushes;
+import dev.gramme.protocol.changes.Notices;
+import dev.gramme.protocol.coordinator.CoordinatorLimits;
+import dev.gramme.protocol.coordinator.dispatch.Coordinator;
+import dev.gramme.protocol.core.BackgroundBudget;
+import dev.gramme.protocol.core.BackgroundBudgets;
+import dev.gramme.protocol.core.BackgroundWork;
+import dev.gramme.protocol.core.ClusterState;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.IncompletePartitions;
+import dev.gramme.protocol.core.WriteWaiters;
+import dev.gramme.protocol.core.pending.PendingRequests;
+import dev.gramme.protocol.core.reads.DiskReads;
+import dev.gramme.protocol.damage.BadSectorRepair;
+import dev.gramme.protocol.damage.Witness;
+import dev.gramme.protocol.dataplane.reads.KeyLoads;
+import dev.gramme.protocol.dataplane.reads.ParkedEvents;
+import dev.gramme.protocol.dataplane.reads.PlaneReads;
+import dev.gramme.protocol.hints.Hints;
+import dev.gramme.protocol.index.IndexUpkeep;
+import dev.gramme.protocol.outbox.Outbox;
+import dev.gramme.protocol.outbox.OutboxStore;
+import dev.gramme.protocol.replica.DotSource;
+import dev.gramme.protocol.replica.PeerRequestHandler;
+import dev.gramme.protocol.replica.Replica;
+import dev.gramme.protocol.replica.ReplicaStore;
+import dev.gramme.protocol.strong.Acceptor;
+import dev.gramme.protocol.strong.LocalProposer;
+import dev.gramme.protocol.tombstone.PartitionFences;
+import dev.gramme.protocol.tombstone.TombstonePurge;
+import dev.gramme.protocol.transaction.Sweep;
+import java.util.List;
+import java.util.function.IntPredicate;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+
+/**
+ * Creates the components of one {@link DataPlane}, the state machine for a share of this node's partitions. It connects
+ * them, and fixes the order in which they are <em>ticked</em>, that is, called by the plane's timer. The plane itself
+ * passes events to them.
+ *
+ * <p>The plane is an object graph that is built by hand, because the same code runs in the simulator, without CDI. A
+ * new component is created in the constructor. If it works in the background, it also needs a place in
+ * {@link #tasksInOrder}.
+ *
+ * <p>Some names need explaining. The <em>acceptor</em> and the <em>proposer</em> are the two roles in the Paxos
+ * consensus on strong keys. <em>Fences</em> number the purges of tombstones, so that older data can be refused. The
+ * <em>outbox</em> durably lists the work that writes leave behind: index updates, <em>notices</em> that tell change
+ * streams of a write, and the <em>sweep</em> for abandoned transactions. <em>Budgets</em> throttle background work.
+ */
+final class PlaneComponents {
+    // Admission: whether an event is handled now, later or never.
+    final RingAccess ringAccess;
+    final StaleRequestGuard staleRequestGuard = new StaleRequestGuard();
+    final ParkedEvents parked;
+
+    // Reads from the disk, and writes to it.
+    final KeyLoads loads;
+    final DiskReads reads;
+    final DiskWaits diskWaits;
+    final WriteWaiters writeWaiters = new WriteWaiters();
+    final RecordBundles bundles = new RecordBundles();
+
+    // Requests of clients and of other nodes.
+    final Replica replica;
+    final Coordinator coordinator;
+    final DataMessageHandler messages;
+
+    // Repair, transfers and the purge of tombstones.
+    final Exchanges exchanges;
+    final PartitionHandoffs partitionHandoffs;
+    final PartitionFences fences;
+    final TombstonePurge purge;
+    private final BulkCopies bulkCopies;
+    private final BadSectorRepair badSectors;
+    private final Witness witness;
+    private final PendingRequests requests = new PendingRequests();
+
+    // Work that follows from writes: indexes, change streams and abandoned transactions.
+    final Outbox outbox;
+    final IndexUpkeep indexes;
+    final Notices notices;
+    private final Expiries expiries;
+    private final Sweep sweep;
+
+    // Requests of operators.
+    final ExplainOperation explainOperation;
+    final LoopSnapshot snapshot;
+    final BackupReader backupReader;
+    final RestoreOperation restoreOperation;
+
+    final Tasks tasks;
+
+    private final Supplier<ClusterState> clusterState;
+    private final Supplier<PlaneEffects> effects;
+
+    /**
+     * @param clusterState returns the plane's current view and buckets; called only during an event
+     * @param effects returns the collector of the plane's effects; called only during an event
+     */
+    PlaneComponents(
+            DataPlaneSettings settings,
+            int loop,
+            ClusterView view,
+            ReplicaStore store,
+            MerkleTrees merkleTrees,
+            Hints hints,
+            OutboxStore outboxStore,
+            DotSource dots,
+            IncompletePartitions incompletePartitions,
+            BackgroundBudgets budgets,
+            Supplier<ClusterState> clusterState,
+            Supplier<PlaneEffects> effects) {
+        this.clusterState = clusterState;
+        this.effects = effects;
+        NodeId self = settings.self();
+        LoopPartitions loopPartitions = new LoopPartitions(loop, settings.loops());
+        Topology topology = view.topology();
+        int partitions = topology.settled().partitions();
+        IntPredicate isOfThisLoop = loopPartitions::contains;
+
+        // Admission and reads.
+        this.ringAccess = new RingAccess(self);
+        this.loads = new KeyLoads(self, loopPartitions, store);
+        this.parked = new ParkedEvents(loads, staleRequestGuard, settings.loops());
+        this.reads = new PlaneReads(store, incompletePartitions, parked, effects);
+
+        // The two sides of a request.
+        this.replica = new Replica(self, store, hints, dots, incompletePartitions);
+        Acceptor acceptor = new Acceptor(self, replica.stateView(), incompletePartitions, dots);
+        this.coordinator = new Coordinator(
+                coordinatorLimits(settings), replica, new LocalProposer(acceptor, loopPartitions), topology.epoch());
+
+        // The purge of tombstones.
+        QuarantinePlanner quarantine =
+                new QuarantinePlanner(replica, store, hints, settings.purges().keptBytes());
+        LocalPurgeStore purgeStore = new LocalPurgeStore(
+                replica, store, hints, dots, coordinator, incompletePartitions, this::isKeptForHistory, quarantine);
+        this.fences = new PartitionFences(self, topology, purgeStore);
+        this.purge = new TombstonePurge(
+                self,
+                loopPartitions,
+                settings.purges(),
+                purgeStore,
+                fences,
+                budgets.of(BackgroundWork.PURGES),
+                topology);
+
+        // Anti-entropy, hinted handoff and transfers.
+        LocalStores stores = new LocalStores(replica, store, hints, dots, incompletePartitions);
+        IntPredicate isIncompleteHere = isOfThisLoop.and(incompletePartitions::isIncomplete);
+        this.bulkCopies =
+                new BulkCopies(self, stores, settings.pullPageBytes(), requests, isIncompleteHere, this::copiedInBulk);
+        this.exchanges = Exchanges.of(settings, loopPartitions, stores, merkleTrees, bulkCopies, requests, budgets);
+        this.partitionHandoffs =
+                PartitionHandoffs.of(settings, loopPartitions, stores, exchanges, bulkCopies, requests, budgets);
+        this.partitionHandoffs.topologyChanged(topology);
+        this.badSectors = new BadSectorRepair(self, loopPartitions, store.unreadableFiles(), requests);
+        this.witness = new Witness(self, store, incompletePartitions, budgets.of(BackgroundWork.EXCHANGES));
+
+        // Requests of operators. A snapshot consults the sweep for abandoned transactions.
+        this.sweep = new Sweep(store::read);
+        this.snapshot = new LoopSnapshot(
+                self,
+                store,
+                incompletePartitions,
+                sweep,
+                IntStream.range(0, partitions).filter(isOfThisLoop));
+        BackgroundBudget backupBudget = budgets.of(BackgroundWork.BACKUP);
+        this.backupReader =
+                new BackupReader(self, store, merkleTrees, hints, incompletePartitions, purge, snapshot, backupBudget);
+        this.restoreOperation = new RestoreOperation(replica, coordinator);
+        this.explainOperation = new ExplainOperation(self, replica, requests);
+
+        // The outbox and its consumers.
+        this.expiries = new Expiries(self);
+        Flushes flushes = new Flushes(self, loopPartitions, outboxStore, incompletePartitions::isIncomplete);
+        this.notices = new Notices(self, expiries, flushes, outboxStore, requests);
+        LocalIndexStore indexStore = new LocalIndexStore(replica, store, coordinator, incompletePartitions);
+        this.indexes = new IndexUpkeep(
+                self,
+                loopPartitions,
+                partitions,
+                indexStore,
+                outboxStore,
+                requests,
+                budgets.of(BackgroundWork.INDEXES));
+        this.outbox = new Outbox(outboxStore, store::read, loopPartitions, partitions);
+        outbox.addUrgent(sweep);
+        outbox.addThrottled(indexes, budgets.of(BackgroundWork.INDEXES));
+        outbox.addThrottled(notices, budgets.of(BackgroundWork.INDEXES));
+
+        // Routing of events to all of the above.
+        this.diskWaits = new DiskWaits(self, store, hints, outboxStore, dots, coordinator, writeWaiters, bundles);
+        this.messages = new DataMessageHandler(
+                ringAccess,
+                staleRequestGuard,
+                replica,
+                new PeerRequestHandler(self, replica),
+                acceptor,
+                coordinator,
+                partitionHandoffs,
+                exchanges,
+                witness,
+                purge,
+                indexes,
+                notices,
+                requests);
+        this.tasks = tasksInOrder();
+    }
+
+    private static CoordinatorLimits coordinatorLimits(DataPlaneSettings settings) {
+        return new CoordinatorLimits(
+                settings.self(),
+                settings.maxRequestsPerLoop(),
+                settings.maxInFlightPerPeer(),
+                settings.hedgeCapMillis(),
+                settings.replicaTimeoutMillis());
+    }
+
+    /**
+     * Lists the tasks of a tick, each with an optional test of whether it needs frequent ticks now.
+     *
+     * <p>The order matters. The outbox has an entry for each write that indexes, change streams or the sweep have yet
+     * to process. It and these consumers must run before the tick writes any state, or they could drop an entry that
+     * such a write has just renewed. The indexes are the first task that may write states.
+     */
+    private Tasks tasksInOrder() {
+        return new Tasks()
+                .add(requests::tick, requests::isBusy)
+                .add(parked::tick, parked::isBusy)
+                .add(outbox::tick, outbox::isScanning)
+                .add(context -> sweep.tick(context, this::reportOverdue))
+                .add(notices::tick, notices::isBusy)
+                .add(indexes::tick, indexes::isBusy)
+                .add(this::readExpiredValues)
+                .add(coordinator::tick, () -> coordinator.requestsInFlight() > 0)
+                .add(bulkCopies::tick, bulkCopies::isBusy)
+                .add(partitionHandoffs::tick, partitionHandoffs::isBusy)
+                .add(exchanges::tick, exchanges.initiator()::isBusy)
+                .add(backupReader::tick, backupReader::isBusy)
+                .add(badSectors::tick)
+                .add(witness::tick, witness::isBusy)
+                .add(snapshot::tick)
+                .add(restoreOperation::tick, restoreOperation::isBusy)
+                .add(purge::tick, purge::isBusy);
+    }
+
+    private void copiedInBulk(int partition) {
+        indexes.copiedInBulk(partition);
+    }
+
+    private void reportOverdue(Key key, KeyLock lock) {
+        effects.get().add(new DataEffect.Overdue(key, lock));
+    }
+
+    /**
+     * Reads values as they expire, if their bucket's change stream must report that. Expiry itself writes nothing, but
+     * the read makes the owners agree on a delete.
+     */
+    private void readExpiredValues(EventContext context) {
+        expiries.tick(
+                context.now().confirmedMillis(),
+                (get, ended) -> reads.load(
+                        List.of(get.key()), context, at -> coordinator.get(outcome -> ended.run(), get, at)));
+    }
+
+    /** Whether a change stream still needs this state, so that the purge must leave it alone. */
+    private boolean isKeptForHistory(Key key, VersionSet state) {
+        return expiries.keeps(key, state, clusterState.get());
+    }
+}

@@ -1,0 +1,166 @@
+package dev.gramme.protocol.dataplane;
+
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.PurgeFence;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.StateCodec;
+import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.core.UnreadableException;
+import dev.gramme.protocol.hints.Hints;
+import dev.gramme.protocol.replica.Replica;
+import dev.gramme.protocol.replica.ReplicaStore;
+import dev.gramme.protocol.replica.StoreBrokenException;
+import dev.gramme.protocol.tombstone.PurgeStore;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Plans the log records with which a node discards outdated data of a partition. A node whose disk has missed a
+ * <em>purge</em>, the garbage collection of tombstones, for example because it was restored from a snapshot, may hold
+ * values that were deleted since. It moves the partition's data to <em>quarantine</em>, a directory that is not read,
+ * and drops the hints. Only versions that it has written since it started are known to be fresh, and this class picks
+ * them out for {@link LocalPurgeStore}.
+ *
+ * <p>A log record is a list of mutations that are written atomically. Each is small enough for the queue of a busy log.
+ * A larger one might be refused again and again, and the outdated data would stay in use.
+ *
+ * <p>To <em>mint</em> a version is to create it as its coordinator. A <em>fence</em> is the number of a purge; later
+ * purges have higher ones.
+ */
+final class QuarantinePlanner {
+    private static final System.Logger LOG = System.getLogger(QuarantinePlanner.class.getName());
+
+    /**
+     * Most mutations of one record for states, and as many for hints: each an eighth of what may wait for the log by
+     * default.
+     */
+    static final int MAX_MUTATIONS = 4_096;
+
+    /** Bytes of states read at once. */
+    private static final int PAGE_BYTES = 64 << 10;
+    /** Hints read at first; each further read asks for twice as many. */
+    private static final int FIRST_HINTS = 256;
+
+    private final Replica replica;
+    private final ReplicaStore store;
+    private final Hints hints;
+    private final long maxBytes;
+
+    /** @param maxBytes of the states that one record keeps, and as many of hints */
+    QuarantinePlanner(Replica replica, ReplicaStore store, Hints hints, long maxBytes) {
+        this.replica = replica;
+        this.store = store;
+        this.hints = hints;
+        this.maxBytes = maxBytes;
+    }
+
+    /** Mutations up to both bounds. The first one always fits, however large it is. */
+    private final class BoundedMutations {
+        final List<Mutation> mutations = new ArrayList<>();
+        private long bytes;
+
+        /** Returns whether there was room. */
+        boolean add(Mutation mutation, Key key, VersionSet state) {
+            bytes += key.sizeBytes() + StateCodec.sizeHint(state);
+            boolean room = mutations.isEmpty() || (bytes <= maxBytes && mutations.size() < MAX_MUTATIONS);
+            if (room) {
+                mutations.add(mutation);
+            }
+            return room;
+        }
+    }
+
+    /**
+     * Returns the mutations that write back, after the quarantine, the versions that this process has minted: as many
+     * as fit into one record. Null if the store can't be read. See {@link PurgeStore#ownVersionsToKeep}.
+     */
+    @Nullable
+    List<Mutation> mintedInThisRun(int partition) {
+        BoundedMutations kept = new BoundedMutations();
+        if (!replica.hasMinted()) {
+            return kept.mutations;
+        }
+        try {
+            Key after = null;
+            while (true) {
+                ReplicaStore.Page page = store.scan(partition, after, PAGE_BYTES);
+                for (ReplicaStore.Entry entry : page.entries()) {
+                    VersionSet minted = replica.mintedInThisRun(entry.state());
+                    if (!minted.isEmpty()
+                            && !kept.add(new Mutation.SetState(partition, entry.key(), minted), entry.key(), minted)) {
+                        LOG.log(
+                                System.Logger.Level.WARNING,
+                                "partition {0} goes to quarantine, and this node wrote more than {1} keys or {2} bytes"
+                                        + " of it since its start: the rest of these writes is in the quarantine too",
+                                partition,
+                                MAX_MUTATIONS,
+                                maxBytes);
+                        return kept.mutations;
+                    }
+                }
+                if (page.complete() || page.entries().isEmpty()) {
+                    return kept.mutations;
+                }
+                after = page.entries().getLast().key();
+            }
+        } catch (StoreBrokenException e) {
+            // The store itself reports what is broken.
+            return null;
+        }
+    }
+
+    /**
+     * Returns the mutations that drop the partition's outdated hints, and whether these are all that are needed. See
+     * {@link PurgeStore#hintDrops}.
+     *
+     * @param fence a hint with a state of its own stays if it is known to be no older than this fence
+     * @param keepsMinted whether older hints keep the versions that this process has minted
+     */
+    PurgeStore.HintDrops withoutHints(int partition, PurgeFence fence, boolean keepsMinted) {
+        BoundedMutations drops = new BoundedMutations();
+        boolean all = !hints.mayReappear(partition);
+        for (NodeId owner : hints.counts().keySet()) {
+            try {
+                if (!dropHints(owner, partition, fence, keepsMinted, drops)) {
+                    return new PurgeStore.HintDrops(drops.mutations, false);
+                }
+            } catch (UnreadableException e) {
+                // The store itself reports what is broken. The caller tries again.
+                return new PurgeStore.HintDrops(drops.mutations, false);
+            }
+        }
+        return new PurgeStore.HintDrops(drops.mutations, all);
+    }
+
+    /** Returns whether there was room for all hints of this owner. */
+    private boolean dropHints(
+            NodeId owner, int partition, PurgeFence fence, boolean keepsMinted, BoundedMutations drops) {
+        int seen = 0;
+        // A read of hints can't continue where the last one ended, so it begins again with a higher limit.
+        for (int limit = FIRST_HINTS; ; limit *= 2) {
+            List<Hints.Hint> kept = hints.first(owner, partition, limit);
+            for (Hints.Hint hint : kept.subList(seen, kept.size())) {
+                // A hint without a state refers to the state that this node holds as an owner.
+                boolean isReference = hint.state().isEmpty();
+                boolean isFresh = !isReference && replica.isHintFenceAtLeast(hint.key(), fence);
+                VersionSet retained = keepsMinted ? replica.mintedInThisRun(hint.state()) : VersionSet.EMPTY;
+                boolean isDropped = isReference || (!isFresh && !retained.equals(hint.state()));
+                if (isDropped && !drops.add(drop(hint, retained), hint.key(), retained)) {
+                    return false;
+                }
+            }
+            if (kept.size() < limit) {
+                return true;
+            }
+            seen = kept.size();
+        }
+    }
+
+    private static Mutation drop(Hints.Hint hint, VersionSet retained) {
+        return retained.isEmpty()
+                ? new Mutation.DropHint(hint.partition(), hint.key(), hint.owner())
+                : new Mutation.SetHint(hint.partition(), hint.key(), hint.owner(), retained);
+    }
+}

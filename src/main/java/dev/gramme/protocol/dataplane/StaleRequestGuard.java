@@ -1,0 +1,121 @@
+package dev.gramme.protocol.dataplane;
+
+import dev.gramme.model.request.Action;
+import dev.gramme.model.request.ClientWrite;
+import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.Terms;
+import dev.gramme.protocol.core.Effects;
+import dev.gramme.protocol.core.MetricEvent;
+
+/**
+ * Refuses puts for a moment after this process was paused (by SIGSTOP or a garbage collector).
+ *
+ * <p>Requests that waited in queues and sockets during the pause are old. Their senders have written the values through
+ * other nodes since, and may have deleted them again. If this node wrote such a value now, the deleted value would
+ * return. A refusal is truthful: nothing was written.
+ *
+ * <p>The guard trusts no other node's clock. It does not notice a put that the network delayed as long, nor a suspended
+ * machine, whose monotonic clock stands still. The time of day would tell, but it also jumps when the clock is
+ * corrected, which must not make the node refuse puts.
+ *
+ * <p>Each data plane, the state machine for a share of this node's partitions, has its own guard. Even an idle plane
+ * gets a timer event (a tick) twice a second, so the guard takes any long gap between two events for a pause.
+ */
+public final class StaleRequestGuard {
+    /**
+     * The shortest pause that counts. Longer than the time between two ticks, and shorter than a node waits for a
+     * coordinator before it asks another.
+     */
+    public static final long PAUSE_NANOS = 1_000_000_000;
+    /** How long puts are refused after a pause. Longer than it takes to read what waited in the sockets. */
+    static final long RECOVERY_NANOS = 500_000_000;
+
+    /**
+     * A strong key remembers its recent writes, so that it applies a retried one only once. After a pause of this
+     * length, a write that waited here may have been retried through another node and forgotten since. A busy node can
+     * need more than {@link #RECOVERY_NANOS} to accept and read its clients' connections, so it refuses such writes for
+     * longer.
+     */
+    private static final long LONG_PAUSE_NANOS = 10_000_000_000L;
+
+    private static final long LONG_RECOVERY_NANOS = 3_000_000_000L;
+
+    /** The writes that are refused, in ascending order of strictness, on which {@link #alsoRefuse} relies. */
+    public enum Refused {
+        NOTHING,
+        STRONG_WRITES,
+        ALL_WRITES
+    }
+
+    private Refused refused = Refused.NOTHING;
+    private boolean started;
+    private long lastNanos;
+    /** Until then all writes are refused. */
+    private long recoveredNanos;
+    /** Until then writes of strong keys are refused. */
+    private long strongRecoveredNanos;
+
+    /** Must be called with the time of each event. */
+    void beginEvent(long nowNanos) {
+        if (!started) {
+            started = true;
+            recoveredNanos = nowNanos;
+            strongRecoveredNanos = nowNanos;
+        } else if (nowNanos - lastNanos >= PAUSE_NANOS) {
+            recoveredNanos = nowNanos + RECOVERY_NANOS;
+            if (nowNanos - lastNanos >= LONG_PAUSE_NANOS) {
+                strongRecoveredNanos = nowNanos + LONG_RECOVERY_NANOS;
+            }
+        }
+        lastNanos = nowNanos;
+        if (nowNanos - recoveredNanos < 0) {
+            refused = Refused.ALL_WRITES;
+        } else {
+            refused = nowNanos - strongRecoveredNanos < 0 ? Refused.STRONG_WRITES : Refused.NOTHING;
+        }
+    }
+
+    /** The writes that the current event must refuse. */
+    public Refused refused() {
+        return refused;
+    }
+
+    /**
+     * Refuses more in the current event only. This is for an event that was parked until its keys were read from the
+     * disk: it is still too old if it arrived just after a pause, even though the guard has recovered since.
+     */
+    public void alsoRefuse(Refused more) {
+        if (more.compareTo(refused) > 0) {
+            refused = more;
+        }
+    }
+
+    boolean refuses(ClientWrite write) {
+        // Terms is the mode of a put to a strong key. A strong read also travels as such a put, and is no write.
+        boolean isStrong = write instanceof PutCommand put
+                && put.mode() instanceof Terms
+                && !(put.action() instanceof Action.Read);
+        return refused == Refused.ALL_WRITES || (isStrong && refused == Refused.STRONG_WRITES);
+    }
+
+    /** Returns whether to handle the event. Clients' writes get a refusal instead for a moment after a pause. */
+    boolean admits(DataEvent event, Effects out) {
+        switch (event) {
+            case DataEvent.Put put when refuses(put.command()) -> out.putDone(put.request(), refuse(out));
+            case DataEvent.Renew renew when refuses(renew.renewal()) -> out.putDone(renew.request(), refuse(out));
+            default -> {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** The answer to a put that comes too soon after a pause. */
+    PutOutcome.Failed refuse(Effects out) {
+        out.count(MetricEvent.REQUEST_REFUSED_OVERLOADED);
+        return new PutOutcome.Failed(
+                Failure.OVERLOADED, "this node was paused, so the requests that waited are too old: try again");
+    }
+}

@@ -1,0 +1,283 @@
+package dev.gramme.protocol.dataplane.background;
+
+import dev.gramme.protocol.core.BackgroundBudget;
+import dev.gramme.protocol.core.BackgroundWork;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+
+/**
+ * Throttles a node's background work to what clients' latency allows: the admission controller of the Dynamo paper,
+ * section 6.5. Each kind of work, such as repair or backup, in each thread or <em>loop</em> (the event queue of some
+ * partitions) has a {@link BackgroundBudget}. It asks the budget before each <em>slice</em>, a small amount of work
+ * measured in bytes, and reports afterwards what it has used. Not thread-safe.
+ *
+ * <p><b>Rate.</b> Without clients the rate is the highest. Under load it follows their latency: four times a second the
+ * {@link AdaptiveRate} falls if more than one answer in a hundred was slow, and otherwise rises while work is waiting.
+ * The rate never falls to zero, because postponed work piles up.
+ *
+ * <p><b>Baseline.</b> {@link SlowSamples} learns the usual latency while no background work runs. A node that has had
+ * no such quiet time yet, such as one that joins a busy cluster, learns it while the rate is at its minimum.
+ *
+ * <p><b>Fairness.</b> The budgets that are waiting get their slices round-robin, whatever their kind of work. A slice
+ * is a fixed fraction of the rate, because a loop or a disk does nothing else while it handles one.
+ */
+public final class BackgroundController implements BackgroundAdmission {
+    static final double IDLE_BYTES_PER_SECOND = 1 << 30;
+    static final int SLICES_A_SECOND = 40;
+
+    private static final long SECOND_NANOS = 1_000_000_000L;
+    private static final long WINDOW_NANOS = SECOND_NANOS / 4;
+
+    /** The largest slice while there are clients, who wait while their loop handles it. */
+    private static final int MAX_SLICE_BYTES = 256 << 10;
+
+    /** The rate rises only after so many answers, or after a second. */
+    private static final int ANSWERS_PER_RAISE = 10;
+
+    /** Latency is as usual unless more than one of so many answers is above the usual 99th percentile. */
+    private static final int ANSWERS_PER_UNUSUAL = 20;
+
+    /** Less background work than this in a window counts as none. */
+    private static final long QUIET_BYTES = 4 << 10;
+    /** It is quiet after so many windows without background work. */
+    private static final int QUIET_WINDOWS = 8;
+    /** Without an answer for this time, there are no clients. */
+    private static final long CLIENTS_GONE_NANOS = 2 * SECOND_NANOS;
+
+    /** Unused time that work may make up for, because it asks once a tick. */
+    private static final long MAX_CREDIT_NANOS = SECOND_NANOS / 40;
+
+    /** With this much unused time there is enough for all, so nobody waits for another one's next tick. */
+    private static final long AMPLE_CREDIT_NANOS = MAX_CREDIT_NANOS / 2;
+    /** The longest time that a loop or thread waits after a slice, however large that was. */
+    private static final long MAX_DEBT_NANOS = 2 * SECOND_NANOS;
+
+    /**
+     * Work whose steps are larger than a slice. It delays other work by one slice only, and waits out the rest, its
+     * <em>debt</em>, alone.
+     */
+    private static final Set<BackgroundWork> OF_FILES = EnumSet.of(BackgroundWork.CHECKPOINTS, BackgroundWork.SCRUB);
+
+    private final boolean isAdaptive;
+    private final Map<LatencySignal, SlowSamples> signals = new EnumMap<>(LatencySignal.class);
+    private final List<LoopBudget> budgets = new ArrayList<>();
+
+    private boolean isStarted;
+    private final AdaptiveRate rate = new AdaptiveRate();
+
+    /** When the next slice of any budget may begin. Each slice moves it on by its size divided by the rate. */
+    private long nextSliceNanos;
+
+    private long lastClientNanos;
+    /** Counts the admitted slices. The waiting budget whose last slice is the oldest goes next. */
+    private long turns;
+
+    /** When the current window began. Latency and background bytes are collected per window of a quarter second. */
+    private long windowNanos;
+
+    private long windowBytes;
+    /** Whether the rate has made any work wait since {@link #judgedNanos}. If not, there is no reason to raise it. */
+    private boolean isWorkHeldBack;
+    /** When {@link #adjustRate} last ran. The two counts of answers to clients below begin then. */
+    private long judgedNanos;
+
+    private int answers;
+    private int unusualAnswers;
+    /** The number of consecutive windows without background work, up to {@link #QUIET_WINDOWS}. */
+    private int quietWindows = QUIET_WINDOWS;
+
+    private long lowered;
+    private long raised;
+
+    public BackgroundController(BackgroundPace pace) {
+        this.isAdaptive = pace == BackgroundPace.ADAPTIVE;
+        for (LatencySignal what : LatencySignal.values()) {
+            signals.put(what, new SlowSamples(what));
+        }
+    }
+
+    private void start(long nowNanos) {
+        if (!isStarted) {
+            isStarted = true;
+            nextSliceNanos = nowNanos;
+            judgedNanos = nowNanos;
+            windowNanos = nowNanos;
+            lastClientNanos = nowNanos - CLIENTS_GONE_NANOS;
+        }
+    }
+
+    @Override
+    public void observe(LatencySignal what, long value, long nowNanos) {
+        start(nowNanos);
+        SlowSamples signal = signal(what);
+        boolean isQuiet = quietWindows == QUIET_WINDOWS && windowBytes < QUIET_BYTES;
+        if (isQuiet || (!signal.isKnown() && rate.bytesPerSecond() == AdaptiveRate.MIN_BYTES_PER_SECOND)) {
+            signal.learn(value);
+        }
+        if (!isQuiet) {
+            signal.count(value);
+        }
+        if (what.isFromClients) {
+            lastClientNanos = nowNanos;
+            answers++;
+            unusualAnswers += signal.isUnusual(value) ? 1 : 0;
+        }
+        if (nowNanos - windowNanos >= WINDOW_NANOS) {
+            windowNanos = nowNanos;
+            endWindow();
+        }
+    }
+
+    private void endWindow() {
+        boolean isSlow = false;
+        for (Map.Entry<LatencySignal, SlowSamples> signal : signals.entrySet()) {
+            isSlow |= signal.getValue().takeIsSlow() && signal.getKey().isFromClients;
+        }
+        if (isSlow || answers >= ANSWERS_PER_RAISE || windowNanos - judgedNanos >= SECOND_NANOS) {
+            adjustRate(isSlow);
+        }
+        quietWindows = windowBytes < QUIET_BYTES ? Math.min(quietWindows + 1, QUIET_WINDOWS) : 0;
+        windowBytes = 0;
+        if (quietWindows == QUIET_WINDOWS || !hasClients(windowNanos)) {
+            rate.startAgain();
+        }
+    }
+
+    private void adjustRate(boolean isSlow) {
+        if (isSlow) {
+            lowered++;
+            rate.lower();
+        } else if (isWorkHeldBack && answers > 0) {
+            raised++;
+            rate.raise(unusualAnswers <= answers / ANSWERS_PER_UNUSUAL);
+        }
+        judgedNanos = windowNanos;
+        answers = 0;
+        unusualAnswers = 0;
+        isWorkHeldBack = false;
+    }
+
+    private boolean hasClients(long nowNanos) {
+        return isStarted && nowNanos - lastClientNanos < CLIENTS_GONE_NANOS;
+    }
+
+    /** The present rate. */
+    double bytesPerSecond(long nowNanos) {
+        return hasClients(nowNanos) ? rate.bytesPerSecond() : IDLE_BYTES_PER_SECOND;
+    }
+
+    SlowSamples signal(LatencySignal what) {
+        return Objects.requireNonNull(signals.get(what));
+    }
+
+    @Override
+    public BackgroundBudget of(BackgroundWork work) {
+        LoopBudget budget = new LoopBudget(work);
+        budgets.add(budget);
+        return budget;
+    }
+
+    /** The work of one kind in one loop or thread. */
+    private final class LoopBudget implements BackgroundBudget {
+        /** Work that has not asked again for this time no longer waits. */
+        private static final long WAITING_NANOS = 50_000_000;
+
+        private final BackgroundWork work;
+        /** Whether its last request was refused, other than for its own debt. It then takes part in the round-robin. */
+        private boolean isHeldBack;
+
+        private long askedNanos;
+        private long usedNanos;
+        /** How long after {@link #usedNanos} this budget stays closed, because it has used more than its slices. */
+        private long debtNanos;
+        /** The number of its last turn. */
+        private long turn;
+
+        private long slices;
+        private long bytes;
+        private long heldBack;
+
+        LoopBudget(BackgroundWork work) {
+            this.work = work;
+        }
+
+        @Override
+        public boolean isOpen(long nowNanos) {
+            if (!isAdaptive) {
+                return true;
+            }
+            start(nowNanos);
+            // A slice needs three things: the shared rate allows one, this budget has waited out its own oversized
+            // steps, and it is this budget's turn.
+            boolean isFree = nowNanos - nextSliceNanos >= 0;
+            boolean isInDebt = debtNanos(nowNanos) > 0;
+            boolean isOpen = isFree && !isInDebt && hasTurn(nowNanos);
+            isWorkHeldBack |= !isFree || isInDebt;
+            if (isOpen) {
+                turn = ++turns;
+            } else {
+                heldBack++;
+            }
+            askedNanos = nowNanos;
+            isHeldBack = !isOpen && !isInDebt;
+            return isOpen;
+        }
+
+        /** Whether there is enough for all, or no waiting budget had its last turn before this one's. */
+        private boolean hasTurn(long nowNanos) {
+            return nowNanos - nextSliceNanos >= AMPLE_CREDIT_NANOS
+                    || budgets.stream().noneMatch(other -> other.isWaiting(nowNanos) && other.turn < turn);
+        }
+
+        boolean isWaiting(long nowNanos) {
+            return isHeldBack && nowNanos - askedNanos < WAITING_NANOS;
+        }
+
+        @Override
+        public int sliceBytes(int mostBytes) {
+            int withClients = Math.min(MAX_SLICE_BYTES, (int) (rate.bytesPerSecond() / SLICES_A_SECOND));
+            return isAdaptive && hasClients(askedNanos) ? Math.min(mostBytes, withClients) : mostBytes;
+        }
+
+        @Override
+        public void used(long usedBytes, long nowNanos) {
+            start(nowNanos);
+            slices++;
+            bytes += usedBytes;
+            windowBytes += usedBytes;
+            // The bytes are converted to time at the present rate. All budgets wait for ofAllNanos of it; the rest, if
+            // any, is this budget's own debt.
+            long nanos = (long) (usedBytes * (double) SECOND_NANOS / bytesPerSecond(nowNanos));
+            long ofAllNanos = OF_FILES.contains(work) ? Math.min(nanos, SECOND_NANOS / SLICES_A_SECOND) : nanos;
+            long from = Math.max(nextSliceNanos, nowNanos - MAX_CREDIT_NANOS);
+            nextSliceNanos = Math.min(nowNanos + MAX_DEBT_NANOS, from + ofAllNanos);
+            debtNanos = Math.min(MAX_DEBT_NANOS, debtNanos(nowNanos) + nanos - ofAllNanos);
+            usedNanos = nowNanos;
+        }
+
+        /** How long it still waits for what it used beyond slices. */
+        private long debtNanos(long nowNanos) {
+            return debtNanos == 0 ? 0 : Math.max(0, debtNanos - (nowNanos - usedNanos));
+        }
+
+        BackgroundStatistics.Work statistics(long nowNanos) {
+            return new BackgroundStatistics.Work(slices, bytes, heldBack, isWaiting(nowNanos) ? 1 : 0);
+        }
+    }
+
+    /** The statistics at this moment. */
+    public BackgroundStatistics statistics(long nowNanos) {
+        Map<BackgroundWork, BackgroundStatistics.Work> work = new EnumMap<>(BackgroundWork.class);
+        budgets.forEach(
+                budget -> work.merge(budget.work, budget.statistics(nowNanos), BackgroundStatistics.Work::plus));
+        Map<LatencySignal, BackgroundStatistics.SignalStatistics> foreground = new EnumMap<>(LatencySignal.class);
+        signals.forEach((what, signal) -> foreground.put(what, signal.statistics()));
+        double present = isAdaptive ? bytesPerSecond(nowNanos) : Double.POSITIVE_INFINITY;
+        return new BackgroundStatistics(present, lowered, raised, work, foreground);
+    }
+}

@@ -1,0 +1,85 @@
+package dev.gramme.protocol.dataplane.background;
+
+/**
+ * Tells whether background work, such as repair, is slowing clients down, so that it can be throttled. For one
+ * <em>signal</em>, such as the latency of reads, it learns the 99th percentile while there is no background work, and
+ * counts the samples during background work that are slow: above twice that percentile. Not thread-safe.
+ *
+ * <p>The estimate rises by 5% with each sample above it, and falls by a 99th of that with each other one. So it settles
+ * where one sample in a hundred is above it (stochastic approximation, Robbins and Monro 1951).
+ */
+final class SlowSamples {
+    /** With fewer samples the percentile is not known. */
+    static final int MIN_SAMPLES = 300;
+
+    /** So many samples are judged together. */
+    private static final int JUDGED_SAMPLES = 100;
+
+    private static final int SLOW_FACTOR = 2;
+    private static final double RISE = 1.05;
+    private static final double FALL = StrictMath.pow(RISE, -1.0 / 99);
+
+    private final LatencySignal signal;
+    /** The least value of the estimate, from which it can rise again. */
+    private final double leastP99;
+
+    private double p99;
+    private int learnt;
+    private int samples;
+    private int slow;
+    private long allSlow;
+
+    SlowSamples(LatencySignal signal) {
+        this.signal = signal;
+        this.leastP99 = signal.minLimit / 100.0;
+        this.p99 = signal.initialLimit / (double) SLOW_FACTOR;
+    }
+
+    /** Adds a sample that shows the usual latency to the estimate of the percentile. */
+    void learn(long sample) {
+        learnt = Math.min(learnt + 1, MIN_SAMPLES);
+        p99 = Math.max(leastP99, p99 * (sample > p99 ? RISE : FALL));
+    }
+
+    /** Counts a sample during background work. */
+    void count(long sample) {
+        samples++;
+        if (sample > limit()) {
+            slow++;
+            allSlow++;
+        }
+    }
+
+    /**
+     * Whether more than one in a hundred samples was slow. At least two slow ones are needed, because one says little.
+     * The count starts again after a yes, or once it has a hundred samples.
+     */
+    boolean takeIsSlow() {
+        boolean isSlow = slow > Math.max(1, samples / JUDGED_SAMPLES);
+        if (isSlow || samples >= JUDGED_SAMPLES) {
+            samples = 0;
+            slow = 0;
+        }
+        return isSlow;
+    }
+
+    /** Whether the sample is above half of the {@link #limit}, which is normally the usual 99th percentile. */
+    boolean isUnusual(long sample) {
+        return sample > limit() / SLOW_FACTOR;
+    }
+
+    boolean isKnown() {
+        return learnt == MIN_SAMPLES;
+    }
+
+    /** Samples above this are slow. */
+    long limit() {
+        return isKnown()
+                ? Math.clamp((long) (SLOW_FACTOR * p99), signal.minLimit, signal.maxLimit)
+                : signal.initialLimit;
+    }
+
+    BackgroundStatistics.SignalStatistics statistics() {
+        return new BackgroundStatistics.SignalStatistics(isKnown() ? (long) p99 : 0, limit(), allSlow);
+    }
+}

@@ -1,0 +1,151 @@
+package dev.gramme.protocol.dataplane.reads;
+
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.LoopPartitions;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.core.ClusterState;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.core.UnreadableException;
+import dev.gramme.protocol.core.reads.ReadLane;
+import dev.gramme.protocol.dataplane.DataEffect;
+import dev.gramme.protocol.dataplane.PlaneEffects;
+import dev.gramme.protocol.replica.ReplicaStore;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Brings the stored versions (<em>states</em>) of keys from the disk into the cache of one <em>loop</em>, which handles
+ * the events of some partitions one at a time and so should not wait for the disk. Each read is handed to another
+ * thread as an {@link DataEffect.Read}, and its listeners are called back on the loop. Everything that waits for the same
+ * key shares one read. If the loop changes the key during the read, the result is discarded. Not thread-safe.
+ */
+public final class KeyLoads {
+    /** A larger state is read by the threads of {@link ReadLane#LARGE}, so that it does not delay the small reads. */
+    public static final int MAX_SMALL_BYTES = 128 << 10;
+
+    interface Listener {
+        /** @param sizeBytes 0 if the read has failed */
+        void loaded(int sizeBytes, ClusterState cluster, PlaneEffects out);
+    }
+
+    private final NodeId self;
+    private final LoopPartitions loopPartitions;
+    private final ReplicaStore store;
+
+    /** Used only for lookups. */
+    private final Map<Key, Load> inFlight = new HashMap<>();
+
+    public KeyLoads(NodeId self, LoopPartitions loopPartitions, ReplicaStore store) {
+        this.self = self;
+        this.loopPartitions = loopPartitions;
+        this.store = store;
+    }
+
+    /** Whether this loop owns the key, and would have to read a file for its state. */
+    boolean isOnDisk(Key key, ClusterState cluster) {
+        int partition = cluster.partitionOf(key);
+        return loopPartitions.contains(partition)
+                && cluster.owns(self, partition)
+                && !store.isInMemory(partition, key)
+                && store.hasFile(partition);
+    }
+
+    void load(int partition, Key key, Listener listener, PlaneEffects out) {
+        Load load = inFlight.get(key);
+        if (load == null) {
+            load = new Load(partition, key);
+            inFlight.put(key, load);
+            out.add(new DataEffect.Read(load));
+        }
+        load.listeners.add(listener);
+    }
+
+    /**
+     * Marks the reads in flight that a write makes stale. Must be called for each log record, at the end of its event.
+     */
+    public void written(List<Mutation> record) {
+        if (inFlight.isEmpty()) {
+            return;
+        }
+        for (Mutation mutation : record) {
+            if (mutation instanceof Mutation.SetState set) {
+                overtake(set.key());
+            } else if (mutation instanceof Mutation.Purge purge) {
+                purge.keys().forEach(purged -> overtake(purged.key()));
+            }
+        }
+    }
+
+    private void overtake(Key key) {
+        Load load = inFlight.get(key);
+        if (load != null) {
+            load.isOvertaken = true;
+        }
+    }
+
+    private final class Load extends DiskRead {
+        private final int partition;
+        /** Changes in the store if the partition is dropped or loses data. The state is then not cached. */
+        private final int generation;
+
+        private final Key key;
+        private final List<Listener> listeners = new ArrayList<>(1);
+        private ReadLane lane = ReadLane.SMALL;
+        /**
+         * Set by {@link #run} on another thread. Null afterwards if the read failed, or the state is too large for the
+         * lane.
+         */
+        private ReplicaStore.@Nullable Fetched fetched;
+
+        private boolean hasFailed;
+        /** Whether the loop has written or purged the key during the read, so that the result is stale. */
+        private boolean isOvertaken;
+
+        Load(int partition, Key key) {
+            this.partition = partition;
+            this.generation = store.generation(partition);
+            this.key = key;
+        }
+
+        @Override
+        public ReadLane lane() {
+            return lane;
+        }
+
+        @Override
+        public void run() {
+            try {
+                fetched = store.fetch(
+                        partition, generation, key, lane == ReadLane.SMALL ? MAX_SMALL_BYTES : Integer.MAX_VALUE);
+            } catch (UnreadableException alreadyReported) {
+                // The listeners find out when they read the key themselves.
+                hasFailed = true;
+            }
+        }
+
+        @Override
+        public void ended(EventContext event, PlaneEffects out) {
+            if (!isOvertaken && !hasFailed) {
+                if (fetched == null) {
+                    // Too large for the lane of small reads: read it again in the other lane.
+                    lane = ReadLane.LARGE;
+                    out.add(new DataEffect.Read(this));
+                    return;
+                }
+                fetched.keep().run();
+            }
+            inFlight.remove(key);
+            int sizeBytes = fetched == null ? 0 : fetched.sizeBytes();
+            listeners.forEach(listener -> listener.loaded(sizeBytes, event.cluster(), out));
+        }
+
+        @Override
+        public boolean mayWaitAtEnd() {
+            return false;
+        }
+    }
+}

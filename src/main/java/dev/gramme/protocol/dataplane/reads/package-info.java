@@ -1,0 +1,11 @@
+/**
+ * Keeps a data plane working while other threads read from the disk, so that a request waits only for its own key.
+ *
+ * <p>{@link ParkedEvents} holds back an event until {@link KeyLoads} has brought its keys into the cache. The event
+ * then reads the store as usual, so a key that was evicted meanwhile only costs time. {@link PlaneReads} hands out the
+ * reads of whole pages, and decides whether their results still count.
+ */
+@NullMarked
+package dev.gramme.protocol.dataplane.reads;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,43 @@
+package dev.gramme.tools;
+
+import java.io.Console;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A progress line. On a terminal it is redrawn in place; elsewhere it is printed every ten seconds, without control
+ * characters.
+ */
+public final class ProgressLine {
+    private static final long LINE_EVERY_NANOS = 10_000_000_000L;
+
+    private final @Nullable Console terminal = System.console();
+    private boolean isShown;
+    private long shownNanos = System.nanoTime();
+
+    public void show(String text) {
+        if (terminal != null) {
+            isShown = true;
+            terminal.writer().print("\r" + text + "\u001b[K");
+            terminal.writer().flush();
+        } else if (System.nanoTime() - shownNanos >= LINE_EVERY_NANOS) {
+            shownNanos = System.nanoTime();
+            System.err.println(text);
+        }
+    }
+
+    public void end(String text) {
+        if (terminal != null) {
+            terminal.writer().println("\r" + text + "\u001b[K");
+            terminal.writer().flush();
+        } else {
+            System.err.println(text);
+        }
+    }
+
+    /** Removes the line from a terminal. */
+    public void clear() {
+        if (isShown) {
+            show("");
+        }
+    }
+}

@@ -1,0 +1,345 @@
+package dev.gramme.tools.backup;
+
+import dev.gramme.api.Json;
+import dev.gramme.api.backup.BackupManifest;
+import dev.gramme.api.backup.BackupOverview;
+import dev.gramme.api.backup.LastBackup;
+import dev.gramme.protocol.core.Backoff;
+import dev.gramme.tools.ErrorText;
+import dev.gramme.tools.ProgressLine;
+import dev.gramme.tools.Workers;
+import dev.gramme.tools.location.Archive;
+import dev.gramme.tools.location.Location;
+import dev.gramme.tools.rest.MemberAddress;
+import dev.gramme.tools.rest.RestClient;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes one backup for {@code BackupCommand}, which holds the lock of the archive. It finds the members, lets
+ * {@link ParallelBackup} write the data files, and finally writes the {@link Manifest}, without which the backup does
+ * not exist.
+ *
+ * <p>With {@code --consistent}, the keys of strong buckets are read from snapshots that the members take together
+ * ({@link SnapshotClient}), so that no transaction is half in the backup. If a snapshot fails, it is taken again.
+ *
+ * <p>Each partition becomes a file of <em>records</em>, that is, keys with their stored versions. The manifest lists
+ * these files, and may reuse those of earlier backups in the same <em>archive</em>, a directory or a place in S3.
+ */
+public final class BackupRun {
+    /** The pause before partitions that could not be read completely are read again. */
+    private static final long SECOND_TRY_MILLIS = 2_000;
+    /** Enough attempts to wait until a snapshot that a killed backup has left on the nodes expires. */
+    private static final int MAX_SNAPSHOT_ATTEMPTS = 8;
+
+    private static final long FIRST_SNAPSHOT_PAUSE_MILLIS = 250;
+    private static final long MAX_SNAPSHOT_PAUSE_MILLIS = 16_000;
+
+    private final RestClient restClient;
+    private final Archive archive;
+    /** Whether to back up only the partitions of one node ({@code --node}). */
+    private final boolean nodeAlone;
+
+    private final int concurrency;
+    private final Instant began = Instant.now();
+    private final long beganNanos = System.nanoTime();
+    private final LongAdder fetched = new LongAdder();
+    private final ProgressLine line = new ProgressLine();
+    /** The members that did not answer while some partition was read. */
+    private final SortedSet<String> unanswered = new TreeSet<>();
+    /** The sizes of the new files, by their names. */
+    private final Map<String, Long> created = new TreeMap<>();
+
+    /** The partitions to back up. */
+    private final BitSet wanted = new BitSet();
+
+    /** The members that answered the last {@link #askMembers}. */
+    private List<BackupSource> sources;
+
+    /** The cluster's name, ring and buckets, as one member has reported them. */
+    private BackupOverview overview;
+
+    private boolean hasAllMembers;
+
+    /** @param incomplete the partitions that may lack records */
+    public record Outcome(Manifest manifest, long newFiles, long newBytes, List<Integer> incomplete) {}
+
+    public BackupRun(RestClient restClient, Archive archive, boolean nodeAlone, int concurrency) {
+        this.restClient = restClient;
+        this.archive = archive;
+        this.nodeAlone = nodeAlone;
+        this.concurrency = concurrency;
+        this.sources = askMembers();
+        this.overview = sources.getFirst().overview();
+        if (nodeAlone) {
+            overview.owns().forEach(wanted::set);
+        } else {
+            wanted.set(0, overview.partitions());
+        }
+    }
+
+    public Outcome run(Location.Lock lock, boolean isConsistent) throws IOException, InterruptedException {
+        Manifest last = lastManifest();
+        discardUploads();
+        PreviousBackup previous = new PreviousBackup(archive, last, began);
+        ParallelBackup backup = isConsistent ? copySnapshot(previous, last == null, lock) : copy(previous);
+        line.end(backup.progress());
+        if (!archive.location().sync(Manifest.DATA)) {
+            System.err.println("gramme: warning: the file system of " + archive + " can't fsync directories."
+                    + " If its machine loses power in the next minute, back up again");
+        }
+        // The partitions whose owners changed during the read, and those that no owner delivered.
+        BitSet incomplete = backup.moved();
+        incomplete.or(backup.missing(wanted));
+        Manifest manifest = new Manifest(
+                Manifest.nameAfter(last, began),
+                content(backup, isConsistent, !incomplete.isEmpty() || backup.hintsMissing()));
+        deleteCreatedExcept(manifest.fileNames(), lock);
+        publish(manifest, lock);
+        warn(manifest, backup, backup.missing(wanted));
+        return new Outcome(
+                manifest,
+                created.size(),
+                created.values().stream().mapToLong(Long::longValue).sum(),
+                incomplete.stream().boxed().toList());
+    }
+
+    /** Returns the newest manifest, or null. It must be of the same cluster, because its files will be reused. */
+    private @Nullable Manifest lastManifest() throws IOException {
+        List<String> names = Manifest.names(archive);
+        if (names.isEmpty()) {
+            return null;
+        }
+        Manifest last;
+        try {
+            last = Manifest.read(archive, names.getLast());
+        } catch (IOException e) {
+            throw new IOException(
+                    "can't continue the last backup: " + ErrorText.describe(e)
+                            + ". If that manifest is damaged, delete it",
+                    e);
+        }
+        if (!last.cluster().equals(overview.cluster()) || last.partitions() != overview.partitions()) {
+            throw new IOException(archive + " holds backups of cluster " + last.cluster() + " with "
+                    + last.partitions() + " partitions. Use another location for cluster " + overview.cluster()
+                    + " with " + overview.partitions());
+        }
+        return last;
+    }
+
+    private void discardUploads() {
+        try {
+            archive.location().discardUploads(Manifest.DATA);
+        } catch (IOException e) {
+            System.err.println(
+                    "gramme: warning: can't remove the uploads of interrupted backups: " + ErrorText.describe(e));
+        }
+    }
+
+    private ParallelBackup copy(PreviousBackup previous) throws IOException, InterruptedException {
+        ParallelBackup backup = new ParallelBackup(archive, overview.partitions(), previous, fetched);
+        BitSet again = read(backup);
+        if (!again.isEmpty()) {
+            // Perhaps the ring changed, or a node was restarting: try once more, with the current members.
+            Thread.sleep(SECOND_TRY_MILLIS);
+            // If everything is read again, it no longer matters which members were missing the first time.
+            if (again.equals(wanted)) {
+                unanswered.clear();
+            }
+            sources = askMembers();
+            read(backup);
+        }
+        return backup;
+    }
+
+    /**
+     * Reads the partitions that {@code backup} does not have completely yet. Returns those that are still incomplete.
+     */
+    private BitSet read(ParallelBackup backup) throws IOException, InterruptedException {
+        BitSet again = backup.run(wanted, sources, hasAllMembers, concurrency, () -> line.show(backup.progress()));
+        created.putAll(backup.newFiles());
+        return again;
+    }
+
+    /**
+     * Copies from a snapshot. Nodes need memory for as long as they keep one, so if much may have to be copied, an
+     * ordinary copy comes first. Its result is not used directly: it saves summaries of its files in {@code previous},
+     * through which the read of the snapshot finds these files and fetches only the changes since.
+     *
+     * @param isFirst whether the archive has no backup yet
+     */
+    private ParallelBackup copySnapshot(PreviousBackup previous, boolean isFirst, Location.Lock lock)
+            throws IOException, InterruptedException {
+        boolean needsOrdinaryCopy = isFirst;
+        Backoff pauses = new Backoff(FIRST_SNAPSHOT_PAUSE_MILLIS, MAX_SNAPSHOT_PAUSE_MILLIS);
+        for (int attempt = 1; ; attempt++) {
+            if (needsOrdinaryCopy) {
+                sources = askMembers();
+                copy(previous);
+            }
+            unanswered.clear();
+            sources = askMembers();
+            overview = sources.getFirst().overview();
+            ParallelBackup backup = new ParallelBackup(archive, overview.partitions(), previous, fetched);
+            // Empty as long as all is well.
+            String failure;
+            try (SnapshotClient snapshot = new SnapshotClient(sources)) {
+                failure = snapshot.take();
+                // For the next attempt: if the snapshot was taken but fails later, the read may have been too long for
+                // it.
+                needsOrdinaryCopy = failure.isEmpty();
+                if (failure.isEmpty()) {
+                    read(backup);
+                    failure = snapshot.verify(backup.contributors());
+                }
+            }
+            if (failure.isEmpty()) {
+                return backup;
+            }
+            // Keeps the whole files that the next attempt can build on.
+            deleteCreatedExcept(previous.summarised().stream(), lock);
+            if (attempt == MAX_SNAPSHOT_ATTEMPTS) {
+                throw new IOException(
+                        "no consistent backup was made: " + failure + ". Try again later, or without --consistent");
+            }
+            System.err.println("gramme: the snapshot has failed: " + failure + ". Trying again");
+            TimeUnit.MILLISECONDS.sleep(pauses.nextMillis());
+        }
+    }
+
+    /** Returns the members of the ring that answer, and notes whether these are all. */
+    private List<BackupSource> askMembers() {
+        hasAllMembers = !nodeAlone;
+        if (nodeAlone) {
+            return List.of(new BackupSource(restClient.to(restClient.urls().getFirst()), fetched));
+        }
+        List<BackupSource> answering = new ArrayList<>();
+        for (MemberAddress member : MemberAddress.ofRing(restClient)) {
+            try {
+                answering.add(new BackupSource(restClient.to(member.url()), fetched));
+            } catch (RestClient.RequestFailedException e) {
+                unanswered.add(member.id());
+                hasAllMembers = false;
+            }
+        }
+        if (answering.isEmpty()) {
+            throw new RestClient.RequestFailedException(
+                    "no member of the ring answers at its advertised address. Check the addresses with 'gramme status'",
+                    false);
+        }
+        return answering;
+    }
+
+    private BackupManifest content(ParallelBackup backup, boolean isConsistent, boolean isIncomplete) {
+        // Without a snapshot, a transaction that ran during the backup may be in it only in part.
+        boolean duringTransactions = !isConsistent
+                && overview.buckets().stream().anyMatch(bucket -> "strong".equals(bucket.consistency()))
+                && sources.stream().anyMatch(source -> source.hasSeenTransactionSince(beganNanos));
+        List<BackupManifest.File> files = backup.files();
+        return new BackupManifest(
+                Manifest.FORMAT,
+                overview.cluster(),
+                overview.clusterId(),
+                nodeAlone ? "node " + overview.node() : "cluster",
+                began.toString(),
+                Instant.now().toString(),
+                overview.hash(),
+                overview.partitions(),
+                overview.replicas(),
+                overview.ringVersion(),
+                files.stream().mapToLong(BackupManifest.File::recordsInAll).sum(),
+                files.stream().mapToLong(BackupManifest.File::bytesInAll).sum(),
+                overview.buckets(),
+                List.copyOf(unanswered),
+                backup.missing(wanted).stream().boxed().toList(),
+                backup.warnings(),
+                duringTransactions,
+                isConsistent,
+                isIncomplete,
+                files);
+    }
+
+    /**
+     * Deletes the files that this run has written and no longer needs, for example after a failed snapshot. It throws
+     * instead if the archive's lock has been lost.
+     */
+    private void deleteCreatedExcept(Stream<String> needed, Location.Lock lock)
+            throws IOException, InterruptedException {
+        Set<String> superseded = new HashSet<>(created.keySet());
+        needed.forEach(superseded::remove);
+        created.keySet().removeAll(superseded);
+        lock.confirm();
+        Workers.forEach(superseded, "files removed", name -> archive.location().delete(Manifest.DATA + name));
+    }
+
+    /**
+     * Writes the manifest. If the lock was lost meanwhile, its new holder may have removed this backup's data files, so
+     * the manifest is deleted again.
+     */
+    private void publish(Manifest manifest, Location.Lock lock) throws IOException {
+        lock.confirm();
+        Manifest.write(archive, manifest.name(), Json.tree(manifest.content()));
+        try {
+            lock.confirm();
+        } catch (IOException lost) {
+            archive.location().delete(Manifest.file(manifest.name()));
+            throw lost;
+        }
+    }
+
+    /**
+     * Tells the members that a backup is complete, for their metrics and the alert about overdue backups. It is enough
+     * if one of them hears of it.
+     */
+    public void report(Duration overdueAfter) {
+        for (BackupSource source : sources) {
+            try {
+                source.client().post("/v1/backups/reports?overdueAfter=" + overdueAfter.toSeconds(), LastBackup.class);
+            } catch (RestClient.RequestFailedException olderOrAway) {
+                // The next backup tells it again.
+            }
+        }
+    }
+
+    private void warn(Manifest manifest, ParallelBackup backup, BitSet missing) {
+        if (Boolean.TRUE.equals(manifest.content().duringTransactions())) {
+            System.err.println(
+                    "gramme: transactions ran during this backup or just before it, so it may hold a part of one."
+                            + " To prevent that, add --consistent");
+        }
+        backup.warnings().forEach(warning -> System.err.println("gramme: " + warning));
+        if (!unanswered.isEmpty()) {
+            System.err.println("gramme: no answer from " + String.join(", ", unanswered)
+                    + ". Records that no other node has are missing from this backup");
+        }
+        if (!missing.isEmpty()) {
+            System.err.println("gramme: partitions " + missing
+                    + " could not be read from any owner and are missing from this backup; the reasons are"
+                    + " above. Run the same command again to fetch them");
+        }
+        if (!backup.moved().isEmpty()) {
+            System.err.println("gramme: the owners of partitions " + backup.moved()
+                    + " changed during the backup, so some of their records may be missing. Run another backup"
+                    + " when the ring has settled");
+        }
+        if (backup.hintsMissing()) {
+            System.err.println(
+                    "gramme: some hints could not be read, so recent writes may be missing. Run another backup when"
+                            + " the hints are delivered");
+        }
+    }
+}

@@ -1,0 +1,108 @@
+package dev.gramme.tools.backup;
+
+import dev.gramme.model.version.PurgeFence;
+import dev.gramme.tools.rest.ProblemText;
+import dev.gramme.tools.rest.RestClient;
+import dev.gramme.tools.rest.RestPaths;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Instant;
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A key in the target cluster that records when it first received a backup of another cluster.
+ *
+ * <p>Suppose that a backup of cluster A is restored into B, a client deletes one of the restored values, and B purges
+ * the tombstone. Restoring from A again would bring the value back. Deletes in B from before the first restore are
+ * harmless, because A's values were not there yet. So {@link RestoreRun} treats all backups of A as if they had been
+ * made at the time of the first restore, and B refuses them once it has purged later tombstones.
+ *
+ * <p>The time is the {@code Last-Modified} of the key. It can't be kept with the backup, whose directory may be a copy.
+ * A restore with {@code --as} has a mark of its own, which also shows that the bucket with the new name was created by
+ * that restore.
+ */
+final class FirstRestoreMark {
+    static final String BUCKET = "gramme-restores";
+    private static final int OK = 200;
+    private static final int SIBLINGS = 300;
+    private static final int NOT_FOUND = 404;
+    private static final int CONFLICT = 412;
+
+    private final RestClient target;
+    private final String source;
+    private final String path;
+
+    /**
+     * @param target the nodes of the cluster that receives the backup
+     * @param source the name of the cluster that the backup was made of
+     */
+    FirstRestoreMark(RestClient target, String source) {
+        this.target = target;
+        this.source = source;
+        // One copy is enough: the cluster may consist of a single node, and the time matters only after a day or more.
+        this.path = "/v1/kv/" + BUCKET + "/" + RestPaths.encode(source) + "?r=1&w=1";
+    }
+
+    /** Returns the time of the first restore; null if there has been none. */
+    @Nullable
+    Instant find() {
+        HttpResponse<byte[]> known = target.send(path, RestClient.DEFAULT_PATIENCE, request -> request);
+        if (known.statusCode() == OK || known.statusCode() == SIBLINGS) {
+            return time(known);
+        }
+        if (known.statusCode() != NOT_FOUND) {
+            throw refused(known);
+        }
+        return null;
+    }
+
+    /** Like {@link #find}, but records that the first restore is now if there has been none. */
+    @Nullable
+    Instant findOrRecord() {
+        if (find() instanceof Instant first) {
+            return first;
+        }
+        String text = "Written when a backup of cluster " + source
+                + " was first restored into this one. Do not delete it: gramme restore needs it.\n";
+        HttpResponse<byte[]> written = target.send(
+                path,
+                RestClient.DEFAULT_PATIENCE,
+                request -> request.header("Content-Type", "text/plain")
+                        .header("Gramme-Ttl", "never")
+                        .header("If-None-Match", "*")
+                        .PUT(HttpRequest.BodyPublishers.ofString(text)));
+        if (written.statusCode() / 100 != 2 && written.statusCode() != CONFLICT) {
+            throw refused(written);
+        }
+        return null;
+    }
+
+    /**
+     * Returns the fence to send with data that is restored again: a number derived from the time of the first restore,
+     * which nodes compare with their purges of tombstones. See {@link dev.gramme.protocol.core.PurgeFences}.
+     */
+    static PurgeFence fence(Instant first) {
+        return PurgeFence.ofBackup(first.toEpochMilli());
+    }
+
+    private static Instant time(HttpResponse<byte[]> answer) {
+        String text = answer.headers().firstValue("Last-Modified").orElse("");
+        try {
+            return ZonedDateTime.parse(text, DateTimeFormatter.RFC_1123_DATE_TIME)
+                    .toInstant();
+        } catch (DateTimeParseException e) {
+            throw new RestClient.RequestFailedException(
+                    "a node sent an invalid Last-Modified header: '" + text + "'", false);
+        }
+    }
+
+    private RestClient.RequestFailedException refused(HttpResponse<byte[]> answer) {
+        return new RestClient.RequestFailedException(
+                "can't find out whether backups of cluster " + source + " were restored into this cluster before: "
+                        + ProblemText.describe(answer),
+                false);
+    }
+}

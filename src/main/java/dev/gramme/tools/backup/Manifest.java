@@ -1,0 +1,190 @@
+package dev.gramme.tools.backup;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.gramme.api.Json;
+import dev.gramme.api.backup.BackupManifest;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.protocol.backup.restore.BackedUpTransactions;
+import dev.gramme.tools.Workers;
+import dev.gramme.tools.location.Archive;
+import dev.gramme.tools.location.Location;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
+import java.util.Collections;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The manifest of one backup: its files with their checksums, and the properties of the cluster. An <em>archive</em>, a
+ * directory or a place in S3, holds the manifests of many backups in one folder, and the data files that they share in
+ * another.
+ *
+ * <p>A manifest is stored as a JSON object with two fields: {@code manifest}, and the {@code sha256} of the manifest
+ * written without white space. It is written last, so an interrupted backup has none.
+ */
+public record Manifest(String name, BackupManifest content) {
+    /** Format 2 added the files of changes, and format 3 compression and encryption. */
+    static final int FORMAT = 3;
+
+    static final String FOLDER = "manifests/";
+    static final String DATA = "data/";
+
+    private static final DateTimeFormatter NAME =
+            DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
+    private static final String EXTENSION = ".json";
+
+    static String file(String name) {
+        return FOLDER + name + EXTENSION;
+    }
+
+    /** Names a backup after its beginning in UTC, or later if that is needed to sort it after the last one. */
+    static String nameAfter(@Nullable Manifest last, Instant began) {
+        Instant earliest = last == null ? began : timeOf(last.name).plusSeconds(1);
+        return NAME.format(began.isBefore(earliest) ? earliest : began);
+    }
+
+    /** Returns the time in a backup's name; the epoch if somebody has renamed it. */
+    static Instant timeOf(String name) {
+        try {
+            return NAME.parse(name, Instant::from);
+        } catch (DateTimeParseException renamed) {
+            return Instant.EPOCH;
+        }
+    }
+
+    static void write(Archive backup, String name, JsonNode content) throws IOException {
+        ObjectNode document = JsonNodeFactory.instance.objectNode();
+        document.set("manifest", content);
+        document.put("sha256", checksum(content));
+        backup.write(file(name), Bytes.utf8(document.toPrettyString() + "\n").array());
+        backup.location().sync(FOLDER);
+    }
+
+    /**
+     * Reads a manifest and verifies its checksum.
+     *
+     * @throws IOException naming the file and what is wrong with it
+     */
+    static Manifest read(Archive backup, String name) throws IOException {
+        String file = backup.location().describe(file(name));
+        byte[] json = backup.read(file(name));
+        JsonNode document;
+        try {
+            document = Json.tree(json);
+        } catch (IOException e) {
+            throw new IOException(file + " is damaged: it is not valid JSON", e);
+        }
+        JsonNode content = document.path("manifest");
+        if (!content.isObject()
+                || !checksum(content).equals(document.path("sha256").asText())) {
+            throw new IOException(file + " is damaged: its checksum does not match");
+        }
+        int format = content.path("format").asInt();
+        if (format < 1 || format > FORMAT) {
+            throw new IOException(file + " has format " + content.path("format").asText()
+                    + ", which this version of gramme can't read");
+        }
+        return new Manifest(name, Json.read(Json.write(content), BackupManifest.class));
+    }
+
+    /** Returns the names of all backups, the oldest first. */
+    public static List<String> names(Archive backup) throws IOException {
+        return backup.location().list(FOLDER).stream()
+                .map(Location.Entry::name)
+                .filter(file -> file.endsWith(EXTENSION))
+                .map(file -> file.substring(0, file.length() - EXTENSION.length()))
+                .sorted()
+                .toList();
+    }
+
+    /**
+     * Reads all manifests, several at a time, and keeps a part of each. Those that are removed meanwhile are left out.
+     */
+    public static <T> List<T> readAll(Archive backup, List<String> names, Function<Manifest, T> part)
+            throws IOException, InterruptedException {
+        Map<String, T> parts = Collections.synchronizedSortedMap(new TreeMap<>());
+        Workers.forEach(names, "manifests read", name -> {
+            try {
+                parts.put(name, part.apply(read(backup, name)));
+            } catch (NoSuchFileException removed) {
+                // It is no longer a backup.
+            }
+        });
+        return List.copyOf(parts.values());
+    }
+
+    private static String checksum(JsonNode content) {
+        return HexFormat.of().formatHex(Bytes.utf8(content.toString()).sha256().array());
+    }
+
+    String cluster() {
+        return content.cluster();
+    }
+
+    /** Returns Q, the number of partitions of the cluster. */
+    int partitions() {
+        return content.partitions();
+    }
+
+    /** Whether all members contributed to the backup. */
+    boolean isOfAllMembers() {
+        return content.scope().equals("cluster") && content.unanswered().isEmpty();
+    }
+
+    /**
+     * Whether the backup may hold a part of a transaction. That is so if its data shows an unfinished one, or if the
+     * manifest says that transactions ran meanwhile. Older manifests do not say, and then a commit since the backup
+     * began counts.
+     */
+    public boolean isDuring(BackedUpTransactions transactions) {
+        if (content.consistent()) {
+            return false;
+        }
+        Boolean recorded = content.duringTransactions();
+        return transactions.hasUnfinished()
+                || (recorded != null
+                        ? recorded
+                        : transactions.lastCommitMillis()
+                                >= Instant.parse(content.began()).toEpochMilli());
+    }
+
+    public long records() {
+        return content.records();
+    }
+
+    public long bytes() {
+        return content.bytes();
+    }
+
+    List<BackupManifest.File> files() {
+        return content.files();
+    }
+
+    public boolean isComplete() {
+        return !content.incomplete() && content.missing().isEmpty();
+    }
+
+    public Instant ended() {
+        return Instant.parse(content.ended());
+    }
+
+    /** The names of its files in {@link #DATA}. */
+    Stream<String> fileNames() {
+        return files().stream()
+                .flatMap(file -> file.changes() == null
+                        ? Stream.of(file.file())
+                        : Stream.of(file.file(), file.changes().file()));
+    }
+}

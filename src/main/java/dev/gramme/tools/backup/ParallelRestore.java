@@ -1,0 +1,181 @@
+package dev.gramme.tools.backup;
+
+import dev.gramme.api.backup.BackupManifest;
+import dev.gramme.model.text.Units;
+import dev.gramme.protocol.backup.restore.RestoreOptions;
+import dev.gramme.protocol.backup.restore.RestorePlan;
+import dev.gramme.protocol.codec.BackupPage;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.tools.Workers;
+import dev.gramme.tools.rest.RestClient;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends the pages of a backup, batches of records (keys with their stored versions), to the cluster, several files at a
+ * time. {@link RestoreRun} does that twice: first the nodes store the records, and then they read them back and report
+ * the {@link KeptKeys}, which still have the cluster's value instead of the backup's.
+ *
+ * <p>Each page passes through the {@link RestorePlan}, which may skip records or move them to another bucket. A page
+ * that still fails after its retries stops all threads.
+ */
+final class ParallelRestore {
+
+    private final StoredBackup backup;
+    private final Manifest manifest;
+    private final RestoreTarget target;
+    private final RestorePlan plan;
+    private final @Nullable RestoreProgress progress;
+    private final KeptKeys kept;
+    private final Duration giveUp;
+    /**
+     * For each file, its fence, a measure of its age that nodes compare with their purges of tombstones, and whether
+     * the nodes store it or only read it back.
+     */
+    private final Function<BackupManifest.File, RestoreOptions> options;
+
+    private final LongAdder records = new LongAdder();
+    private final LongAdder bytes = new LongAdder();
+    private final long startNanos = System.nanoTime();
+    private final AtomicReference<@Nullable String> failure = new AtomicReference<>();
+    /** The records in the files that an interrupted run has sent already. */
+    private long recordsBefore;
+
+    /** @param progress null to send all files, and to save no progress */
+    ParallelRestore(
+            StoredBackup backup,
+            RestoreTarget target,
+            RestorePlan plan,
+            @Nullable RestoreProgress progress,
+            KeptKeys kept,
+            Duration giveUp,
+            Function<BackupManifest.File, RestoreOptions> options) {
+        this.backup = backup;
+        this.manifest = backup.manifest();
+        this.target = target;
+        this.progress = progress;
+        this.kept = kept;
+        this.giveUp = giveUp;
+        this.plan = plan;
+        this.options = options;
+    }
+
+    /**
+     * Returns the partitions of the remaining files that may contain values deleted since: the cluster has purged
+     * tombstones that are newer than these files, or is about to.
+     */
+    List<Integer> outdated() {
+        return manifest.files().stream()
+                .filter(file -> !isDone(file) && receivers(file).isEmpty())
+                .map(BackupManifest.File::partition)
+                .toList();
+    }
+
+    /** Returns a client for the members that accept the file; empty if it is too old for all of them. */
+    private Optional<RestClient> receivers(BackupManifest.File file) {
+        return target.receivers().accepting(options.apply(file).fence(), file.partition(), manifest.partitions());
+    }
+
+    private boolean isDone(BackupManifest.File file) {
+        return progress != null && progress.isDone(file.file());
+    }
+
+    /** Runs the restore, and returns the error that stopped it, or null. */
+    @Nullable
+    String run(int concurrency, Runnable show) throws InterruptedException {
+        Queue<BackupManifest.File> waiting = new ConcurrentLinkedQueue<>();
+        for (BackupManifest.File file : manifest.files()) {
+            if (isDone(file)) {
+                recordsBefore += file.recordsInAll();
+            } else {
+                waiting.add(file);
+            }
+        }
+        Workers.run(concurrency, Thread.ofVirtual(), () -> work(waiting), show);
+        return failure.get();
+    }
+
+    private void work(Queue<BackupManifest.File> waiting) {
+        for (BackupManifest.File file = waiting.poll(); file != null && failure.get() == null; file = waiting.poll()) {
+            String name = file.file();
+            try {
+                send(file);
+                if (progress != null) {
+                    progress.done(name);
+                }
+            } catch (IOException e) {
+                failure.compareAndSet(null, String.valueOf(e.getMessage()));
+            } catch (RuntimeException | Error e) {
+                // Without this, a restore that has run out of memory would look complete.
+                failure.compareAndSet(null, e.toString());
+            }
+        }
+    }
+
+    private void send(BackupManifest.File file) throws IOException {
+        backup.read(file, (page, read) -> route(file, page, read));
+        // The writes of committed transactions that had not reached their keys when the backup was made. Each gets its
+        // own page, because together they may be too large for one.
+        for (Message.KeyState completed : plan.completions(file.partition(), manifest.partitions())) {
+            send(file, new BackupPage(/* states= */ true, List.of(completed), /* complete= */ true).encode());
+        }
+    }
+
+    /**
+     * Sends the records of a page that the plan keeps. If it changes none, the bytes {@code read} are sent as they are.
+     */
+    private void route(BackupManifest.File file, BackupPage page, byte[] read) throws IOException {
+        List<Message.KeyState> routed = plan.route(page.records(), manifest.partitions());
+        if (!routed.isEmpty()) {
+            send(file, routed.equals(page.records()) ? read : new BackupPage(true, routed, true).encode());
+        }
+        records.add(page.records().size());
+        bytes.add(read.length);
+    }
+
+    private void send(BackupManifest.File file, byte[] page) throws IOException {
+        if (failure.get() != null) {
+            throw new IOException("stopped");
+        }
+        RestoreOptions ofFile = options.apply(file);
+        RestoreTarget.Answer answer;
+        try {
+            // A file that an earlier run restored is read back even if it has become too old since.
+            answer = target.send(receivers(file).orElseGet(target.receivers()::all), page, ofFile, giveUp);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("the restore was interrupted", e);
+        }
+        if (!answer.error().isEmpty()) {
+            throw new IOException(
+                    file.file() + " can't be " + (ofFile.isCheck() ? "read back: " : "restored: ") + answer.error());
+        }
+        if (ofFile.isCheck()) {
+            kept.add(answer.keptKeys());
+        }
+    }
+
+    /** Returns, for example, {@code 42%  43820 of 104334 records  12.3 MiB/s  about 6 s left}. */
+    String progress() {
+        double seconds = Math.max(0.001, (System.nanoTime() - startNanos) / 1e9);
+        long sent = records.sum();
+        long done = recordsBefore + sent;
+        return String.format(
+                Locale.ROOT,
+                "%3.0f%%  %d of %d records  %s/s%s",
+                manifest.records() == 0 ? 100 : Math.min(100, Math.floor(100.0 * done / manifest.records())),
+                done,
+                manifest.records(),
+                Units.bytes((long) (bytes.sum() / seconds)),
+                Units.timeLeft(seconds, sent, manifest.records() - done));
+    }
+}

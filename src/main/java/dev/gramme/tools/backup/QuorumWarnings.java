@@ -1,0 +1,68 @@
+package dev.gramme.tools.backup;
+
+import dev.gramme.api.Bucket;
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.protocol.backup.restore.RestorePlan;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Warns the operator if a restore into a cluster with another N may give a bucket unsuitable values of R and W. For
+ * example, an explicit R = W = 2 overlaps with N = 3, but not with N = 5. {@link RestoreRun} prints the warnings before
+ * it writes anything.
+ */
+final class QuorumWarnings {
+    private QuorumWarnings() {}
+
+    /** @param backedUp the buckets of the backup. Those that the cluster has configured already keep their quorums */
+    static List<String> of(List<Bucket> backedUp, RestorePlan plan, RestorePlan.Target target) {
+        Set<String> created = new HashSet<>();
+        plan.changes().forEach(bucket -> created.add(bucket.bucket()));
+        created.removeAll(target.buckets().keySet());
+        return backedUp.stream()
+                .filter(bucket -> created.contains(bucket.bucket()) && bucket.n() != target.replicas())
+                .filter(bucket ->
+                        bucket.table() == null && !bucket.consistency().equals(Bucket.STRONG))
+                .flatMap(bucket -> of(bucket, target.replicas()).stream())
+                .toList();
+    }
+
+    /**
+     * Returns a warning if R or W was chosen explicitly, if an old backup does not tell whether they were, or if a read
+     * and a write that count only owners (strict quorums) no longer overlap.
+     *
+     * @param replicas N of the target cluster; {@code bucket.n()} is that of the backup
+     */
+    private static Optional<String> of(Bucket bucket, int replicas) {
+        Map<String, Integer> chosen = bucket.chosenNumbers();
+        int byDefault = BucketProperties.defaultQuorum(replicas);
+        int r = Math.min(replicas, chosen.getOrDefault("r", byDefault));
+        int w = Math.min(replicas, chosen.getOrDefault("w", byDefault));
+        List<String> reasons = new ArrayList<>();
+        if (!chosen.isEmpty()) {
+            reasons.add("Its " + String.join(" and ", chosen.keySet()) + " had been set explicitly");
+        } else if (bucket.chosenQuorums() == null && byDefault != bucket.w()) {
+            reasons.add("A backup from before version 0.5 does not tell whether these were chosen or the defaults");
+        }
+        int majority = Ring.majorityOf(replicas);
+        int strictSum = chosen.getOrDefault("r", majority) + chosen.getOrDefault("w", majority);
+        if (bucket.r() + bucket.w() > bucket.n() && strictSum <= replicas && bucket.quorum() == null) {
+            reasons.add("Strict reads may now miss writes, because r + w no longer exceeds N");
+        }
+        if (reasons.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of("bucket " + bucket.bucket() + " gets " + text(r, w, replicas) + "; in the backup it has "
+                + text(bucket.r(), bucket.w(), bucket.n()) + ". " + String.join(". ", reasons)
+                + ". To change them, use 'gramme bucket set' with --r and --w");
+    }
+
+    private static String text(int r, int w, int replicas) {
+        return "r=" + r + " and w=" + w + " of N = " + replicas;
+    }
+}

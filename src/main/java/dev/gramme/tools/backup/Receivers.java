@@ -1,0 +1,120 @@
+package dev.gramme.tools.backup;
+
+import dev.gramme.api.backup.BackupOverview;
+import dev.gramme.model.version.PurgeFence;
+import dev.gramme.tools.rest.RestClient;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.LongStream;
+
+/**
+ * Chooses the members to which a restore sends its pages, the batches of keys from the backup. Two things can rule a
+ * member out:
+ *
+ * <ul>
+ *   <li>During a rolling upgrade, only the members with the newest restore features are used.
+ *   <li>A member refuses a page whose fence, a measure of its age, is older than the member's purges of tombstones
+ *       ({@link dev.gramme.protocol.core.PurgeFences}). Purges of the cluster's internal keys are exempt, but a member
+ *       that has joined or lost its disk does not know which earlier purges were internal. So it may refuse a page that
+ *       the others accept.
+ * </ul>
+ *
+ * <p>Thread-safe.
+ */
+final class Receivers {
+    /** Nodes that know this format of pages also agree on restored strong keys, and read restored records back. */
+    private static final int FORMAT_WITH_READ_BACK = 4;
+
+    private final RestClient nodes;
+    /** The members that have answered, by URL. */
+    private final Map<String, BackupOverview> members = new LinkedHashMap<>();
+
+    private final Map<String, BackupOverview> newest;
+    private final Map<List<String>, RestClient> clients = new ConcurrentHashMap<>();
+
+    /** @param answers the overviews of the members that have answered, by URL */
+    Receivers(RestClient nodes, Map<String, BackupOverview> answers) {
+        this.nodes = nodes;
+        members.putAll(answers);
+        this.newest = new LinkedHashMap<>(answers);
+        if (reportKeptKeys()) {
+            newest.values().removeIf(member -> !member.keptKeys());
+        } else if (canReadBack()) {
+            newest.values().removeIf(member -> !readsBack(member));
+        }
+    }
+
+    private static boolean readsBack(BackupOverview member) {
+        return member.format() >= FORMAT_WITH_READ_BACK;
+    }
+
+    /** Whether any member can read restored keys back, to verify them. */
+    boolean canReadBack() {
+        return members.values().stream().anyMatch(Receivers::readsBack);
+    }
+
+    /**
+     * Whether any member can list the keys that kept the cluster's value instead of the backup's. Such a member also
+     * restores the outcomes of transactions.
+     */
+    boolean reportKeptKeys() {
+        return members.values().stream().anyMatch(BackupOverview::keptKeys);
+    }
+
+    /** The number of members that know neither transactions nor the command that restores a strong key. */
+    long olderMembers() {
+        return members.values().stream().filter(member -> !readsBack(member)).count();
+    }
+
+    RestClient all() {
+        return client(List.copyOf(newest.keySet()));
+    }
+
+    /**
+     * Returns those that accept a partition of a backup with this fence; empty if it is too old for all.
+     *
+     * @param partitions the number of partitions in the backup; this cluster may have another one
+     */
+    Optional<RestClient> accepting(PurgeFence fence, int partition, int partitions) {
+        List<String> urls = newest.entrySet().stream()
+                .filter(member ->
+                        fence.isAtLeast(PurgeFence.of(minimumFence(member.getValue(), partition, partitions))))
+                .map(Map.Entry::getKey)
+                .toList();
+        return urls.isEmpty() ? Optional.empty() : Optional.of(client(urls));
+    }
+
+    /** Returns the highest minimum among this cluster's partitions that overlap a partition of the backup. */
+    private long minimumFence(BackupOverview member, int partition, int partitions) {
+        long here = member.partitions();
+        long first = partition * here / partitions;
+        long last = ((partition + 1) * here - 1) / partitions;
+        return LongStream.rangeClosed(first, last)
+                .map(same -> minimumFence(member, (int) same))
+                .max()
+                .orElse(0);
+    }
+
+    /**
+     * Returns the oldest fence that the member accepts. It reports two: {@code stamps} has the fence of the latest
+     * purge that it has agreed to, and {@code restoreStamps} the same without the internal purges. The second counts
+     * only if the first is the highest of all members. Otherwise the member may be running on an older disk and not
+     * know what was purged since, so that highest fence is used.
+     */
+    private long minimumFence(BackupOverview member, int partition) {
+        long promised = members.values().stream()
+                .mapToLong(each -> each.stamps().getOrDefault(partition, 0L))
+                .max()
+                .orElse(0);
+        return member.keptKeys() && member.stamps().getOrDefault(partition, 0L) == promised
+                ? member.restoreStamps().getOrDefault(partition, 0L)
+                : promised;
+    }
+
+    private RestClient client(List<String> urls) {
+        return clients.computeIfAbsent(urls, each -> nodes.to(each.toArray(String[]::new)));
+    }
+}

@@ -1,0 +1,72 @@
+package dev.gramme.tools.backup;
+
+import dev.gramme.api.backup.BackupOverview;
+import dev.gramme.api.backup.PartitionRoot;
+import dev.gramme.tools.rest.RestClient;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A short-lived cache of the Merkle roots of all partitions of one node. A backup begins each partition by comparing
+ * roots, and with this cache its {@link BackupSource} needs one request every few seconds instead of one for each
+ * partition. Thread-safe.
+ */
+final class RecentRoots {
+    private static final long MAX_AGE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private final RestClient node;
+    private final LongSupplier nanoClock;
+    /** Not a monitor, because a virtual thread that waits in one occupies its carrier thread. */
+    private final ReentrantLock asking = new ReentrantLock();
+
+    private final Map<Integer, PartitionRoot> roots = new HashMap<>();
+    private long askedNanos;
+    private boolean isAsked;
+    /** False for nodes of older versions. */
+    private boolean isSupported = true;
+
+    RecentRoots(RestClient node, LongSupplier nanoClock) {
+        this.node = node;
+        this.nanoClock = nanoClock;
+    }
+
+    /**
+     * Returns the root of a partition, and removes it from the cache, so that a second read of the partition gets a
+     * fresh root.
+     *
+     * @return null if the node must be asked for this partition alone
+     */
+    @Nullable
+    PartitionRoot take(int partition) {
+        asking.lock();
+        try {
+            long now = nanoClock.getAsLong();
+            if (isSupported && (!isAsked || now - askedNanos >= MAX_AGE_NANOS)) {
+                isAsked = true;
+                askedNanos = now;
+                roots.clear();
+                ask().forEach(root -> roots.put(root.partition(), root));
+                isSupported = !roots.isEmpty();
+            }
+            return roots.remove(partition);
+        } finally {
+            asking.unlock();
+        }
+    }
+
+    private List<PartitionRoot> ask() {
+        try {
+            List<PartitionRoot> answer =
+                    node.get("/v1/backup?roots=true", BackupOverview.class).partitionRoots();
+            return answer == null ? List.of() : answer;
+        } catch (RestClient.RequestFailedException seenAgain) {
+            // The requests for single partitions show what is wrong with the node.
+            return List.of();
+        }
+    }
+}

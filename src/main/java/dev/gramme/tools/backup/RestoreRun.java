@@ -1,0 +1,324 @@
+package dev.gramme.tools.backup;
+
+import dev.gramme.api.backup.BackupManifest;
+import dev.gramme.api.backup.RestoreResult;
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.text.Printable;
+import dev.gramme.model.text.Units;
+import dev.gramme.model.version.PurgeFence;
+import dev.gramme.protocol.backup.restore.BackupContents;
+import dev.gramme.protocol.backup.restore.RestoreOptions;
+import dev.gramme.protocol.backup.restore.RestorePlan;
+import dev.gramme.protocol.core.PurgeFences;
+import dev.gramme.tools.ProgressLine;
+import dev.gramme.tools.rest.BucketProbe;
+import dev.gramme.tools.rest.RestClient;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Restores a verified backup into a cluster, for {@code RestoreCommand}.
+ *
+ * <ol>
+ *   <li>Compare the backup's buckets and tables with the cluster's ({@link RestorePlan}), and stop if they conflict.
+ *   <li>Stop if the backup could bring back values whose tombstones the cluster has purged since.
+ *   <li>Set the properties of the buckets, and send the records that an interrupted run has not sent yet.
+ *   <li>Wait until all hints are delivered, so that every owner has the records.
+ *   <li>Read the records back, and report the keys that have kept another value ({@link KeptKeys}).
+ * </ol>
+ *
+ * <p>A <em>record</em> is a key with its stored versions. The node that receives one passes it on to its owners,
+ * usually as hints. To <em>purge</em> a tombstone is to remove it permanently, after which nothing would stop the
+ * deleted value from coming back.
+ */
+public final class RestoreRun {
+    /** {@link #hasEarlierRecords} gives up after this many keys that the cluster does not know. */
+    private static final int MAX_UNKNOWN = 3;
+
+    /**
+     * The flags of the command.
+     *
+     * @param returnDeleted whether to restore even if deleted values may reappear
+     * @param giveUp how long to go on without progress
+     */
+    public record Settings(RestoreScope scope, boolean returnDeleted, int concurrency, Duration giveUp) {}
+
+    /** @param keptKeys those that the members have reported; {@code result} omits them if the members can't report all */
+    public record Outcome(RestoreResult result, RestoreResult.Kept keptKeys) {}
+
+    /** The restore was refused, or could not finish. The message tells the user what to do. */
+    public static final class FailedException extends Exception {
+        FailedException(String message) {
+            super(message);
+        }
+    }
+
+    private final RestClient restClient;
+    private final Settings settings;
+    private final RestoreScope scope;
+    private final StoredBackup backup;
+    private final Manifest manifest;
+    private final BackupContents contents;
+    private final KeptKeys kept;
+    private final ProgressLine line;
+    private final RestoreTarget target;
+    private final RestorePlan plan;
+    /** Whether one bucket or table is restored under a new name ({@code --as}). */
+    private final boolean isCopy;
+    /** Whether the records return to the cluster that they came from, and not as a copy. */
+    private final boolean isInPlace;
+
+    /** Asks the cluster for its members and buckets, and plans the restore. Nothing is written yet. */
+    public RestoreRun(
+            RestClient restClient,
+            Settings settings,
+            StoredBackup backup,
+            BackupContents contents,
+            KeptKeys kept,
+            ProgressLine line) {
+        this.restClient = restClient;
+        this.settings = settings;
+        this.scope = settings.scope();
+        this.backup = backup;
+        this.manifest = backup.manifest();
+        this.contents = contents;
+        this.kept = kept;
+        this.line = line;
+        this.target = RestoreTarget.of(restClient);
+        this.plan = scope.plan(contents, target, settings.returnDeleted());
+        this.isCopy = scope.newName() != null;
+        this.isInPlace = !isCopy && target.isSourceOf(manifest);
+    }
+
+    public Outcome run() throws FailedException, IOException, InterruptedException {
+        if (!plan.differences().isEmpty()) {
+            throw new FailedException(describeDifferences());
+        }
+        // The mark is a key in the target cluster that records the time of the first restore from this source. If it
+        // exists, a bucket with the new name was created by an earlier run of this restore, which may continue.
+        FirstRestoreMark mark = target.firstRestoreOf(sourceName());
+        if (plan.isNameTaken() && mark.find() == null) {
+            throw new FailedException(
+                    scope.newName() + " exists already, so nothing was restored. Give --as a new name");
+        }
+        RestoreProgress progress = loadProgress();
+        // Also null if this is the first restore, which the call then records.
+        Instant firstRestore = isInPlace ? null : mark.findOrRecord();
+        Function<BackupManifest.File, PurgeFence> fences = fences(firstRestore);
+        ParallelRestore writes = new ParallelRestore(
+                backup,
+                target,
+                plan,
+                progress,
+                kept,
+                settings.giveUp(),
+                file -> new RestoreOptions(fences.apply(file), !isInPlace, /* isCheck= */ false));
+        // Step 2: the partitions whose files are older than a purge of tombstones.
+        List<Integer> outdated = writes.outdated();
+        if (!outdated.isEmpty()) {
+            throw new FailedException(describeOutdated(outdated, firstRestore, progress.files() > 0));
+        }
+        warnings().forEach(warning -> System.err.println("gramme: warning: " + Printable.of(warning)));
+        for (BucketProperties change : plan.changes()) {
+            target.set(change, isCopy || contents.declares(change.bucket()), settings.giveUp());
+        }
+        String failure = write(writes, progress);
+        if (failure == null) {
+            failure = readBack(fences);
+        }
+        if (failure != null) {
+            throw new FailedException(failure);
+        }
+        RestoreResult.Kept keptKeys = kept.finish();
+        return new Outcome(
+                result(manifest, contents, target.cluster(), target.receivers().reportKeptKeys() ? keptKeys : null),
+                keptKeys);
+    }
+
+    /** Returns the name of the {@link FirstRestoreMark}. Each copy of a bucket or table has a mark of its own. */
+    private String sourceName() {
+        if (!isCopy) {
+            return manifest.cluster();
+        }
+        // The detours map each bucket of the backup to its new name, which is empty for all but the copied one.
+        String newBucket = String.join("", plan.detours().values());
+        return manifest.cluster() + ", " + manifest.name() + ", " + scope.part() + " as " + newBucket;
+    }
+
+    /** Finds out which files an interrupted restore has sent already. */
+    private RestoreProgress loadProgress() throws IOException {
+        // The plan's detours are the buckets that it renames or skips. If they differ, all files must be sent again.
+        String destination = target.cluster() + (plan.detours().isEmpty() ? "" : plan.detours());
+        RestoreProgress progress =
+                new RestoreProgress(backup.workDirectory(), manifest, destination, target.ringVersion());
+        if (progress.files() > 0 && !hasEarlierRecords(progress)) {
+            // The progress belongs to a different cluster with the same name.
+            progress.forget();
+        }
+        if (progress.files() > 0) {
+            System.err.println("continuing after " + Units.count(progress.files(), "file"));
+        }
+        return progress;
+    }
+
+    /** Sends the records, and waits until all their owners have them. Returns the error message, or null. */
+    private @Nullable String write(ParallelRestore writes, RestoreProgress progress)
+            throws IOException, InterruptedException {
+        String failure = writes.run(settings.concurrency(), () -> line.show(writes.progress()));
+        line.end(writes.progress());
+        if (failure != null) {
+            return failure + "\nRun the same command again";
+        }
+        // A hint may be the only copy of a record, and its node may lose its disk. So the next run sends all records
+        // again, also if this one is killed while it waits.
+        progress.forget();
+        failure = target.awaitHints(settings.giveUp(), line);
+        return failure == null
+                ? null
+                : failure + "\nStart all members, and run the same command again. It sends all records again";
+    }
+
+    /**
+     * Lets the nodes read the records back. Then it plans again, to check that each bucket would still go where it was
+     * sent: a table gets another bucket each time that it is created. Returns the error message, or null.
+     */
+    private @Nullable String readBack(Function<BackupManifest.File, PurgeFence> fences) throws InterruptedException {
+        String failure = null;
+        if (target.receivers().canReadBack()) {
+            ParallelRestore reads = new ParallelRestore(
+                    backup,
+                    target,
+                    plan,
+                    /* progress= */ null,
+                    kept,
+                    settings.giveUp(),
+                    file -> new RestoreOptions(fences.apply(file), !isInPlace, /* isCheck= */ true));
+            failure = reads.run(settings.concurrency(), () -> line.show("reading back: " + reads.progress()));
+            line.end("reading back: " + reads.progress());
+        }
+        RestorePlan planNow = scope.plan(contents, RestoreTarget.of(restClient), settings.returnDeleted());
+        if (failure == null && !planNow.detours().equals(plan.detours())) {
+            failure = "a table was deleted or created during the restore";
+        }
+        return failure == null ? null : failure + "\nRun the same command again";
+    }
+
+    private List<String> warnings() {
+        List<String> warnings = new ArrayList<>(plan.notes());
+        warnings.addAll(QuorumWarnings.of(backup.buckets(), plan, target));
+        if (plan.hasStrongKeys() && target.mayMergeStrongKeys()) {
+            warnings.add(
+                    "if all owners of a strong key run an older version, and the key already has a value, the older of"
+                            + " its two values may win");
+        }
+        if (!target.receivers().canReadBack()) {
+            warnings.add("the members run an older version, which can't read the restored values back");
+        } else if (!target.receivers().reportKeptKeys()) {
+            warnings.add("the members run an older version, which can't list the keys that keep their values");
+        }
+        if (plan.hasTransactions()
+                && (!target.receivers().reportKeptKeys() || target.receivers().olderMembers() > 0)) {
+            warnings.add(
+                    "members with an older version can't restore the outcomes of transactions, so a retry may act twice."
+                            + " Upgrade them, and restore again");
+        }
+        return warnings;
+    }
+
+    /**
+     * Whether the cluster has what the interrupted restore sent, judging by one key from each of a few files. Only keys
+     * with live values are probed, because tombstones and expired values may have been purged since.
+     */
+    private boolean hasEarlierRecords(RestoreProgress progress) throws IOException {
+        long nowMillis = System.currentTimeMillis();
+        int unknown = 0;
+        for (BackupManifest.File file : manifest.files()) {
+            if (progress.isDone(file.file())
+                    && unknown < MAX_UNKNOWN
+                    && firstKeyWithValue(file, nowMillis) instanceof Key key) {
+                if (BucketProbe.knowsKey(restClient, key.bucket(), key.fullName(), /* otherwise= */ false)) {
+                    return true;
+                }
+                unknown++;
+            }
+        }
+        // No probed key was found. If there was none to probe, the saved progress is trusted.
+        return unknown == 0;
+    }
+
+    /**
+     * Returns the first client key with a live value that the plan restores from this file, under its restored name.
+     */
+    private @Nullable Key firstKeyWithValue(BackupManifest.File file, long nowMillis) throws IOException {
+        List<Key> found = new ArrayList<>();
+        backup.read(
+                file,
+                (page, bytes) -> plan.route(page.records(), manifest.partitions()).stream()
+                        .filter(record -> BackupContents.isOfClient(record.key()))
+                        .filter(record ->
+                                !record.state().unexpired(nowMillis).values().isEmpty())
+                        .limit(found.isEmpty() ? 1 : 0)
+                        .forEach(record -> found.add(record.key())));
+        return found.isEmpty() ? null : found.getFirst();
+    }
+
+    public static RestoreResult result(
+            Manifest manifest, BackupContents contents, @Nullable String cluster, RestoreResult.@Nullable Kept kept) {
+        return new RestoreResult(
+                manifest.name(),
+                manifest.records(),
+                manifest.bytes(),
+                cluster,
+                manifest.isDuring(contents.transactions()),
+                kept);
+    }
+
+    /**
+     * Returns the fence of each file: the measure of its age that nodes compare with their purges of tombstones
+     * ({@link PurgeFences}). They refuse a file whose fence is too low, and never one with {@code HIGHEST}. The
+     * manifest calls a fence {@code stamp}.
+     *
+     * @param firstRestore when the target first received a backup of the same cluster; null if never
+     */
+    private Function<BackupManifest.File, PurgeFence> fences(@Nullable Instant firstRestore) {
+        if (settings.returnDeleted()) {
+            return file -> PurgeFence.HIGHEST;
+        }
+        if (isInPlace) {
+            return file -> PurgeFence.of(file.stamp());
+        }
+        // Deletes in the backup's own cluster do not matter here. But this cluster may have deleted values that an
+        // earlier restore brought in.
+        PurgeFence fence = firstRestore == null ? PurgeFence.HIGHEST : FirstRestoreMark.fence(firstRestore);
+        return file -> fence;
+    }
+
+    private String describeDifferences() {
+        String differences = plan.differences().stream()
+                .map(difference -> "\n- " + Printable.of(difference))
+                .collect(Collectors.joining());
+        return "backup " + manifest.name() + " does not fit cluster " + target.cluster() + ", so nothing was restored:"
+                + differences;
+    }
+
+    private String describeOutdated(List<Integer> partitions, @Nullable Instant firstRestore, boolean begun) {
+        String since = isInPlace
+                ? "backup " + manifest.name() + " was made"
+                : "backups of cluster " + manifest.cluster() + " were first restored into it (" + firstRestore + ")";
+        String alternative = isInPlace
+                ? "Restore a newer backup, or this one into another cluster, or one bucket with --as"
+                : "Restore it into a new cluster, or with --as under a new name";
+        return "cluster " + target.cluster() + " has purged tombstones since " + since
+                + ", or is about to (partitions: " + partitions.size() + ", the first is " + partitions.getFirst()
+                + "). The backup may contain values that were deleted since, so " + (begun ? "nothing more" : "nothing")
+                + " was restored.\n" + alternative
+                + ". To restore it anyway, add --return-deleted; deleted values may then reappear";
+    }
+}

@@ -1,0 +1,37 @@
+package dev.gramme.tools.backup;
+
+import dev.gramme.protocol.backup.restore.BackupContents;
+import dev.gramme.protocol.backup.restore.RestorePlan;
+import dev.gramme.protocol.backup.restore.Selection;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What to restore of a backup: one bucket, one table, or all but the {@code skipped} buckets.
+ *
+ * @param newName null unless a copy is restored
+ * @param beganMillis when the restore began
+ */
+public record RestoreScope(
+        @Nullable String bucket,
+        @Nullable String table,
+        List<String> skipped,
+        @Nullable String newName,
+        long beganMillis) {
+    /** Decides, for each bucket of the backup, whether it is restored, skipped or renamed. */
+    RestorePlan plan(BackupContents contents, RestoreTarget target, boolean returnsDeleted) {
+        String only = table == null ? bucket : table;
+        return only == null
+                ? new RestorePlan(contents, target, skipped, returnsDeleted)
+                : new RestorePlan(
+                        contents, target, new Selection(only, table != null, newName, beganMillis), returnsDeleted);
+    }
+
+    /** Returns, for example, {@code bucket orders}; empty for the whole backup. */
+    public String part() {
+        if (table != null) {
+            return "table " + table;
+        }
+        return bucket == null ? "" : "bucket " + bucket;
+    }
+}

@@ -1,0 +1,344 @@
+package dev.gramme.tools.backup;
+
+import dev.gramme.api.Bucket;
+import dev.gramme.api.BucketChange;
+import dev.gramme.api.Json;
+import dev.gramme.api.backup.BackupOverview;
+import dev.gramme.api.backup.KeptKey;
+import dev.gramme.api.backup.RestoredPage;
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.BucketPropertiesBuilder;
+import dev.gramme.model.bucket.BucketProperty;
+import dev.gramme.model.bucket.TableDefinition;
+import dev.gramme.model.text.Units;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.PurgeFence;
+import dev.gramme.protocol.backup.restore.RestoreOptions;
+import dev.gramme.protocol.backup.restore.RestorePlan;
+import dev.gramme.tools.ProgressLine;
+import dev.gramme.tools.rest.BucketProbe;
+import dev.gramme.tools.rest.MemberAddress;
+import dev.gramme.tools.rest.ProblemText;
+import dev.gramme.tools.rest.RestClient;
+import dev.gramme.tools.rest.RestPaths;
+import java.io.IOException;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The cluster into which a backup is restored. It tells the {@link RestorePlan} which buckets exist, and makes the
+ * requests of the restore: it sets bucket properties, sends pages, and waits for hints to be delivered. Writes are
+ * retried, and spread over the members that were up at the start ({@link Receivers}). Thread-safe.
+ *
+ * <p>A <em>page</em> is a batch of records, that is, of keys with their stored versions. The node that receives one
+ * passes the records on to their owners, usually as hints. A DynamoDB table is stored in a bucket that has the table's
+ * definition among its properties.
+ */
+public final class RestoreTarget implements RestorePlan.Target {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final long FIRST_PAUSE_MILLIS = 100;
+    private static final long MAX_PAUSE_MILLIS = 2_000;
+    private static final long POLL_MILLIS = 200;
+    private static final long UNKNOWN = -1;
+
+    /** @param error empty if the request has succeeded */
+    record Answer(Bytes body, String error) {
+        /** For a page that was read back. */
+        List<KeptKey> keptKeys() throws IOException {
+            return Objects.requireNonNullElse(
+                    Json.read(body.array(), RestoredPage.class).kept(), List.of());
+        }
+    }
+
+    /** Sends a request to any of the members. */
+    private final RestClient nodes;
+
+    private final BackupOverview overview;
+    /** A separate client for each of these members, for questions that all of them must answer. */
+    private final List<RestClient> eachNode = new ArrayList<>();
+
+    /** Counts the requests, so that each begins with the next member in turn. */
+    private final AtomicLong turn = new AtomicLong();
+
+    /** The buckets with properties of their own, as they were at the start. {@link #set} does not update this. */
+    private final SortedMap<String, BucketProperties> buckets;
+
+    private final Receivers receivers;
+
+    private RestoreTarget(RestClient nodes, BackupOverview overview) {
+        this.nodes = nodes;
+        this.overview = overview;
+        this.buckets = properties(overview.buckets());
+        for (String url : nodes.urls()) {
+            eachNode.add(nodes.to(url));
+        }
+        Map<String, BackupOverview> answers = new LinkedHashMap<>();
+        for (RestClient node : eachNode) {
+            try {
+                answers.put(node.urls().getFirst(), overview(node));
+            } catch (RestClient.RequestFailedException away) {
+                // It gets no pages. The end of the restore waits for it.
+            }
+        }
+        if (answers.isEmpty()) {
+            throw new RestClient.RequestFailedException(
+                    "no member of the ring answers. Check the members with 'gramme cluster status'", false);
+        }
+        this.receivers = new Receivers(nodes, answers);
+    }
+
+    /** Returns the cluster that {@code asked} belongs to. Requests are spread over all members of its ring. */
+    public static RestoreTarget of(RestClient asked) {
+        String[] urls = MemberAddress.ofRing(asked).stream()
+                .filter(MemberAddress::isUp)
+                .map(MemberAddress::url)
+                .toArray(String[]::new);
+        if (urls.length == 0) {
+            throw new RestClient.RequestFailedException(
+                    "no member of the ring is up. Check the members with 'gramme cluster status'", false);
+        }
+        RestClient nodes = asked.to(urls);
+        return new RestoreTarget(nodes, overview(nodes));
+    }
+
+    private static BackupOverview overview(RestClient node) {
+        return node.get("/v1/backup", BackupOverview.class);
+    }
+
+    String cluster() {
+        return overview.cluster();
+    }
+
+    /** The version of the ring in force, not of one that a membership change is still moving to. */
+    long ringVersion() {
+        return overview.ringVersion();
+    }
+
+    /** Whether the backup was made of this cluster, as far as the name and the number of partitions tell. */
+    boolean isSourceOf(Manifest manifest) {
+        return manifest.cluster().equals(cluster()) && manifest.partitions() == overview.partitions();
+    }
+
+    int partitions() {
+        return overview.partitions();
+    }
+
+    Receivers receivers() {
+        return receivers;
+    }
+
+    /** Returns the key in this cluster that records when it first received a backup of the cluster {@code source}. */
+    FirstRestoreMark firstRestoreOf(String source) {
+        return new FirstRestoreMark(nodes, source);
+    }
+
+    /**
+     * Whether there are enough members with an older version to be all N owners of some key. These would merge a
+     * restored strong key like any other, instead of agreeing on its value.
+     */
+    boolean mayMergeStrongKeys() {
+        return receivers.olderMembers() >= Math.min(replicas(), eachNode.size());
+    }
+
+    @Override
+    public int replicas() {
+        return overview.replicas();
+    }
+
+    @Override
+    public SortedMap<String, BucketProperties> buckets() {
+        return buckets;
+    }
+
+    /**
+     * A deleted table leaves a bucket that still has sort keys enabled ({@code records}), but no table definition. The
+     * result is empty if the bucket's properties can't be read.
+     */
+    @Override
+    public Optional<Boolean> isDeletedTable(String bucket) {
+        try {
+            Bucket found = nodes.bucket(bucket);
+            return Optional.of(found.records() && found.table() == null);
+        } catch (RestClient.RequestFailedException mayNotRead) {
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public boolean hasValues(String bucket, boolean otherwise) {
+        return BucketProbe.mayHaveValues(bucket, nodes, otherwise);
+    }
+
+    /** Returns the properties by the names of their buckets. */
+    static SortedMap<String, BucketProperties> properties(List<Bucket> all) {
+        SortedMap<String, BucketProperties> byName = new TreeMap<>();
+        for (Bucket each : all) {
+            Map<String, Object> fields = each.chosenFields();
+            BucketPropertiesBuilder bucket = BucketProperties.builder(each.bucket());
+            for (BucketProperty<?> property : BucketProperty.ALL) {
+                if (fields.containsKey(property.name())) {
+                    property.copyFromJson(fields, bucket);
+                }
+            }
+            String table = each.table();
+            bucket.table(table == null ? null : new TableDefinition(table, false));
+            byName.put(each.bucket(), bucket.build());
+        }
+        return byName;
+    }
+
+    /**
+     * Gives a bucket these properties. It sends only those that change, so that it undoes no concurrent change of the
+     * others.
+     *
+     * @param isDeclared whether these properties were chosen for the bucket, and are not just defaults. If the bucket
+     *     has none of its own here yet, it then also gets those that equal the defaults, and its chosen quorums
+     */
+    void set(BucketProperties bucket, boolean isDeclared, Duration giveUp) throws InterruptedException {
+        BucketChange change = changeTo(bucket, isDeclared);
+        String error = sendWithRetries(
+                        receivers.all(),
+                        "PUT",
+                        RestPaths.bucketPath(bucket.bucket()),
+                        "application/json",
+                        Json.write(change),
+                        giveUp)
+                .error();
+        if (!error.isEmpty()) {
+            throw new RestClient.RequestFailedException(
+                    "can't set the properties of bucket " + bucket.bucket() + ": " + error, false);
+        }
+    }
+
+    /** Builds the request for {@link #set}. It omits the defaults of newer properties, which older nodes refuse. */
+    private BucketChange changeTo(BucketProperties bucket, boolean isDeclared) {
+        BucketProperties before = buckets.getOrDefault(
+                bucket.bucket(), BucketProperties.builder(bucket.bucket()).build());
+        boolean isWhole = isDeclared && !buckets.containsKey(bucket.bucket());
+        Map<String, Object> fields = new TreeMap<>();
+        for (BucketProperty<?> property : BucketProperty.ALL) {
+            boolean isRestored = switch (property.restore()) {
+                case REPLACE_DEFAULT, ADD -> true;
+                case IF_UNCONFIGURED -> isWhole;
+                case NEVER -> false;
+            };
+            if (isRestored && property.differs(bucket, before)) {
+                fields.putAll(property.toJson(bucket));
+            }
+        }
+        if (isWhole) {
+            // Every release knows these two, so they are sent even if they have their defaults.
+            fields.putAll(BucketProperty.POLICY.toJson(bucket));
+            fields.putAll(BucketProperty.TTL.toJson(bucket));
+        }
+        if (bucket.table() instanceof TableDefinition table) {
+            fields.put("table", table.text());
+        }
+        return Json.fromFields(fields, BucketChange.class);
+    }
+
+    /**
+     * Sends a page of records until a node has stored it, or for {@code options.isCheck()} has read it back. The node
+     * refuses the page if its fence, a measure of its age, is older than the last purge of tombstones.
+     */
+    Answer send(RestClient to, byte[] page, RestoreOptions options, Duration giveUp) throws InterruptedException {
+        String path = "/v1/restore?stamp=" + (options.fence().equals(PurgeFence.HIGHEST) ? "any" : options.fence())
+                + (options.isForeign() && receivers.canReadBack() ? "&foreign=true" : "")
+                + (options.isCheck() ? "&check=true" : "");
+        return sendWithRetries(to, "POST", path, "application/octet-stream", page, giveUp);
+    }
+
+    /** Repeats a request while it fails for a reason that may pass. */
+    private Answer sendWithRetries(RestClient to, String method, String path, String type, byte[] body, Duration giveUp)
+            throws InterruptedException {
+        long endNanos = System.nanoTime() + giveUp.toNanos();
+        long pause = FIRST_PAUSE_MILLIS;
+        while (true) {
+            String error;
+            try {
+                HttpResponse<byte[]> answer = to.send(
+                                path,
+                                turn.getAndIncrement(),
+                                TIMEOUT,
+                                r -> r.header("Content-Type", type)
+                                        .method(method, HttpRequest.BodyPublishers.ofByteArray(body)))
+                        .response();
+                if (answer.statusCode() == 200) {
+                    return new Answer(Bytes.of(answer.body()), "");
+                }
+                error = ProblemText.describe(answer);
+                // A slow connection, or the limit of an access key, is no reason to stop.
+                if (answer.statusCode() < 500 && answer.statusCode() != 408 && answer.statusCode() != 429) {
+                    return new Answer(Bytes.EMPTY, error);
+                }
+            } catch (RestClient.RequestFailedException e) {
+                error = String.valueOf(e.getMessage());
+            }
+            if (System.nanoTime() - endNanos > 0) {
+                return new Answer(Bytes.EMPTY, error);
+            }
+            Thread.sleep(pause);
+            pause = Math.min(MAX_PAUSE_MILLIS, 2 * pause);
+        }
+    }
+
+    /**
+     * Waits until no node stores hints for others. Then all restored records have reached all their owners.
+     *
+     * @param giveUp how long to wait while the number of hints does not fall
+     * @return null, or a message if hints are still waiting or a member does not answer
+     */
+    @Nullable
+    String awaitHints(Duration giveUp, ProgressLine line) throws InterruptedException {
+        long fewest = Long.MAX_VALUE;
+        long sinceNanos = System.nanoTime();
+        while (true) {
+            long waiting = hints();
+            if (waiting == 0) {
+                return null;
+            }
+            if (waiting != UNKNOWN && waiting < fewest) {
+                fewest = waiting;
+                sinceNanos = System.nanoTime();
+            }
+            if (System.nanoTime() - sinceNanos > giveUp.toNanos()) {
+                if (waiting == UNKNOWN) {
+                    return "a member does not answer. It may hold restored records that other nodes have not received"
+                            + " yet";
+                }
+                return "all records are stored, but " + waiting
+                        + " hints are still waiting for nodes that can't take them now. The hints are delivered when"
+                        + " those nodes are back";
+            }
+            line.show("all records are stored; "
+                    + (waiting == UNKNOWN
+                            ? "waiting for a member to answer"
+                            : Units.count(waiting, "hint") + " left to deliver"));
+            Thread.sleep(POLL_MILLIS);
+        }
+    }
+
+    /** Counts the hints of all nodes; {@link #UNKNOWN} if one does not answer, because it may be restarting. */
+    private long hints() {
+        long waiting = 0;
+        for (RestClient node : eachNode) {
+            try {
+                waiting += overview(node).hints();
+            } catch (RestClient.RequestFailedException away) {
+                return UNKNOWN;
+            }
+        }
+        return waiting;
+    }
+}

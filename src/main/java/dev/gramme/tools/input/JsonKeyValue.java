@@ -1,0 +1,128 @@
+package dev.gramme.tools.input;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import dev.gramme.model.text.Printable;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Parses one JSON object of an import into an {@link ImportRecord}. The object is either plain, such as
+ * {@code {"key":"ann","value":"milk"}}, or a line of {@code gramme export} ({@link BatchPut}). Only its last field may
+ * tell which, so an instance collects the fields for both.
+ *
+ * <p>Numbers stay exactly as they are written, even as keys, because a conversion to floating point would lose digits.
+ */
+final class JsonKeyValue {
+    static final JsonFactory JSON = JsonFactory.builder()
+            .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxStringLength(Integer.MAX_VALUE)
+                    .build())
+            .build();
+
+    private static final String NO_RECORD = "not an object with a \"key\" and a \"value\". To store each object as a"
+            + " value, name the field with its key in --key-field. If the names of its fields are the keys, convert the"
+            + " file with: jq -c 'to_entries[]' FILE";
+
+    static final String DYNAMODB = "If the file comes from DynamoDB, import it into a table with --table";
+
+    private final JsonSource source;
+    private @Nullable String key;
+    private @Nullable String value;
+    private String defaultType = ImportRecord.TEXT;
+    private final ValueFields fields = new ValueFields();
+    private final BatchPut put = new BatchPut();
+    /** The fields that a plain object does not import. */
+    private final Set<String> others = new TreeSet<>();
+
+    private final Set<String> names = new HashSet<>();
+    private @Nullable String repeated;
+
+    private JsonKeyValue(JsonSource source) {
+        this.source = source;
+    }
+
+    /** Reads the value at the parser's position, as an {@link ObjectReader} does. */
+    static ImportRecord read(JsonParser parser, JsonSource source, Omissions omissions, long line) throws IOException {
+        if (parser.currentToken() != JsonToken.START_OBJECT) {
+            parser.skipChildren();
+            throw new BadRecordException(line, NO_RECORD);
+        }
+        JsonKeyValue object = new JsonKeyValue(source);
+        while (parser.nextToken() != JsonToken.END_OBJECT) {
+            object.member(parser);
+        }
+        if (object.repeated != null) {
+            throw new BadRecordException(
+                    line, "the object has the field '" + Printable.of(object.repeated) + "' twice");
+        }
+        // Operations have no field "value". Other objects may have an "op" of their own.
+        if (object.value == null && object.put.isOperation()) {
+            return object.put.toRecord(object.key, object.fields, line);
+        }
+        omissions.unknownFields(object.others);
+        return object.toRecord(line);
+    }
+
+    private void member(JsonParser parser) throws IOException {
+        String name = source.field(parser.currentName());
+        repeated = names.add(name) ? repeated : name;
+        JsonToken token = parser.nextToken();
+        switch (name) {
+            case "key" -> key = token.isScalarValue() && token != JsonToken.VALUE_NULL ? parser.getText() : null;
+            case "value" -> {
+                boolean isText = token == JsonToken.VALUE_STRING;
+                // Consul has null for an empty value.
+                boolean isEmpty = token == JsonToken.VALUE_NULL && source != JsonSource.PLAIN;
+                defaultType = isText || isEmpty ? ImportRecord.TEXT : "application/json";
+                value = isEmpty ? "" : isText ? parser.getText() : compact(parser);
+            }
+            default -> {
+                if (!fields.take(name, token, parser)) {
+                    others.add(name);
+                    put.member(name, token, parser);
+                }
+            }
+        }
+        parser.skipChildren();
+    }
+
+    private ImportRecord toRecord(long line) throws BadRecordException {
+        if (key == null || key.isEmpty() || value == null) {
+            boolean isItem = others.contains("Item") || others.contains("Items");
+            throw new BadRecordException(
+                    line, isItem ? "not an object with a \"key\" and a \"value\". " + DYNAMODB : NO_RECORD);
+        }
+        return fields.record(line, source.key(key, line), source.value(value, line), defaultType, "", false);
+    }
+
+    /** Returns any JSON value as text, without white space between its parts. */
+    static String compact(JsonParser parser) throws IOException {
+        StringWriter text = new StringWriter();
+        try (JsonGenerator out = JSON.createGenerator(text)) {
+            int depth = 0;
+            do {
+                JsonToken token = parser.currentToken();
+                if (token.isNumeric()) {
+                    out.writeNumber(parser.getText());
+                } else {
+                    out.copyCurrentEvent(parser);
+                }
+                depth += token.isStructStart() ? 1 : token.isStructEnd() ? -1 : 0;
+            } while (depth > 0 && parser.nextToken() != null);
+        }
+        return text.toString();
+    }
+
+    /** Returns the first line of Jackson's message. The others describe positions in its buffer. */
+    static String firstLine(Exception e) {
+        return String.valueOf(e.getMessage()).lines().findFirst().orElse("can't be read");
+    }
+}

@@ -1,0 +1,16 @@
+package dev.gramme.tools.input;
+
+import com.fasterxml.jackson.core.JsonParser;
+import java.io.IOException;
+
+/** Turns a JSON object into a record. */
+interface ObjectReader {
+    /**
+     * Reads the whole value at the parser's position, even if it is not a record.
+     *
+     * @throws BadRecordException if it is valid JSON, but not a record
+     * @throws IllegalArgumentException if one of its strings is not valid Unicode
+     * @throws IOException if it is not valid JSON
+     */
+    ImportRecord read(JsonParser parser, long line) throws IOException;
+}

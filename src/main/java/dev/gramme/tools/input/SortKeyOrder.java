@@ -1,0 +1,74 @@
+package dev.gramme.tools.input;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Watches the sort keys of an import for numbers or times whose byte order is not their natural order, such as
+ * {@code 9} and {@code 10}, or {@code 31/12/2025}. The import prints the warning, which suggests {@code --sort-as}.
+ */
+public final class SortKeyOrder {
+    private static final String KEEP = "; to keep them as they are, with --sort-as text";
+    private static final String NUMBERS = "the sort keys are numbers with signs or of different widths. They are"
+            + " compared as bytes, so 10 comes before 9, and -1 before -5. To order them by value, import with"
+            + " --sort-as number" + KEEP;
+    private static final String DATES = "the sort keys are dates or times in a form that does not sort by time, because"
+            + " they are compared as bytes. Write them as 2025-12-31 or 2025-12-31T09:05, and import with --sort-as"
+            + " time" + KEEP;
+    private static final String TIMES = "the sort keys are times with different offsets or formats. They are compared"
+            + " as bytes, not by time. To convert them to UTC, import with --sort-as time" + KEEP;
+
+    /** An exponent needs a sign or a point before it, because 12e4 may as well be a hexadecimal id. */
+    private static final Pattern NUMBER = Pattern.compile(
+            "(?<sign>[-+])?(?=\\.?\\d)(?<whole>\\d*+)(?<exponent>\\.\\d++[eE][-+]?\\d+|[eE][-+]\\d+)?[.,\\d]*+");
+
+    private static final Pattern TIME = Pattern.compile(
+            "\\d{4}-\\d\\d-\\d\\d(?<separator>[T ])(?<clock>\\d\\d:[\\d:.,]++) ?(?<offset>Z|UTC|[-+][\\d:]+)?",
+            Pattern.CASE_INSENSITIVE);
+
+    private static final String MONTH = "(?:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]{0,6}\\.?";
+
+    /** The beginning of a date with the year last, the name of a month, a field without its zero, or AM and PM. */
+    private static final Pattern UNSORTED_DATE = Pattern.compile(
+            String.join(
+                    "|",
+                    "\\d\\d?([-./])\\d\\d?\\1(?:\\d\\d){1,2}\\b",
+                    "\\d\\d?/\\d{4}$",
+                    "(?:[a-z]{3,9},? )?(?:\\d\\d?\\.?[- ]" + MONTH + "[- ]|" + MONTH + " \\d\\d?,? )\\d\\d",
+                    "\\d{4}([-./])(?:\\d\\2\\d|\\d\\d\\2\\d\\b)",
+                    "(?:[-./\\d]{10} )?(?:\\d:\\d\\d\\b|\\d\\d:[\\d:]+ ?[ap]m)"),
+            Pattern.CASE_INSENSITIVE);
+
+    /** The digits before the point of the first number; negative until there is one. */
+    private int firstWidth = -1;
+
+    private @Nullable String firstTimeFormat;
+
+    /** Returns a warning if this sort key may be out of order among those before it, or else null. */
+    public @Nullable String warning(byte[] sort) {
+        String text = new String(sort, StandardCharsets.ISO_8859_1);
+        if (UNSORTED_DATE.matcher(text).lookingAt()) {
+            return DATES;
+        }
+        Matcher number = NUMBER.matcher(text);
+        if (number.matches()) {
+            int width = number.group("whole").length();
+            firstWidth = firstWidth < 0 ? width : firstWidth;
+            boolean isPlain = number.group("sign") == null && number.group("exponent") == null;
+            return isPlain && width == firstWidth ? null : NUMBERS;
+        }
+        Matcher time = TIME.matcher(text);
+        if (!time.matches()) {
+            return null;
+        }
+        // Before an offset, the precision matters too: 12:00:00.5Z sorts before 12:00:00Z.
+        String offset = time.group("offset");
+        String format = time.group("separator")
+                + (offset == null ? "" : time.group("clock").length() + offset);
+        firstTimeFormat = Objects.requireNonNullElse(firstTimeFormat, format);
+        return format.equals(firstTimeFormat) ? null : TIMES;
+    }
+}

@@ -1,0 +1,64 @@
+package dev.gramme.tools.rest;
+
+import dev.gramme.api.KeyList;
+import dev.gramme.model.ring.FullName;
+import java.net.http.HttpResponse;
+
+/**
+ * Asks a cluster whether a bucket has any values, and whether it has ever seen a certain key.
+ *
+ * <p>An import or a restore probes for keys that it has already written before it resumes after an interruption. If the
+ * cluster does not know them, it is not the cluster of the earlier run, and the command starts over. A name and an
+ * address would not prove that, because a cluster may have been deleted and created again.
+ */
+public final class BucketProbe {
+    private static final int OK = 200;
+    private static final int SIBLINGS = 300;
+    private static final int NOT_FOUND = 404;
+    /** A bucket whose deleted keys fill more pages than this does not count as empty. */
+    private static final int MAX_PAGES = 32;
+
+    private BucketProbe() {}
+
+    /** Whether the bucket certainly has no values. */
+    public static boolean isEmpty(String bucket, RestClient restClient) {
+        String path = "/v1/kv/" + RestPaths.encodeBucket(bucket) + "?limit=1&quorum=strict";
+        for (int i = 0; i < MAX_PAGES && path != null; i++) {
+            KeyList page = restClient.get(path, KeyList.class);
+            if (page.keys() == null || !page.keys().isEmpty()) {
+                return false;
+            }
+            path = page.next();
+        }
+        return path == null;
+    }
+
+    /** @param otherwise the result if the bucket can't be listed, as with an access key that is limited to a prefix */
+    public static boolean mayHaveValues(String bucket, RestClient restClient, boolean otherwise) {
+        try {
+            return !isEmpty(bucket, restClient);
+        } catch (RestClient.RequestFailedException mayNotList) {
+            return otherwise;
+        }
+    }
+
+    /**
+     * Whether the key has a value or a tombstone. So a deleted key is known until its tombstone is purged.
+     *
+     * @param otherwise the result if that can't be found out, for example because the access key may not read
+     */
+    public static boolean knowsKey(RestClient nodes, String bucket, FullName name, boolean otherwise) {
+        String path =
+                RestPaths.path("kv", bucket, name.key().array(), name.sort().array());
+        try {
+            HttpResponse<byte[]> answer = nodes.send(path, RestClient.DEFAULT_PATIENCE, request -> request);
+            return switch (answer.statusCode()) {
+                case OK, SIBLINGS -> true;
+                case NOT_FOUND -> answer.headers().firstValue("Gramme-Context").isPresent();
+                default -> otherwise;
+            };
+        } catch (RestClient.RequestFailedException silent) {
+            return otherwise;
+        }
+    }
+}

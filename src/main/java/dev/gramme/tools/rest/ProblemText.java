@@ -1,0 +1,74 @@
+package dev.gramme.tools.rest;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.gramme.client.Attempts;
+import dev.gramme.model.text.Printable;
+import java.net.http.HttpHeaders;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.util.Set;
+
+/** Turns a server's {@code application/problem+json} (RFC 9457) into text for the terminal. */
+public final class ProblemText {
+    private static final Set<String> ANOTHER_NODE =
+            Set.of("urn:gramme:problem:not-ready", "urn:gramme:problem:overloaded");
+
+    private static final int UNAUTHORIZED = 401;
+    private static final String NAME_KEY = "Pass the file with your access key's secret as --key FILE, or set the"
+            + " variable GRAMME_KEY. An operator can create a key with: gramme key add";
+
+    private ProblemText() {}
+
+    public static String describe(HttpResponse<byte[]> response) {
+        return describe(response.statusCode(), response.headers(), response.body());
+    }
+
+    public static String describe(int status, HttpHeaders headers, byte[] body) {
+        if (!isProblem(headers)) {
+            String text = new String(body, StandardCharsets.UTF_8);
+            return "HTTP " + status + (text.isBlank() ? "" : ": " + text.strip());
+        }
+        return describe(RestClient.parse(body), status);
+    }
+
+    /** @param problem as the server sends it; perhaps without some of its members */
+    public static String describe(JsonNode problem, int status) {
+        String title = problem.path("title").asText("HTTP " + status);
+        // The detail may name a key, which may be any text.
+        String detail = Printable.of(problem.path("detail").asText(""));
+        String hint = status == UNAUTHORIZED ? NAME_KEY : problem.path("hint").asText("");
+        return title + (detail.isEmpty() ? "" : ": " + detail) + (hint.isEmpty() ? "" : "\n" + hint);
+    }
+
+    /** Whether a write may have taken effect although the response is an error. */
+    public static boolean isIndeterminate(HttpResponse<byte[]> response) {
+        return Attempts.isIndeterminate(response.statusCode(), outcome(response));
+    }
+
+    /**
+     * Whether this node did nothing with the request and another node may serve it: this one is starting, stopping or
+     * overloaded.
+     */
+    static boolean asksForAnotherNode(HttpResponse<byte[]> response) {
+        return response.statusCode() == 503
+                && ANOTHER_NODE.contains(text(response.headers(), response.body(), "type"))
+                && !outcome(response).equals("indeterminate");
+    }
+
+    /** Whether the node no longer owns the partition. */
+    public static boolean isNotOwner(HttpHeaders headers, byte[] body) {
+        return text(headers, body, "type").equals("urn:gramme:problem:not-owner");
+    }
+
+    private static String outcome(HttpResponse<byte[]> response) {
+        return text(response.headers(), response.body(), "outcome");
+    }
+
+    private static String text(HttpHeaders headers, byte[] body, String member) {
+        return isProblem(headers) ? RestClient.parse(body).path(member).asText("") : "";
+    }
+
+    private static boolean isProblem(HttpHeaders headers) {
+        return headers.firstValue("Content-Type").orElse("").startsWith("application/problem+json");
+    }
+}

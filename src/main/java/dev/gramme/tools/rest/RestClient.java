@@ -1,0 +1,337 @@
+package dev.gramme.tools.rest;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.gramme.api.Bucket;
+import dev.gramme.api.Json;
+import dev.gramme.client.Nodes;
+import dev.gramme.tls.CertificateFiles;
+import dev.gramme.tls.ClientTls;
+import dev.gramme.tls.Credentials;
+import java.io.IOException;
+import java.lang.ref.WeakReference;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The HTTP client of the commands.
+ *
+ * <p>Any node can serve any request. If one can't be reached, does not answer in time, or reports that it can't take
+ * requests now, the next one is asked. Unlike the Java client, a command asks each of its {@link Nodes} only once,
+ * because not all of its requests are idempotent. Thread-safe.
+ */
+public final class RestClient {
+    /** The time for an answer to arrive after the deadline of its request. */
+    public static final int SLACK_MILLIS = 3_000;
+
+    private static final int SERVER_TIMEOUT_MILLIS = 5_000;
+
+    /** How long to wait for a response. A healthy node answers within its own, shorter deadline. */
+    public static final Duration DEFAULT_PATIENCE = Duration.ofMillis(SERVER_TIMEOUT_MILLIS + SLACK_MILLIS);
+
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
+    /** Longer, because the first TLS handshake of a program takes seconds on a busy machine. */
+    private static final Duration TLS_CONNECT_TIMEOUT = Duration.ofSeconds(10);
+
+    /** Java's message when a node ends a connection without an answer, as it does if it expects TLS. */
+    private static final String NO_HTTP = "header parser received no bytes";
+    /** The clients to close in {@link #endAll}. */
+    private static final Queue<WeakReference<HttpClient>> CLIENTS = new ConcurrentLinkedQueue<>();
+
+    /** How the client and the nodes authenticate each other. */
+    public interface Authentication {
+        /**
+         * Returns the value of the {@code Authorization} header; empty for none.
+         *
+         * @param basic the header for the user name and password in the nodes' addresses; empty if they have none
+         */
+        String authorization(String basic);
+
+        /** Returns the file with the CAs to trust; null means those that Java trusts. */
+        @Nullable
+        Path authorities();
+
+        /** Returns the directory with the client's certificate, if it has one. */
+        @Nullable
+        Path certificate();
+    }
+
+    private final Supplier<List<String>> givenUrls;
+    private final Authentication authentication;
+
+    /** Whether a background thread has been started to initialize Jackson. */
+    private volatile boolean isJsonWarmedUp;
+
+    private @Nullable HttpClient client;
+    private @Nullable Nodes nodes;
+    private @Nullable String authorization;
+
+    /** Neither argument is read before the first use, so a command can create its client before its flags are parsed. */
+    public RestClient(Supplier<List<String>> urls, Authentication authentication) {
+        this.givenUrls = urls;
+        this.authentication = authentication;
+    }
+
+    /** Returns a client for other nodes of the same cluster. */
+    public RestClient to(String... others) {
+        RestClient client = new RestClient(() -> List.of(others), authentication);
+        client.authorization = authorization();
+        return client;
+    }
+
+    /** Returns the addresses of the nodes, without user names and passwords. */
+    public List<String> urls() {
+        return nodes().urls();
+    }
+
+    private synchronized Nodes nodes() {
+        if (nodes == null) {
+            try {
+                nodes = new Nodes(givenUrls.get(), this::client, this::authorization);
+            } catch (IllegalArgumentException e) {
+                throw new UnusableSettingException(
+                        String.valueOf(e.getMessage()).replaceFirst("URL", "--url"));
+            }
+        }
+        return nodes;
+    }
+
+    /**
+     * Returns the value of the {@code Authorization} header; empty if the user named no access key.
+     *
+     * @throws UnusableSettingException if the key can't be read
+     */
+    public synchronized String authorization() {
+        if (authorization == null) {
+            authorization = authentication.authorization(nodes().basicAuthorization());
+        }
+        return authorization;
+    }
+
+    /** Returns the file with the CAs to trust; null means those that Java trusts. */
+    public @Nullable Path authorities() {
+        return authentication.authorities();
+    }
+
+    /**
+     * Returns the certificate to show to nodes; null if the user named none.
+     *
+     * @throws dev.gramme.tls.BadCertificateException if it can't be used
+     */
+    public @Nullable Credentials certificate() {
+        Path certificate = authentication.certificate();
+        return certificate == null ? null : Credentials.of(CertificateFiles.read(certificate));
+    }
+
+    /**
+     * A node's response.
+     *
+     * @param maybeDoneBefore whether another node, asked earlier without a response, may already have carried out the
+     *     request
+     */
+    public record Answer(HttpResponse<byte[]> response, boolean maybeDoneBefore) {}
+
+    /**
+     * Sends a request, and does not tell whether an earlier node may have carried it out. See {@link #send(String,
+     * long, Duration, UnaryOperator)}.
+     */
+    public HttpResponse<byte[]> send(String path, Duration timeoutPerNode, UnaryOperator<HttpRequest.Builder> request) {
+        return send(path, 0, timeoutPerNode, request).response();
+    }
+
+    /**
+     * Asks one node after another until one answers.
+     *
+     * @param path the path and query, percent-encoded
+     * @param startIndex chooses the node to ask first, to spread the load
+     * @param timeoutPerNode how long to wait for each node
+     * @throws RequestFailedException if no node answered; the message names each node and its error
+     * @throws UnusableSettingException if all nodes show certificates that are not to be trusted
+     */
+    public Answer send(
+            String path, long startIndex, Duration timeoutPerNode, UnaryOperator<HttpRequest.Builder> request) {
+        StringBuilder tried = new StringBuilder();
+        boolean maybeDone = false;
+        int untrusted = 0;
+        List<String> order = nodes().order(startIndex);
+        for (int i = 0; i < order.size(); i++) {
+            String url = order.get(i);
+            try {
+                HttpResponse<byte[]> response =
+                        nodes().ask(url, path, timeoutPerNode, request, HttpResponse.BodyHandlers.ofByteArray());
+                if (i + 1 == order.size() || !ProblemText.asksForAnotherNode(response)) {
+                    return new Answer(response, maybeDone);
+                }
+                tried.append("\n  ").append(url).append(": ").append(ProblemText.describe(response));
+            } catch (IOException e) {
+                untrusted += ClientTls.isUntrusted(e) ? 1 : 0;
+                maybeDone |= Nodes.mayHaveArrived(e);
+                tried.append("\n  ").append(url).append(": ").append(describe(url, e));
+            } catch (IllegalArgumentException e) {
+                throw new RequestFailedException("can't send the request: " + e.getMessage(), maybeDone);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new RequestFailedException("interrupted", true);
+            }
+        }
+        if (untrusted == order.size()) {
+            throw new UnusableSettingException("no node can be trusted:" + tried);
+        }
+        throw new RequestFailedException(
+                "no node answered:" + tried
+                        + "\nCheck that a node is running there, or name another one with --url http://HOST:PORT",
+                maybeDone);
+    }
+
+    /**
+     * Returns the nodes' addresses.
+     *
+     * @throws UnusableSettingException if one of them is not an HTTP address
+     */
+    public List<URI> addresses() {
+        return urls().stream().map(URI::create).toList();
+    }
+
+    /**
+     * Sends a GET and reads the JSON in the response.
+     *
+     * @throws RequestFailedException with the server's message if it refused the request
+     */
+    public <T> T get(String path, Class<T> type) {
+        return answer(path, type, r -> r.header("Accept", "application/json"));
+    }
+
+    /** As {@link #get}, for the properties of a bucket. */
+    public Bucket bucket(String name) {
+        return get(RestPaths.bucketPath(name), Bucket.class);
+    }
+
+    /** As {@link #get}, for a POST with a JSON body. */
+    public <T> T post(String path, Record body, Class<T> type) {
+        return answer(path, type, withBody("POST", body));
+    }
+
+    /** As {@link #get}, for a POST without a body. */
+    public <T> T post(String path, Class<T> type) {
+        return answer(path, type, r -> r.POST(HttpRequest.BodyPublishers.noBody()));
+    }
+
+    /** As {@link #get}, for a PUT with a JSON body. */
+    public <T> T put(String path, Record body, Class<T> type) {
+        return answer(path, type, withBody("PUT", body));
+    }
+
+    /** As {@link #get}, for a DELETE. */
+    public <T> T delete(String path, Class<T> type) {
+        return answer(path, type, HttpRequest.Builder::DELETE);
+    }
+
+    private static UnaryOperator<HttpRequest.Builder> withBody(String method, Record body) {
+        return request -> request.header("Content-Type", "application/json")
+                .method(method, HttpRequest.BodyPublishers.ofByteArray(Json.write(body)));
+    }
+
+    private <T> T answer(String path, Class<T> type, UnaryOperator<HttpRequest.Builder> request) {
+        if (!isJsonWarmedUp) {
+            isJsonWarmedUp = true;
+            // Jackson's start takes about as long as the first request, so the two run in parallel.
+            Thread.ofPlatform().daemon().start(() -> Json.prepareToRead(type));
+        }
+        HttpResponse<byte[]> response = send(path, DEFAULT_PATIENCE, request);
+        if (response.statusCode() / 100 != 2) {
+            throw new RequestFailedException(ProblemText.describe(response), false);
+        }
+        return read(response.body(), type);
+    }
+
+    public static <T> T read(byte[] body, Class<T> type) {
+        try {
+            return Json.read(body, type);
+        } catch (IOException e) {
+            throw unexpected(e);
+        }
+    }
+
+    public static JsonNode parse(byte[] body) {
+        try {
+            return Json.tree(body);
+        } catch (IOException e) {
+            throw unexpected(e);
+        }
+    }
+
+    private static RequestFailedException unexpected(IOException e) {
+        String reason = e instanceof JsonProcessingException json ? json.getOriginalMessage() : e.getMessage();
+        return new RequestFailedException(
+                "the response is not what a Gramme node sends; check that --url is the address of one: " + reason,
+                true);
+    }
+
+    private synchronized HttpClient client() {
+        if (client == null) {
+            boolean tls = urls().stream().anyMatch(url -> url.startsWith("https:"));
+            HttpClient.Builder builder = HttpClient.newBuilder()
+                    .version(HttpClient.Version.HTTP_1_1)
+                    .connectTimeout(tls ? TLS_CONNECT_TIMEOUT : CONNECT_TIMEOUT);
+            if (!tls) {
+                builder.sslContext(ClientTls.unused());
+            } else if (authorities() != null || authentication.certificate() != null) {
+                builder.sslContext(ClientTls.context(authorities(), certificate()));
+            }
+            client = builder.build();
+            CLIENTS.add(new WeakReference<>(client));
+        }
+        return client;
+    }
+
+    /** Ends all connections, before the program exits. Otherwise the JVM waits 0.3 s for the threads behind them. */
+    public static void endAll() {
+        for (WeakReference<HttpClient> each : CLIENTS) {
+            HttpClient open = each.get();
+            if (open != null) {
+                open.shutdownNow();
+            }
+        }
+    }
+
+    private static String describe(String url, IOException e) {
+        if (e instanceof SSLException) {
+            return ClientTls.describe(e);
+        }
+        if (!Nodes.mayHaveArrived(e)) {
+            return Nodes.describe(url, e);
+        }
+        String message = e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();
+        return url.startsWith("http:") && message.contains(NO_HTTP)
+                ? "no HTTP answer. If the node uses TLS, write https:// in --url"
+                : message;
+    }
+
+    /** No node gave a usable response. The message is shown to the user. */
+    public static final class RequestFailedException extends RuntimeException {
+        private final boolean maybeDone;
+
+        public RequestFailedException(String message, boolean maybeDone) {
+            super(message);
+            this.maybeDone = maybeDone;
+        }
+
+        /**
+         * Whether a node may have carried out the request anyway: it received the request, but its response was lost.
+         */
+        public boolean maybeDone() {
+            return maybeDone;
+        }
+    }
+}

@@ -1,0 +1,88 @@
+package dev.gramme.protocol.backup.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.Catalogue;
+import dev.gramme.model.request.Action;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Ballot;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.model.version.Content;
+import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.Register;
+import dev.gramme.model.version.Version;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.transaction.TransactionRecord;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A backup has caught a transaction that was decided, and writes the keys ann and bob. */
+class BackedUpTransactionsTest {
+    private static final BucketProperties BANK = BucketProperties.builder("bank")
+            .policy(ConflictPolicy.STRONG)
+            .quorums(2, 2)
+            .build();
+    private static final Key ANN = Key.of("bank", "ann");
+    private static final Key BOB = Key.of("bank", "bob");
+    private static final Content PAID = Content.value(Bytes.utf8("paid"), "text/plain");
+    private static final Message.KeyState DECIDED = state(
+            Key.of(Catalogue.TRANSACTIONS, "t"),
+            3,
+            100,
+            new TransactionRecord(
+                            TransactionRecord.State.DECIDED,
+                            Bytes.utf8("digest"),
+                            new Dot(8, 1),
+                            List.of(),
+                            List.of(
+                                    new TransactionRecord.Release(ANN, new Action.Release(new Dot(7, 1), PAID)),
+                                    new TransactionRecord.Release(BOB, new Action.Release(new Dot(7, 2), PAID))))
+                    .encode(1_000, 0));
+
+    private static Message.KeyState state(Key key, long counter, long time, Content content) {
+        Version version = new Version(new Dot(7, counter), time, content);
+        return new Message.KeyState(
+                key, 0, Register.proposed(new Ballot(1, 7, 1), version, Bytes.EMPTY, null, Bytes.EMPTY));
+    }
+
+    private static RestorePlan plan(Message.KeyState ann, boolean isOfAllMembers, String... skipped) {
+        BackupContents contents = new BackupContents(List.of(BANK));
+        List.of(ann, DECIDED).forEach(contents::add);
+        contents.transactions().compare(ann, isOfAllMembers);
+        return new RestorePlan(contents, new KnownBuckets(List.of(), bucket -> false), List.of(skipped), false);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "released, 1, 100, false, true",
+        "not released, 9, 50, true, false",
+        "written again, 9, 150, true, true",
+        "perhaps written after an abort, 9, 150, false, false"
+    })
+    void it_is_completed_only_if_a_key_shows_its_commit(
+            String ann, long counter, long time, boolean isOfAllMembers, boolean isCompleted) {
+        RestorePlan plan = plan(state(ANN, counter, time, PAID), isOfAllMembers);
+
+        assertThat(plan.completions(0, 1))
+                .as(ann)
+                .map(Message.KeyState::key)
+                .isEqualTo(isCompleted ? List.of(BOB) : List.of());
+        assertThat(plan.route(List.of(DECIDED), 1))
+                .hasSize(isCompleted ? 1 : 0)
+                .allMatch(record -> BackedUpTransactions.answersRetries(record, 999))
+                .noneMatch(record -> BackedUpTransactions.answersRetries(record, 1_000));
+    }
+
+    @Test
+    void a_skipped_bucket_gets_nothing_but_the_outcome_is_restored_with_a_warning() {
+        RestorePlan plan = plan(state(ANN, 1, 100, PAID), true, "bank");
+
+        assertThat(plan.completions(0, 1)).isEmpty();
+        assertThat(plan.route(List.of(DECIDED), 1)).hasSize(1);
+        assertThat(plan.notes()).singleElement().asString().contains("--skip '#transactions'");
+    }
+}

@@ -1,0 +1,130 @@
+package dev.gramme.protocol.controlplane.rollback;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.controlplane.ControlCluster;
+import dev.gramme.protocol.controlplane.ControlCluster.Process;
+import dev.gramme.protocol.controlplane.ControlEffect;
+import dev.gramme.protocol.controlplane.ControlEvent;
+import dev.gramme.protocol.message.Message;
+import java.util.Objects;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The first of five members is restarted, on its own disk or on a snapshot. */
+class RolledBackDiskTest {
+    private static final NodeId FIRST = ControlCluster.node(1);
+
+    private final ControlCluster cluster = new ControlCluster(5, 1);
+    private SavedMarks snapshot = SavedMarks.NONE;
+
+    @BeforeEach
+    void write_after_a_snapshot() {
+        cluster.startAll();
+        cluster.run(2_000);
+        snapshot = Objects.requireNonNull(cluster.marksOnDisk.get(FIRST));
+        cluster.at(1).handle(new ControlEvent.LogAdvanced());
+        cluster.run(2_000);
+    }
+
+    private Process restore() {
+        cluster.marksOnDisk.put(FIRST, snapshot);
+        return cluster.restart(1);
+    }
+
+    private static long verdicts(Process process) {
+        return process.effects.stream()
+                .filter(effect -> effect instanceof ControlEffect.SaveMarks write && write.witness() != null)
+                .count();
+    }
+
+    @Test
+    void four_witnesses_cause_one_rebuild_even_if_one_answers_a_later_run() {
+        cluster.kill(5);
+        Process restored = restore();
+        cluster.run(3_000);
+        Process later = cluster.restart(1);
+        cluster.restart(5);
+        cluster.run(3_000);
+
+        assertThat(verdicts(restored)).isOne();
+        assertThat(verdicts(later)).isZero();
+    }
+
+    @Test
+    void a_verdict_that_the_disk_refuses_keeps_the_node_out_and_is_found_again_after_a_crash() {
+        Process restored = restore();
+        restored.isDiskFull = true;
+        cluster.run(4_000);
+        assertThat(restored.plane.view().isDiskChecked()).isFalse();
+
+        Process later = cluster.restart(1);
+        cluster.run(3_000);
+        assertThat(verdicts(later)).isOne();
+        assertThat(later.plane.view().isDiskChecked()).isTrue();
+    }
+
+    @Test
+    void a_restarted_node_needs_one_witness_but_neither_a_majority_nor_disk_space() {
+        IntStream.rangeClosed(2, 5).forEach(cluster::kill);
+        Process restarted = cluster.restart(1);
+        restarted.isDiskFull = true;
+        cluster.run(3_000);
+        assertThat(restarted.plane.view().isDiskChecked()).isFalse();
+
+        cluster.restart(2);
+        cluster.run(3_000);
+        assertThat(restarted.plane.view().isDiskChecked()).isTrue();
+    }
+
+    @Test
+    void a_slow_witness_is_waited_for() {
+        cluster.kill(1);
+        cluster.run(6_000);
+        cluster.at(5).paused = true;
+        Process restarted = cluster.restart(1);
+        cluster.run(600);
+        assertThat(restarted.plane.view().isDiskChecked()).isFalse();
+
+        cluster.at(5).paused = false;
+        cluster.run(300);
+        assertThat(restarted.plane.view().isDiskChecked()).isTrue();
+    }
+
+    @Test
+    void the_actor_is_resumed_when_every_member_has_saved_the_new_run() {
+        cluster.at(5).isDiskFull = true;
+        Process restarted = cluster.restart(1);
+        cluster.run(3_000);
+        assertThat(restarted.effects).doesNotContain(new ControlEffect.ResumeActor());
+
+        cluster.at(5).isDiskFull = false;
+        cluster.run(2_000);
+        assertThat(restarted.effects).containsOnlyOnce(new ControlEffect.ResumeActor());
+    }
+
+    @Test
+    void an_empty_disk_is_no_rollback_but_the_return_of_the_old_one_is() {
+        snapshot = Objects.requireNonNull(cluster.marksOnDisk.get(FIRST));
+        cluster.kill(1);
+        Process wiped = cluster.start(1);
+        cluster.run(3_000);
+        Process restored = restore();
+        cluster.run(3_000);
+
+        assertThat(verdicts(wiped)).isZero();
+        assertThat(verdicts(restored)).isOne();
+    }
+
+    @Test
+    void an_idle_node_neither_sends_nor_saves_marks() {
+        cluster.at(1).effects.clear();
+        cluster.run(15_000);
+
+        assertThat(cluster.at(1).effects)
+                .noneMatch(effect -> effect instanceof ControlEffect.SaveMarks
+                        || (effect instanceof ControlEffect.Send send && send.message() instanceof Message.DiskMarks));
+    }
+}

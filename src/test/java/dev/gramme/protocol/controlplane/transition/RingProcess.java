@@ -1,0 +1,292 @@
+package dev.gramme.protocol.controlplane.transition;
+
+import dev.gramme.model.bucket.Catalogue;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Proposal;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.ring.Topologies;
+import dev.gramme.model.ring.Topology;
+import dev.gramme.protocol.controlplane.ControlEffect;
+import dev.gramme.protocol.controlplane.ControlEvent;
+import dev.gramme.protocol.controlplane.RingAgreement;
+import dev.gramme.protocol.controlplane.admin.ClusterCommand;
+import dev.gramme.protocol.controlplane.admin.ClusterCommandOutcome;
+import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.RingSnapshot;
+import dev.gramme.protocol.message.TransitionProgress;
+import java.util.BitSet;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** One node of a {@link RingSimulation}: a {@link RingAgreement}, its disk, and the loops that use its topologies. */
+public final class RingProcess {
+    public final NodeId id;
+    private final RingSimulation world;
+    private @Nullable RingAgreement agreement;
+    private @Nullable PersistedTopology disk;
+    private SortedMap<NodeId, MemberRecord> records = new TreeMap<>();
+    private Topology published;
+    private final Topology[] views = new Topology[RingSimulation.LOOPS];
+    private final long[] reportedEpochs = new long[RingSimulation.LOOPS];
+    private final TreeSet<String> pulling = new TreeSet<>();
+    private long incarnation;
+
+    /** Grows when the process ends, so that events for the previous run are lost. */
+    int runId;
+
+    /** The node never starts again. */
+    public boolean isGoneForGood;
+
+    /** An operator has removed the node for good. */
+    public boolean isRemoved;
+
+    public int fullDiskPercent;
+
+    public RingProcess(RingSimulation world, NodeId id) {
+        this.world = world;
+        this.id = id;
+        this.published = Topologies.settled(Ring.empty(RingSimulation.PARTITIONS, RingSimulation.REPLICAS));
+    }
+
+    public boolean isUp() {
+        return agreement != null;
+    }
+
+    public RingAgreement agreement() {
+        RingAgreement running = agreement;
+        if (running == null) {
+            throw new IllegalStateException(id + " is down");
+        }
+        return running;
+    }
+
+    /** The topology that the partition's loop uses. */
+    Topology view(int partition) {
+        return views[partition % RingSimulation.LOOPS];
+    }
+
+    public Topology topology() {
+        return agreement().topology();
+    }
+
+    public SortedMap<NodeId, MemberRecord> records() {
+        return records;
+    }
+
+    public void start() {
+        agreement = new RingAgreement(world.settings(id), disk, () -> Catalogue.EMPTY, world.rules);
+        records = new TreeMap<>();
+        pulling.clear();
+        published = agreement.topology();
+        for (int loop = 0; loop < RingSimulation.LOOPS; loop++) {
+            views[loop] = published;
+            // A loop of a PREPARED node need not catch up again.
+            reportedEpochs[loop] = published.proposal() != null && published.phase() == null ? 0 : published.epoch();
+        }
+        incarnation = Math.max(incarnation + 1, world.millis * 1_000);
+        afterEvent();
+        reportCaughtUp();
+    }
+
+    public void crash() {
+        agreement = null;
+        runId++;
+        world.data.forget(this);
+    }
+
+    /** Empties the disk for the next start. */
+    public void wipe() {
+        disk = null;
+        world.data.wipe(this);
+    }
+
+    public void tick() {
+        afterEvent();
+    }
+
+    void handle(ControlEvent event) {
+        if (agreement != null) {
+            agreement.handle(event, world.now());
+            afterEvent();
+        }
+    }
+
+    public ClusterCommandOutcome execute(ClusterCommand command) {
+        ClusterCommandOutcome answer = agreement().administer(command, records, world.liveness());
+        afterEvent();
+        return answer;
+    }
+
+    public void exchangeWith(RingProcess peer, boolean answerWanted) {
+        RingSnapshot table = agreement().table();
+        long lineage = agreement().lineage();
+        TreeMap<NodeId, MemberRecord> known = new TreeMap<>(records);
+        world.send(id, peer.id, () -> peer.hears(this, table, lineage, known, answerWanted));
+    }
+
+    private void hears(
+            RingProcess from,
+            RingSnapshot table,
+            long lineage,
+            SortedMap<NodeId, MemberRecord> known,
+            boolean answerWanted) {
+        if (agreement == null) {
+            return;
+        }
+        known.forEach((node, record) -> {
+            MemberRecord mine = records.get(node);
+            if (!node.equals(id) && (mine == null || record.incarnation() > mine.incarnation())) {
+                records.put(node, record);
+            }
+        });
+        world.checks.merged(this, agreement.merge(table, lineage, from.id));
+        agreement.membersChanged(records);
+        agreement.memberAnswered();
+        afterEvent();
+        if (answerWanted) {
+            exchangeWith(from, false);
+        }
+    }
+
+    /** Does what the control plane does after each event. */
+    private void afterEvent() {
+        RingAgreement running = agreement();
+        for (int round = 0; round < 10; round++) {
+            TransitionProgress progress = running.progress(world.now());
+            MemberRecord own = records.get(id);
+            if (own != null && own.progress().equals(progress)) {
+                break;
+            }
+            incarnation++;
+            records.put(id, record(progress));
+            running.membersChanged(records);
+        }
+        for (ControlEffect effect : running.effects()) {
+            if (effect instanceof ControlEffect.PersistTopology keep) {
+                keep(keep);
+            }
+        }
+        if (!running.topology().equals(published)) {
+            publish(running.topology());
+        }
+        world.checks.check(this);
+    }
+
+    private MemberRecord record(TransitionProgress progress) {
+        return new MemberRecord(
+                id,
+                runId,
+                incarnation,
+                MemberRecord.Standing.SERVING,
+                "bridge-of-" + id,
+                "http-of-" + id,
+                "z",
+                100,
+                true,
+                1,
+                "test",
+                0,
+                progress);
+    }
+
+    private void keep(ControlEffect.PersistTopology keep) {
+        int now = runId;
+        boolean full = world.random.nextInt(100) < fullDiskPercent;
+        if (world.lyingDisks) {
+            world.after(0, () -> inThisRun(now, () -> handle(new ControlEvent.TopologyPersisted(keep.sequence(), ""))));
+            world.after(world.random.nextInt(200), () -> inThisRun(now, () -> disk = keep.topology()));
+            return;
+        }
+        world.after(
+                1 + world.random.nextInt(15),
+                () -> inThisRun(now, () -> {
+                    if (!full) {
+                        disk = PersistedTopologyCodec.decode(PersistedTopologyCodec.encode(keep.topology()));
+                    }
+                    world.after(
+                            world.random.nextInt(5),
+                            () -> inThisRun(
+                                    now,
+                                    () -> handle(new ControlEvent.TopologyPersisted(
+                                            keep.sequence(), full ? "the disk is full" : ""))));
+                }));
+    }
+
+    private void publish(Topology topology) {
+        published = topology;
+        int now = runId;
+        for (int i = 0; i < RingSimulation.LOOPS; i++) {
+            int loop = i;
+            world.after(world.random.nextInt(12), () -> inThisRun(now, () -> useTopology(loop, topology)));
+        }
+    }
+
+    private void useTopology(int loop, Topology topology) {
+        Topology before = views[loop];
+        boolean older = topology.epoch() < before.epoch()
+                || (topology.epoch() == before.epoch()
+                        && topology.received().cardinality() < before.received().cardinality());
+        if (!older) {
+            views[loop] = topology;
+            world.data.drop(this, loop);
+            pull(loop);
+        }
+        reportCaughtUp();
+    }
+
+    /** Reports each loop as caught up once all requests are answered that it began under an older topology. */
+    void reportCaughtUp() {
+        int now = runId;
+        for (int i = 0; i < RingSimulation.LOOPS; i++) {
+            int loop = i;
+            long epoch = views[loop].epoch();
+            if (epoch > reportedEpochs[loop] && !world.data.hasOlder(this, loop, epoch)) {
+                reportedEpochs[loop] = epoch;
+                world.after(
+                        world.random.nextInt(10),
+                        () -> inThisRun(now, () -> handle(new ControlEvent.LoopCaughtUp(loop, epoch))));
+            }
+        }
+    }
+
+    private void pull(int loop) {
+        Topology view = views[loop];
+        Proposal proposal = view.proposal();
+        Ring target = view.target();
+        if (proposal == null || target == null || !view.transferring()) {
+            return;
+        }
+        BitSet received = view.received();
+        for (int p = loop; p < RingSimulation.PARTITIONS; p += RingSimulation.LOOPS) {
+            boolean gains = view.receives(id, p);
+            if (gains && !received.get(p) && pulling.add(proposal.id() + "/" + p)) {
+                pullSoon(p, proposal.id());
+            }
+        }
+    }
+
+    private void pullSoon(int partition, Proposal.Id change) {
+        int now = runId;
+        world.after(
+                1 + world.random.nextInt(80),
+                () -> inThisRun(now, () -> {
+                    Proposal mine = view(partition).proposal();
+                    if (mine == null || !mine.id().isSameChange(change)) {
+                        return;
+                    }
+                    if (world.data.pull(this, partition)) {
+                        handle(new ControlEvent.PartitionReceived(change, partition, 1, 1));
+                    } else {
+                        pullSoon(partition, change);
+                    }
+                }));
+    }
+
+    private void inThisRun(int ofRun, Runnable task) {
+        if (agreement != null && runId == ofRun) {
+            task.run();
+        }
+    }
+}

@@ -1,0 +1,300 @@
+package dev.gramme.protocol.dataplane;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.gramme.model.bucket.Catalogue;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.Now;
+import dev.gramme.model.version.PurgeFence;
+import dev.gramme.model.version.Version;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.StateCodec;
+import dev.gramme.protocol.core.ClusterState;
+import dev.gramme.protocol.core.Effects;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.HintedStates;
+import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.core.NoPurges;
+import dev.gramme.protocol.core.PartialEffects;
+import dev.gramme.protocol.core.PurgeFences;
+import dev.gramme.protocol.core.RequestOrigin;
+import dev.gramme.protocol.core.WriteId;
+import dev.gramme.protocol.core.WriteResult;
+import dev.gramme.protocol.hints.Hints;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.replica.Replica;
+import dev.gramme.protocol.tombstone.PurgeLimits;
+import dev.gramme.protocol.tombstone.PurgeStore;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** The keys and hints of one partition that a node keeps when it finds that its disk is older than a purge. */
+class QuarantinePlannerTest {
+    private static final int P = 3;
+    private static final PurgeFence PROMISED = PurgeFence.of(5);
+
+    private final MiniCluster cluster = new MiniCluster(4, 3, 3, PlaneSettings.defaults(new NodeId("n"), 1));
+    /** Not in the ring, so its hints hold whole states. */
+    private final NodeId self = cluster.ids.get(3);
+
+    private final NodeId owner = cluster.ids.get(1);
+    private final MemoryDisk disk = new MemoryDisk(1);
+    private final Hints hints = disk.hints();
+    private Replica replica = runId();
+
+    private static Key key(int i) {
+        return Key.of("b", "key%06d".formatted(i));
+    }
+
+    /** A new process over the same disk after a clean stop, with the same actors. */
+    private Replica runId() {
+        HintedStates hinted = new HintedStates() {
+            @Override
+            public VersionSet read(int partition, Key key) {
+                return hints.read(partition, key);
+            }
+
+            @Override
+            public @Nullable VersionSet read(int partition, Key key, NodeId hintFor) {
+                return hints.read(partition, key, hintFor);
+            }
+        };
+        return new Replica(self, disk, hinted, disk, disk.losses);
+    }
+
+    private final Effects out = new PartialEffects() {
+        private long last;
+
+        @Override
+        public void send(NodeId to, Message message) {}
+
+        @Override
+        public WriteId persist(List<Mutation> mutations) {
+            mutations.forEach(disk::apply);
+            return new WriteId(++last);
+        }
+
+        @Override
+        public void count(MetricEvent metricEvent) {}
+
+        @Override
+        public void versionAltered(Key key) {}
+
+        @Override
+        public long nextId(RequestOrigin origin) {
+            return ++last;
+        }
+    };
+
+    /**
+     * Writes a version that replaces the present ones.
+     *
+     * @param hintFor null to write as an owner
+     */
+    private Dot mint(Key key, @Nullable NodeId hintFor) {
+        CausalContext seen = (hintFor == null ? disk.read(P, key) : hints.read(P, key)).context();
+        replica.eventBegins();
+        ClusterState clusterState = NoPurges.cluster(cluster.view());
+        WriteResult result = replica.write(cluster.command(key, seen, "v"), P, hintFor, List.of(), event(clusterState));
+        replica.eventBegins();
+        return ((WriteResult.Written) result).dot();
+    }
+
+    private EventContext event(ClusterState clusterState) {
+        return new EventContext(clusterState, new Now(1, cluster.wallMillis()), out);
+    }
+
+    private QuarantinePlanner quarantine() {
+        return quarantine(PurgeLimits.MAX_KEPT_BYTES);
+    }
+
+    private QuarantinePlanner quarantine(long maxBytes) {
+        return new QuarantinePlanner(replica, disk, hints, maxBytes);
+    }
+
+    private static List<Dot> dots(Mutation mutation) {
+        VersionSet state =
+                mutation instanceof Mutation.SetHint hint ? hint.state() : ((Mutation.SetState) mutation).state();
+        return state.siblings().stream().map(Version::dot).toList();
+    }
+
+    @Test
+    void only_versions_written_in_this_run_are_kept() {
+        Dot before = mint(key(1), null);
+        mint(key(2), null);
+        replica = runId();
+        assertEquals(List.of(), quarantine().mintedInThisRun(P));
+
+        Dot since = mint(key(1), null);
+        assertEquals(before.actor(), since.actor());
+
+        List<Mutation> kept = quarantine().mintedInThisRun(P);
+        assertEquals(1, kept.size());
+        assertEquals(List.of(since), dots(kept.getFirst()));
+    }
+
+    @Test
+    void versions_beyond_the_size_of_a_record_are_not_kept() {
+        for (int i = 0; i < QuarantinePlanner.MAX_MUTATIONS + 100; i++) {
+            mint(key(i), null);
+        }
+
+        List<Mutation> kept = quarantine().mintedInThisRun(P);
+
+        assertEquals(QuarantinePlanner.MAX_MUTATIONS, kept.size());
+    }
+
+    @Test
+    void a_record_is_smaller_if_the_queue_of_the_log_is_small() {
+        long queuedBytes = 6_000;
+        long bytes = PurgeLimits.DEFAULT.withQueue(queuedBytes).keptBytes();
+        for (int i = 0; i < 100; i++) {
+            mint(key(i), null);
+            mint(key(i), owner);
+        }
+
+        List<Mutation> record = new ArrayList<>(quarantine(bytes).mintedInThisRun(P));
+        replica = runId();
+        PurgeStore.HintDrops drops = quarantine(bytes).withoutHints(P, PROMISED, true);
+        record.addAll(drops.mutations());
+
+        assertFalse(drops.complete());
+        assertTrue(record.size() > 10);
+        assertTrue(record.stream().mapToLong(QuarantinePlannerTest::bytes).sum() <= queuedBytes / 3);
+    }
+
+    private static long bytes(Mutation mutation) {
+        Mutation.KeyMutation change = (Mutation.KeyMutation) mutation;
+        long state = change instanceof Mutation.SetState set ? StateCodec.sizeHint(set.state()) : 0;
+        return change.key().name().size() + state;
+    }
+
+    @Test
+    void a_broken_store_is_reported_as_null() {
+        mint(key(1), null);
+        disk.broken = true;
+
+        assertEquals(null, quarantine().mintedInThisRun(P));
+    }
+
+    @Test
+    void hints_are_dropped_in_several_records_except_those_of_this_run() {
+        int many = QuarantinePlanner.MAX_MUTATIONS + 100;
+        for (int i = 0; i < many; i++) {
+            mint(key(i), owner);
+        }
+        replica = runId();
+        Dot since = mint(key(7), owner);
+        Dot alone = mint(key(many), owner);
+
+        PurgeStore.HintDrops first = quarantine().withoutHints(P, PROMISED, true);
+        assertFalse(first.complete());
+        assertEquals(QuarantinePlanner.MAX_MUTATIONS, first.mutations().size());
+        first.mutations().forEach(disk::apply);
+        PurgeStore.HintDrops second = quarantine().withoutHints(P, PROMISED, true);
+        second.mutations().forEach(disk::apply);
+
+        assertTrue(second.complete());
+        assertEquals(many - 1, first.mutations().size() + second.mutations().size());
+        assertEquals(2, disk.counts().get(owner));
+        assertEquals(List.of(since), dots(new Mutation.SetState(P, key(7), hints.read(P, key(7)))));
+        assertEquals(List.of(alone), dots(new Mutation.SetState(P, key(many), hints.read(P, key(many)))));
+        assertEquals(
+                List.of(),
+                quarantine().withoutHints(P, PROMISED, true).mutations(),
+                "hints that stay are not written again");
+        assertEquals(
+                2, quarantine().withoutHints(P, PROMISED, false).mutations().size());
+    }
+
+    @Test
+    void hints_do_not_count_as_gone_while_a_crash_may_bring_some_back() {
+        disk.hintsMayComeBack = true;
+        PurgeStore.HintDrops drops = quarantine().withoutHints(P, PROMISED, true);
+        assertFalse(drops.complete());
+        assertEquals(List.of(), drops.mutations());
+
+        disk.hintsMayComeBack = false;
+        assertTrue(quarantine().withoutHints(P, PROMISED, true).complete());
+    }
+
+    @Test
+    void hints_that_cannot_be_read_do_not_count_as_gone() {
+        mint(key(1), owner);
+        disk.hintsUnreadable = true;
+        assertFalse(quarantine().withoutHints(P, PROMISED, true).complete());
+
+        disk.hintsUnreadable = false;
+        assertTrue(quarantine().withoutHints(P, PROMISED, true).complete());
+    }
+
+    @Test
+    void recent_hints_are_kept_and_hints_that_point_to_quarantined_states_are_dropped() {
+        mint(key(1), null);
+        VersionSet state = disk.owned.get(key(1));
+        replica = runId();
+        ClusterState clusterState = new ClusterState(cluster.view(), Catalogue.EMPTY, promised());
+        List<Key> kept = new ArrayList<>();
+        for (int later = 0; later < 3; later++) {
+            PurgeFence fence = PurgeFence.of(PROMISED.value() + later);
+            Key key = key((int) fence.value());
+            kept.add(key);
+            replica.eventBegins();
+            replica.keepHint(P, key, owner, state, fence, event(clusterState));
+        }
+        disk.apply(new Mutation.SetHint(P, key(99), owner, VersionSet.EMPTY));
+        replica.eventBegins();
+
+        PurgeStore.HintDrops drops = quarantine().withoutHints(P, PurgeFence.of(PROMISED.value() + 1), true);
+
+        assertEquals(
+                Set.of(new Mutation.DropHint(P, kept.getFirst(), owner), new Mutation.DropHint(P, key(99), owner)),
+                Set.copyOf(drops.mutations()));
+    }
+
+    private static PurgeFences promised() {
+        return new PurgeFences() {
+            @Override
+            public PurgeFence fence(int partition) {
+                return PROMISED;
+            }
+
+            @Override
+            public PurgeFence promisedFence(int partition) {
+                return PROMISED;
+            }
+
+            @Override
+            public PurgeFence restoreFence(int partition) {
+                return PROMISED;
+            }
+
+            @Override
+            public PurgeFence minimumHintFence(int partition) {
+                return PROMISED;
+            }
+
+            @Override
+            public PurgeFence purgedFence(int partition) {
+                return PurgeFence.NONE;
+            }
+
+            @Override
+            public PurgeFence minimumMergeFence(int partition) {
+                return PurgeFence.NONE;
+            }
+
+            @Override
+            public void observe(int partition, PurgeFence fence, PurgeFence epoch) {}
+        };
+    }
+}

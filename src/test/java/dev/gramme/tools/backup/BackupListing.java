@@ -1,0 +1,84 @@
+package dev.gramme.tools.backup;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.gramme.api.Bucket;
+import dev.gramme.api.Json;
+import dev.gramme.api.backup.BackupManifest;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.project.released.Listing;
+import dev.gramme.tools.location.Archive;
+import dev.gramme.tools.location.Directory;
+import dev.gramme.tools.location.EncryptionKey;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lists the whole content of a backup, one item per line. Each released program printed such a list for its own backup,
+ * as with {@link Listing} for its data directories.
+ */
+public final class BackupListing {
+    private BackupListing() {}
+
+    /** Prints the content of the backup in the directory {@code arguments[0]}. A key file may follow. */
+    public static void main(String[] arguments) throws IOException {
+        of(Path.of(arguments[0]), arguments.length > 1 ? EncryptionKey.read(Path.of(arguments[1])) : null)
+                .forEach(System.out::println);
+    }
+
+    /** Lists the newest backup in {@code directory}. */
+    public static List<String> of(Path directory, @Nullable EncryptionKey key) throws IOException {
+        Archive archive = new Archive(new Directory(directory), key);
+        Manifest manifest = Manifest.read(archive, Manifest.names(archive).getLast());
+        List<String> lines = new ArrayList<>();
+        lines.add("backup of " + manifest.cluster() + ": " + manifest.partitions() + " partitions, "
+                + manifest.records() + " records, " + manifest.bytes() + " bytes");
+        manifest.content().buckets().forEach(bucket -> lines.add("bucket " + fields(bucket)));
+        for (BackupManifest.File file : manifest.files()) {
+
+            BackupFile.Facts facts =
+                    BackupFile.read(archive, file.file(), file.partition(), manifest.partitions(), (page, bytes) -> {});
+            lines.add("partition " + file.partition() + " root=" + Long.toHexString(facts.root()) + " sha256="
+                    + facts.sha256() + " stamp=" + file.stamp()
+                    + (file.changes() == null ? "" : " " + file.changes()));
+            new StoredBackup(archive, manifest)
+                    .read(
+                            file,
+                            (page, bytes) -> page.records()
+                                    .forEach(each -> lines.add(Listing.record(each.key(), each.state()))));
+        }
+        return lines;
+    }
+
+    /** Returns the keys of the newest backup in {@code directory}, with their states. */
+    public static Map<Key, VersionSet> states(Path directory) throws IOException {
+        Manifest manifest = Manifest.read(
+                Archives.in(directory), Manifest.names(Archives.in(directory)).getLast());
+        Map<Key, VersionSet> states = new TreeMap<>();
+        for (BackupManifest.File file : manifest.files()) {
+            new StoredBackup(Archives.in(directory), manifest)
+                    .read(file, (page, bytes) -> page.records().forEach(each -> states.put(each.key(), each.state())));
+        }
+        return states;
+    }
+
+    /** Leaves out the fields that a release did not have, if they have their defaults. */
+    private static ObjectNode fields(Bucket bucket) {
+        ObjectNode fields = (ObjectNode) Json.tree(bucket);
+        if (fields.path("resolve").asText().equals("siblings")) {
+            fields.remove("resolve");
+        }
+        if (bucket.consistency().equals(Bucket.EVENTUAL)) {
+            fields.remove("consistency");
+        }
+        if (!bucket.records()) {
+            fields.remove("records");
+        }
+        return fields;
+    }
+}

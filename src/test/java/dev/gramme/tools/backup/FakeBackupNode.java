@@ -1,0 +1,213 @@
+package dev.gramme.tools.backup;
+
+import dev.gramme.cli.FakeNode;
+import dev.gramme.cli.FakeNode.Asked;
+import dev.gramme.cli.FakeNode.Reply;
+import dev.gramme.model.ring.FullName;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Content;
+import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.PurgeFence;
+import dev.gramme.model.version.Version;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.antientropy.MerkleTree;
+import dev.gramme.protocol.codec.BackupPage;
+import dev.gramme.protocol.codec.StateDigest;
+import dev.gramme.protocol.message.BundledAnswer;
+import dev.gramme.protocol.message.LeafRanges;
+import dev.gramme.protocol.message.Message;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Stands in for a node that owns all partitions, and gives a backup what it holds. */
+final class FakeBackupNode implements AutoCloseable {
+    /** The fence that follows from the date of its pages. */
+    static final PurgeFence DATE_FENCE = PurgeFence.of(1_000);
+
+    final SortedMap<Key, VersionSet> states = new TreeMap<>();
+    private final FakeNode server = new FakeNode();
+    private final List<MerkleTree> trees;
+    private final int valueBytes;
+    private long counter;
+    /** How many pages it answers together; 0 if it runs an older program, which answers only single ones. */
+    volatile int pagesTogether;
+    /** Up to which fence it has purged tombstones. */
+    volatile PurgeFence purgedFence;
+    /** Whether it refuses to give states. */
+    volatile boolean isIncomplete;
+    /** If set, it refuses the next request for states, and runs this. */
+    volatile @Nullable Runnable atRefusal;
+    /** Other members of the ring, in JSON, each with a comma before it. */
+    volatile String others = "";
+
+    /** The properties of its buckets, in JSON, with commas between them. */
+    volatile String buckets = "";
+
+    /** @param partitions Q */
+    FakeBackupNode(int partitions, int valueBytes) throws IOException {
+        this.valueBytes = valueBytes;
+        this.trees = Stream.generate(MerkleTree::new).limit(partitions).toList();
+        server.answering(this::answer);
+    }
+
+    String url() {
+        return server.url();
+    }
+
+    List<Asked> asked() {
+        return server.asked;
+    }
+
+    void put(String name) {
+        put(name, Content.value(Bytes.utf8("x".repeat(valueBytes) + (counter + 1)), "text/plain"));
+    }
+
+    void put(String name, Content content) {
+        put(Key.of("b", name), content);
+    }
+
+    void putRecord(String name, String sort, String text) {
+        FullName both = new FullName(Bytes.utf8(name), Bytes.utf8(sort));
+        put(Key.of("b", both, trees.size()), Content.value(Bytes.utf8(text), "text/plain"));
+    }
+
+    void put(Key key, Content content) {
+        counter++;
+        Version version = new Version(new Dot(1, counter), counter, content);
+        VersionSet state = VersionSet.EMPTY.put(CausalContext.EMPTY, version);
+        VersionSet before = states.put(key, state);
+        tree(key).replace(leaf(key), before == null ? 0 : entry(key, before), entry(key, state));
+    }
+
+    /** As if a delete had been purged. */
+    void forget(String name) {
+        Key key = Key.of("b", name);
+        tree(key).replace(leaf(key), entry(key, states.remove(key)), 0);
+    }
+
+    private int partition(Key key) {
+        return key.token().partition(trees.size());
+    }
+
+    private MerkleTree tree(Key key) {
+        return trees.get(partition(key));
+    }
+
+    private int leaf(Key key) {
+        return MerkleTree.leafOf(key.token(), trees.size());
+    }
+
+    private static long entry(Key key, VersionSet state) {
+        return MerkleTree.entryHash(key.token(), StateDigest.of(state));
+    }
+
+    private Reply answer(Asked asked) {
+        if (asked.uri().startsWith("/v1/backups/")) {
+            return Reply.json("{}");
+        }
+        String uri = asked.uri();
+        if (uri.equals("/v1/cluster/members")) {
+            return Reply.json("{\"members\":[{\"id\":\"n1\",\"http\":\"" + url().substring("http://".length())
+                    + "\",\"inRing\":true,\"liveness\":\"up\"}" + others + "]}");
+        }
+        if (uri.startsWith("/v1/restore") || uri.startsWith("/v1/buckets/")) {
+            return Reply.json("{\"bucket\":\"b\"}");
+        }
+        if (uri.startsWith("/v1/kv/b?")) {
+            return Reply.json("{\"keys\":[]}");
+        }
+        if (uri.startsWith("/v1/backup?") || uri.equals("/v1/backup")) {
+            return overview();
+        }
+        return uri.startsWith("/v1/backup/pages?") ? together(uri) : page(uri.substring("/v1/backup/".length()));
+    }
+
+    private Reply overview() {
+        List<Integer> owned = IntStream.range(0, trees.size()).boxed().toList();
+        String roots = owned.stream()
+                .map(p -> "{\"partition\":" + p + ",\"root\":\"" + root(p) + "\"}")
+                .collect(Collectors.joining(","));
+        return Reply.json("{\"cluster\":\"demo\",\"node\":\"n1\",\"partitions\":" + trees.size()
+                + ",\"replicas\":1,\"ringVersion\":1,\"roots\":true,\"leaves\":true,\"pages\":" + (pagesTogether > 0)
+                + ",\"hints\":0,\"owns\":" + owned + ",\"buckets\":[" + buckets + "],\"stamps\":{},\"partitionRoots\":["
+                + roots
+                + "]}");
+    }
+
+    private String root(int partition) {
+        return Long.toHexString(trees.get(partition).root());
+    }
+
+    /** Answers as many of the requests as it is set to. */
+    private Reply together(String uri) {
+        List<BundledAnswer> answers = new ArrayList<>();
+        for (String parameter : uri.substring(uri.indexOf('?') + 1).split("&")) {
+            String[] fields = parameter.substring("page=".length()).split("/", -1);
+            if (answers.size() < pagesTogether) {
+                Reply reply =
+                        page(fields[0] + "?part=" + fields[1] + (fields[2].isEmpty() ? "" : "&leaves=") + fields[2]);
+                Map<String, String> headers = reply.headers().stream()
+                        .collect(Collectors.toMap(h -> h.split(": ")[0], h -> h.split(": ")[1]));
+                byte[] body = reply.body().getBytes(StandardCharsets.ISO_8859_1);
+                answers.add(new BundledAnswer(reply.status(), headers, Bytes.of(body)));
+            }
+        }
+        return Reply.bytes(BundledAnswer.encode(answers));
+    }
+
+    private Reply page(String request) {
+        int partition = Integer.parseInt(request.substring(0, request.indexOf('?')));
+        String[] headers = {
+            "Gramme-Root: " + root(partition),
+            "Gramme-Stamp: " + purgedFence,
+            "Gramme-Epoch: " + purgedFence,
+            "Gramme-Dated: " + DATE_FENCE
+        };
+        if (request.endsWith("part=root")) {
+            return Reply.bytes(new BackupPage(false, List.of(), true).encode(), headers);
+        }
+        if (request.endsWith("part=leaves")) {
+            ByteBuffer leaves = ByteBuffer.allocate(MerkleTree.LEAVES * Long.BYTES);
+            for (int leaf = 0; leaf < MerkleTree.LEAVES; leaf++) {
+                leaves.putLong(trees.get(partition).leaf(leaf));
+            }
+            return Reply.bytes(leaves.array(), headers);
+        }
+        Runnable refusal = atRefusal;
+        atRefusal = null;
+        if (refusal != null) {
+            refusal.run();
+        }
+        if (isIncomplete || refusal != null) {
+            return Reply.problem(409, "partition-incomplete", "");
+        }
+        String leaves = request.contains("&leaves=") ? request.substring(request.indexOf("&leaves=") + 8) : "0-4095";
+        List<Message.LeafRange> wanted = LeafRanges.parse(leaves, MerkleTree.LEAVES);
+        List<Message.KeyState> records = new ArrayList<>();
+        states.forEach((key, state) -> {
+            int leaf = leaf(key);
+            if (partition(key) == partition
+                    && wanted.stream().anyMatch(range -> range.first() <= leaf && leaf <= range.last())) {
+                records.add(new Message.KeyState(key, StateDigest.of(state), state));
+            }
+        });
+        return Reply.bytes(new BackupPage(true, records, true).encode(), headers);
+    }
+
+    @Override
+    public void close() {
+        server.close();
+    }
+}

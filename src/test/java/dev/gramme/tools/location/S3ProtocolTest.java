@@ -1,0 +1,201 @@
+package dev.gramme.tools.location;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.sun.net.httpserver.HttpServer;
+import dev.gramme.model.version.Bytes;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The answers of S3 and of the credential services that a healthy server on loopback never gives. */
+class S3ProtocolTest {
+    private static final String LATER = "2999-01-01T00:00:00Z";
+    private static final String JSON =
+            "{\"AccessKeyId\":\"machine\",\"SecretAccessKey\":\"s\",\"Token\":\"t\",\"Expiration\":\"" + LATER + "\"}";
+
+    /** @param missingBytes announced, but not sent */
+    private record Answer(int status, String body, int missingBytes) {}
+
+    private final Queue<Answer> answers = new ConcurrentLinkedQueue<>();
+    private final List<String> requests = new CopyOnWriteArrayList<>();
+    private final Map<String, String> environment = new HashMap<>();
+    private HttpServer server;
+    private String url;
+
+    @TempDir
+    private Path directory;
+
+    @BeforeEach
+    void start() throws IOException {
+        server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        server.createContext("/", exchange -> {
+            byte[] body = exchange.getRequestBody().readAllBytes();
+            requests.add(exchange.getRequestMethod() + " " + exchange.getRequestURI() + " "
+                    + exchange.getRequestHeaders().entrySet()
+                    + (body.length < 999 ? Bytes.of(body).text() : ""));
+            Answer answer = answers.remove();
+            exchange.getResponseHeaders().add("ETag", "\"tag\"");
+            exchange.sendResponseHeaders(answer.status, answer.body.length() + answer.missingBytes);
+            exchange.getResponseBody().write(Bytes.utf8(answer.body).array());
+            exchange.getResponseBody().flush();
+            exchange.getResponseBody().close();
+        });
+        server.start();
+        url = "http://127.0.0.1:" + server.getAddress().getPort();
+        environment.putAll(Map.of(
+                "AWS_ENDPOINT_URL",
+                url,
+                "AWS_EC2_METADATA_DISABLED",
+                "true",
+                "AWS_EC2_METADATA_SERVICE_ENDPOINT",
+                url));
+    }
+
+    @AfterEach
+    void stop() {
+        server.stop(0);
+    }
+
+    private void answer(int status, String... bodies) {
+        Stream.of(bodies).forEach(body -> answers.add(new Answer(status, body, 0)));
+    }
+
+    private Location location() throws IOException {
+        environment.putAll(Map.of("AWS_ACCESS_KEY_ID", "dummy", "AWS_SECRET_ACCESS_KEY", "dummy"));
+        return new S3Prefix(new Address("s3://backups/shop"), null, environment);
+    }
+
+    private AwsCredentials credentials() throws IOException {
+        return new AwsCredentials(new AwsSettings(environment));
+    }
+
+    private void file(String variable, String text) throws IOException {
+        environment.put(
+                variable, Files.writeString(directory.resolve(variable), text).toString());
+    }
+
+    private static String role(String action, String id, String expires) {
+        return "<R><%sResult><Credentials><AccessKeyId>%s</AccessKeyId><SecretAccessKey>s</SecretAccessKey>"
+                        .formatted(action, id)
+                + "<SessionToken>t</SessionToken><Expiration>%s</Expiration></Credentials></%sResult></R>"
+                        .formatted(expires, action);
+    }
+
+    @Test
+    void a_throttled_and_broken_download_continues_at_the_same_byte() throws IOException {
+        answer(503, "<Error><Code>SlowDown</Code></Error>");
+        answers.add(new Answer(200, "first ", 6));
+        answer(206, "second");
+
+        assertThat(location().open("f")).hasContent("first second");
+        assertThat(requests.getLast()).contains("bytes=6-", "If-match=[\"tag\"]");
+    }
+
+    @Test
+    void an_error_in_a_successful_completion_is_not_taken_for_success() throws IOException {
+        answer(
+                200,
+                "<InitiateMultipartUploadResult><UploadId>u</UploadId></InitiateMultipartUploadResult>",
+                "",
+                "",
+                "<Error><Code>InternalError</Code></Error>");
+        answer(403, "<Error><Code>AccessDenied</Code></Error>");
+        answer(200, "");
+        try (Upload upload = location().create("f")) {
+            upload.out().write(new byte[S3Upload.partBytes(0) + 1]);
+            assertThatThrownBy(upload::commit).hasMessageContainingAll("s3://backups/shop/f", "AccessDenied");
+        }
+        assertThat(requests.getLast()).startsWith("DELETE /backups/shop/f?uploadId=u");
+    }
+
+    @Test
+    void the_parts_are_large_enough_for_s3_and_hold_a_tebibyte() {
+        LongSummaryStatistics sizes = IntStream.range(0, S3Upload.MAX_PARTS)
+                .mapToLong(S3Upload::partBytes)
+                .summaryStatistics();
+        assertThat(sizes.getMin()).isEqualTo(5 << 20);
+        assertThat(sizes.getSum()).isGreaterThan(1L << 40);
+    }
+
+    @Test
+    void a_store_that_ignores_conditions_is_refused() {
+        answer(200, "", "");
+        assertThatThrownBy(() -> location().tryLock()).hasMessageContaining("ignores conditional writes");
+    }
+
+    @Test
+    void amazon_gets_the_bucket_in_the_host_unless_it_has_a_dot() throws IOException {
+        AwsSettings settings = new AwsSettings(Map.of("AWS_REGION", "eu-west-1"));
+        assertThat(S3Bucket.url("shop", null, settings)).isEqualTo("https://shop.s3.eu-west-1.amazonaws.com");
+        assertThat(S3Bucket.url("a.b", null, settings)).isEqualTo("https://s3.eu-west-1.amazonaws.com/a.b");
+    }
+
+    @Test
+    void a_web_identity_is_exchanged_again_with_the_new_token_before_it_expires() throws IOException {
+        environment.put("AWS_ROLE_ARN", "arn:role");
+        file("AWS_WEB_IDENTITY_TOKEN_FILE", "old\n");
+        answer(
+                200,
+                role("AssumeRoleWithWebIdentity", "first", Instant.now().toString()),
+                role("AssumeRoleWithWebIdentity", "second", LATER));
+        AwsCredentials credentials = credentials();
+        assertThat(credentials.get().accessKey()).isEqualTo("first");
+
+        file("AWS_WEB_IDENTITY_TOKEN_FILE", "new\n");
+
+        assertThat(credentials.get().accessKey()).isEqualTo("second");
+        assertThat(credentials.get().sessionToken()).contains("t");
+        assertThat(requests).hasSize(2).last().asString().endsWith("WebIdentityToken=new");
+    }
+
+    @Test
+    void a_profile_assumes_its_role_with_the_keys_of_another() throws IOException {
+        environment.put("AWS_PROFILE", "backup");
+        file(
+                "AWS_CONFIG_FILE",
+                "\uFEFF[profile backup]\r\nrole_arn = arn:role\r\nsource_profile = me\r\nregion = eu-west-1\r\n");
+        file("AWS_SHARED_CREDENTIALS_FILE", "[me]\naws_access_key_id=mine\naws_secret_access_key=s\n");
+        answer(200, role("AssumeRole", "assumed", LATER));
+
+        assertThat(credentials().get().accessKey()).isEqualTo("assumed");
+        assertThat(requests.getFirst()).contains("Credential=mine/", "/eu-west-1/sts/");
+    }
+
+    @Test
+    void a_container_asks_its_agent() throws IOException {
+        environment.put("AWS_CONTAINER_CREDENTIALS_FULL_URI", url + "/credentials");
+        file("AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE", "of-the-pod");
+        answer(200, JSON);
+
+        assertThat(credentials().get().accessKey()).isEqualTo("machine");
+        assertThat(requests.getFirst()).contains("of-the-pod");
+    }
+
+    @Test
+    void the_instance_is_asked_only_if_that_is_allowed() throws IOException {
+        assertThatThrownBy(() -> credentials().get()).hasMessageContaining("Set AWS_ACCESS_KEY_ID");
+        assertThat(requests).isEmpty();
+
+        environment.remove("AWS_EC2_METADATA_DISABLED");
+        answer(200, "session", "its-role", JSON);
+        assertThat(credentials().get().accessKey()).isEqualTo("machine");
+        assertThat(requests.getLast()).contains("/its-role", "session");
+    }
+}
