@@ -1,7 +1,5 @@
 package dev.gramme.protocol.backup;
 
-import dev.gramme.protocol.core.FenceTimestamps;
-
 import dev.gramme.model.version.PurgeFence;
 
 /**
