@@ -1,6 +1,5 @@
 package dev.gramme.protocol.codec;
 
-import dev.gramme.model.version.PurgeFence;
 import static dev.gramme.protocol.codec.Formats.FIRST;
 
 import dev.gramme.model.access.AccessKeyTable;
@@ -18,6 +17,7 @@ import dev.gramme.model.request.TimeToLive;
 import dev.gramme.model.request.WriteMode;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;

@@ -9,8 +9,8 @@ import java.util.SortedMap;
 
 /**
  * The store of the hints that this node keeps for other nodes (DeCandia et al. 2007, 4.6), apart from its own data.
- * Only the data loop of a hint's partition calls this
- * interface, except for {@link #counts} and {@link #bytes}, which are safe from any thread.
+ * Only the data loop of a hint's partition calls this interface, except for {@link #counts} and {@link #bytes}, which
+ * are safe from any thread.
  *
  * <p>The interface only reads. Hints are stored and dropped through the commit log, and each such change is visible
  * here before the loop's next event.

@@ -75,8 +75,8 @@ final class PacedWrites {
     }
 
     /**
-     * Returns the fraction of the shard's partitions for which this loop proposes, counting at least one. Every proposing loop gets the same
-     * message, so each takes only this share of the permits.
+     * Returns the fraction of the shard's partitions for which this loop proposes, counting at least one. Every
+     * proposing loop gets the same message, so each takes only this share of the permits.
      */
     private double shareOf(Shard shard, int shards, ClusterView view, NodeId self) {
         int partitions = view.ring().partitions();
