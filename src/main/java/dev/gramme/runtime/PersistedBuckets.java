@@ -4,8 +4,7 @@ import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.encoding.MalformedException;
 import dev.gramme.model.version.Bytes;
-import dev.gramme.protocol.codec.MessageCodec;
-import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.catalogue.StoredBuckets;
 import dev.gramme.runtime.settings.StartRefusedException;
 import dev.gramme.storage.NodeStorage;
 import java.util.ArrayList;
@@ -18,7 +17,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the bucket properties on the disk, as the same message by which nodes exchange them.
+ * Keeps the bucket properties on the disk, as {@link StoredBuckets}.
  *
  * <p>One file has all buckets, and three smaller ones have those that changed since. A change rewrites the smallest
  * file, and a file that is full passes its buckets on to the next, as in a log-structured merge tree. So a change
@@ -104,7 +103,7 @@ final class PersistedBuckets {
     }
 
     private static byte[] encode(List<BucketProperties> buckets) {
-        return MessageCodec.encode(new Message.BucketTable(buckets)).array();
+        return StoredBuckets.encode(buckets).array();
     }
 
     private static List<BucketProperties> decode(byte @Nullable [] blob) {
@@ -112,11 +111,7 @@ final class PersistedBuckets {
             return List.of();
         }
         try {
-            if (MessageCodec.decode(Bytes.of(blob)) instanceof Message.BucketTable table) {
-                return table.buckets();
-            }
-            throw new StartRefusedException(
-                    "the data directory's bucket properties can't be read: they hold another kind of message");
+            return StoredBuckets.decode(Bytes.of(blob));
         } catch (MalformedException e) {
             throw StartRefusedException.unreadable("bucket properties", e);
         }

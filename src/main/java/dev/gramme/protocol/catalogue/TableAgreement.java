@@ -19,9 +19,7 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Version;
-import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.core.InternalClient;
-import dev.gramme.protocol.message.Message;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -163,10 +161,9 @@ public final class TableAgreement {
 
     private static @Nullable BucketProperties bucketIn(Version change) {
         try {
-            return MessageCodec.decode(change.content().value()) instanceof Message.BucketTable table
-                            && !table.buckets().isEmpty()
-                    ? table.buckets().getFirst()
-                    : null;
+            List<BucketProperties> buckets =
+                    StoredBuckets.decode(change.content().value());
+            return buckets.isEmpty() ? null : buckets.getFirst();
         } catch (MalformedException ofNewerVersion) {
             return null;
         }
@@ -199,8 +196,7 @@ public final class TableAgreement {
     }
 
     private void write(@Nullable BucketProperties before, BucketProperties after, Terms unchanged) {
-        Content content = Content.value(
-                        MessageCodec.encode(new Message.BucketTable(List.of(after))), "application/octet-stream")
+        Content content = Content.value(StoredBuckets.encode(List.of(after)), "application/octet-stream")
                 .withIdempotencyKey(Bytes.utf8(id + '/' + attempts));
         PutCommand put = new PutCommand(key, CausalContext.EMPTY, 0, content, RequestOptions.DEFAULT);
         client.put(put.withMode(unchanged), (outcome, now) -> {

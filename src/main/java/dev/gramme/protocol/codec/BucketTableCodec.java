@@ -26,9 +26,9 @@ import java.util.stream.LongStream;
  * change, followed by a time for each property if these differ. The message ends with the hashes by which large tables
  * are compared in <i>segments</i>. {@code format} is the revision of the wire protocol; older ones lack some fields.
  */
-final class BucketTableCodec {
+public final class BucketTableCodec {
     /** An empty name, policy, r, w and time. */
-    private static final int MIN_BUCKET_BYTES = 12;
+    public static final int MIN_BUCKET_BYTES = 12;
 
     /**
      * The bits of a bucket's flags. Three are settings by themselves: reads resolve siblings to the latest, keys may
@@ -64,7 +64,13 @@ final class BucketTableCodec {
         }
     }
 
-    private static void writeBucket(ByteWriter out, int format, BucketProperties bucket) {
+    /** Returns the oldest format that can express {@code bucket}. */
+    public static int formatOf(BucketProperties bucket) {
+        return MessageFormats.ofBucket(bucket);
+    }
+
+    /** Buckets are also stored this way, so every format that a release has written must stay readable. */
+    public static void writeBucket(ByteWriter out, int format, BucketProperties bucket) {
         TableDefinition table = bucket.table();
         out.text(bucket.bucket()).u8(bucket.policy().ordinal());
         out.count(bucket.r()).count(bucket.w());
@@ -118,7 +124,7 @@ final class BucketTableCodec {
         return new Message.BucketTable(List.copyOf(buckets), readNumbers(in, segments));
     }
 
-    private static BucketProperties readBucket(ByteReader in, int format) {
+    public static BucketProperties readBucket(ByteReader in, int format) {
         String name = in.text("bucket");
         ConflictPolicy policy = FieldCodec.readConstant(in, "conflict policy", POLICIES);
         int r = in.count("r", Integer.MAX_VALUE);

@@ -239,7 +239,7 @@ public final class CommandCodec {
         return seconds;
     }
 
-    public static void writeOutcome(ByteWriter out, int format, PutOutcome outcome) {
+    static void writeOutcome(ByteWriter out, int format, PutOutcome outcome) {
         switch (outcome) {
             case PutOutcome.Written w -> {
                 out.u8(WRITTEN).int64(w.dot().actor()).varint(w.dot().counter()).int64(w.time());
@@ -268,7 +268,7 @@ public final class CommandCodec {
         }
     }
 
-    public static PutOutcome readOutcome(ByteReader in, int format) {
+    static PutOutcome readOutcome(ByteReader in, int format) {
         int kind = in.u8("kind of outcome");
         return switch (kind) {
             case WRITTEN -> readWritten(in, format);

@@ -25,7 +25,7 @@ public final class FieldCodec {
         return readConstant(in, "replica status", REPLICA_STATUSES);
     }
 
-    static <E extends Enum<E>> E readConstant(ByteReader in, String what, E[] constants) {
+    public static <E extends Enum<E>> E readConstant(ByteReader in, String what, E[] constants) {
         int ordinal = in.u8(what);
         if (ordinal >= constants.length) {
             throw in.malformed("unknown " + what + " " + ordinal);
@@ -85,11 +85,11 @@ public final class FieldCodec {
         return in.count("partition", Ring.MAX_PARTITIONS - 1);
     }
 
-    static ByteWriter writeNode(ByteWriter out, NodeId node) {
+    public static ByteWriter writeNode(ByteWriter out, NodeId node) {
         return out.text(node.name());
     }
 
-    static NodeId readNode(ByteReader in) {
+    public static NodeId readNode(ByteReader in) {
         String name = in.text("node id");
         try {
             return new NodeId(name);

@@ -9,7 +9,7 @@ package dev.gramme.protocol.codec;
  */
 public final class Formats {
     /** Still in use, because every message is sent in the oldest format that can express it. */
-    static final int FIRST = 1;
+    public static final int FIRST = 1;
 
     static final int EXPIRY = 2;
 

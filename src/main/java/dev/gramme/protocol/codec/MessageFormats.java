@@ -264,13 +264,16 @@ final class MessageFormats {
     static int ofBuckets(Message.BucketTable table) {
         int format = when(!table.segments().isEmpty(), Formats.CATALOGUES);
         for (BucketProperties bucket : table.buckets()) {
-            format = max(
-                    format,
-                    max(requiredBy(bucket), when(!bucket.times().isEmpty(), Formats.CATALOGUES)),
-                    when(bucket.resolvesToLatest(), Formats.RESOLVING),
-                    when(bucket.ttlSeconds() != 0, Formats.EXPIRY));
+            format = max(format, ofBucket(bucket));
         }
         return format;
+    }
+
+    static int ofBucket(BucketProperties bucket) {
+        return max(
+                max(requiredBy(bucket), when(!bucket.times().isEmpty(), Formats.CATALOGUES)),
+                when(bucket.resolvesToLatest(), Formats.RESOLVING),
+                when(bucket.ttlSeconds() != 0, Formats.EXPIRY));
     }
 
     /** Returns the format that every member must understand while a bucket has these properties; 0 for any. */

@@ -13,7 +13,6 @@ import dev.gramme.model.version.Register;
 import dev.gramme.model.version.Version;
 import dev.gramme.protocol.codec.CommandCodec;
 import dev.gramme.protocol.codec.FieldCodec;
-import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.core.InternalClient;
 import java.util.ArrayList;
@@ -35,8 +34,6 @@ public record TransactionRecord(
         State state, Bytes digest, Dot attempt, List<PutOutcome> outcomes, List<Release> releases) {
     /** The most bytes of returned values and error details that a record keeps for retries. */
     static final int MAX_REMEMBERED_BYTES = 4 << 10;
-
-    private static final int FORMAT = Formats.TRANSACTIONS;
 
     /** The order of the constants is part of the stored format. */
     public enum State {
@@ -113,7 +110,7 @@ public record TransactionRecord(
                 .count(state.ordinal())
                 .varint(rememberedMillis)
                 .bytes(digest);
-        CommandCodec.writeDot(out, attempt).list(outcomes, outcome -> CommandCodec.writeOutcome(out, FORMAT, outcome));
+        CommandCodec.writeDot(out, attempt).list(outcomes, outcome -> StoredOutcome.write(out, outcome));
         out.count(releases.size());
         for (Release release : releases) {
             CommandCodec.writeDot(FieldCodec.writeKey(out, release.key), release.action.lock());
@@ -137,7 +134,7 @@ public record TransactionRecord(
             long rememberedMillis = in.varint("the time to remember");
             Bytes digest = in.bytes("digest");
             Dot attempt = CommandCodec.readDot(in);
-            List<PutOutcome> outcomes = in.list("outcomes", 1, () -> CommandCodec.readOutcome(in, FORMAT));
+            List<PutOutcome> outcomes = in.list("outcomes", 1, () -> StoredOutcome.read(in));
             List<Release> releases = new ArrayList<>();
             for (int left = in.items("releases", 1); left > 0; left--) {
                 Key locked = FieldCodec.readKey(in);
