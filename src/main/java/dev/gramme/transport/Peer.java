@@ -2,8 +2,8 @@ package dev.gramme.transport;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
-import dev.gramme.protocol.codec.FormatDowngrade;
 import dev.gramme.protocol.codec.MessageCodec;
+import dev.gramme.protocol.compat.FormatDowngrade;
 import dev.gramme.protocol.core.Backoff;
 import dev.gramme.protocol.link.SendQueue;
 import dev.gramme.protocol.message.Message;

@@ -44,7 +44,7 @@ public final class BucketTable {
     static final int PAGE_BYTES = 512 << 10;
 
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,64}");
-    private static final Comparator<BucketProperties> LATEST_FIRST =
+    public static final Comparator<BucketProperties> LATEST_FIRST =
             Comparator.comparingLong(BucketProperties::time).reversed().thenComparing(BucketProperties::bucket);
 
     /**
@@ -55,12 +55,6 @@ public final class BucketTable {
      */
     public record Size(int buckets, int indexes, long characters) {
         public static final Size MAX = new Size(32_768, Indexes.MAX_OF_CLUSTER, 32 << 20);
-
-        /**
-         * The limits while a member runs a version from before message format 14, which sends its whole table in one
-         * message.
-         */
-        public static final Size MAX_OF_OLDER = new Size(1_024, Indexes.MAX_OF_CLUSTER, 2 << 20);
 
         private Size plus(int times, @Nullable BucketProperties bucket) {
             if (bucket == null || bucket.isRetired()) {
@@ -199,22 +193,8 @@ public final class BucketTable {
         return new Message.BucketTable(page, segmentHashes());
     }
 
-    /** Returns the table that a version from before format 14 has when it has merged this one. */
-    public Message.BucketTable ofOlderMembers() {
-        int most = Size.MAX_OF_OLDER.buckets();
-        Stream<BucketProperties> retired = catalogue.list(Catalogue.Kind.ANY).stream()
-                .filter(BucketProperties::isRetired)
-                .sorted(LATEST_FIRST)
-                .limit(most);
-        return new Message.BucketTable(Stream.concat(catalogue.list(Catalogue.Kind.USED, "", most).stream(), retired)
-                        .sorted(Comparator.comparing(BucketProperties::bucket))
-                        .toList())
-                .forOlderMembers();
-    }
-
-    /** Whether a version from before format 14 can hold all buckets that are in use. */
-    public boolean fitsOlderMembers() {
-        return size.buckets() <= Size.MAX_OF_OLDER.buckets() && size.characters() <= Size.MAX_OF_OLDER.characters();
+    public Size size() {
+        return size;
     }
 
     /** Returns why the table can't grow by this change of a bucket, as text for the client; empty if it can. */

@@ -65,7 +65,7 @@ public final class AccessKeyCodec {
     }
 
     /** Returns the oldest format that can express the table. */
-    static int formatOf(AccessKeyTable table) {
+    public static int formatOf(AccessKeyTable table) {
         return table.keys().values().stream()
                 .mapToInt(key -> formatOf(key.grant()))
                 .max()
@@ -77,14 +77,6 @@ public final class AccessKeyCodec {
         return grant.hasPrefixes() || !grant.certificate().isEmpty() || grant.signs()
                 ? Formats.KEY_PREFIXES
                 : Formats.ACCESS_KEYS;
-    }
-
-    /**
-     * Returns the table for members that do not know prefixes and certificates. They let nobody in by such keys:
-     * without the limit, a key would allow more than it says.
-     */
-    static AccessKeyTable forOlderMembers(AccessKeyTable table) {
-        return table.unawareOf(key -> formatOf(key.grant()) > Formats.ACCESS_KEYS);
     }
 
     static void write(ByteWriter out, int format, AccessKeyTable table) {

@@ -1,5 +1,5 @@
 /**
- * The binary encoding of messages, states and context tokens.
+ * The binary encoding of messages, states and context tokens. {@link MessageTypes} has one row for each message.
  *
  * <h2>Encoding</h2>
  *
@@ -50,7 +50,7 @@
  *       Members that understand it also know that an expiry may be renewed.
  *   <li><b>Format 7</b> adds single versions in a context beyond its vector, digests of replaced values, the time at
  *       which a client requested a put, and the refusal of a reused idempotency key. All of this can be left out for
- *       older members ({@link FormatDowngrade}).
+ *       older members ({@link dev.gramme.protocol.compat.FormatDowngrade}).
  *   <li><b>Format 8</b> adds the bucket property {@code resolve}.
  *   <li><b>Format 9</b> adds access keys ({@link dev.gramme.model.access.AccessKeyTable}). They are left out for older
  *       members.

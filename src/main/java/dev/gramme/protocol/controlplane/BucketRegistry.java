@@ -10,12 +10,12 @@ import dev.gramme.model.bucket.PropertySlot;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.table.Table;
 import dev.gramme.model.version.ConflictPolicy;
-import dev.gramme.model.version.Hashes;
 import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.catalogue.BucketTable;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.codec.MessageCodec;
+import dev.gramme.protocol.compat.OlderCatalogue;
 import dev.gramme.protocol.message.MemberRecord;
 import dev.gramme.protocol.message.Message;
 import java.util.ArrayList;
@@ -25,7 +25,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.function.IntSupplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * This node's copy of the <em>catalogue</em>: the properties of all buckets, such as their quorums and indexes. Any
@@ -33,9 +32,8 @@ import org.jspecify.annotations.Nullable;
  * clients ask for, merges those that other members send ({@link TableExchange}), and publishes each new catalogue to
  * the data planes, which serve the keys, with an {@link ControlEffect.PublishBuckets}.
  *
- * <p>Much of this class serves rolling upgrades. A property is refused until all members run a version that supports
- * it, and a node whose version does not support a property in use is kept out. An <em>older member</em> is one that
- * {@linkplain #isOlder exchanges the catalogue in an earlier format}.
+ * <p>During a rolling upgrade, a property is refused until all members run a version that supports it, and a node
+ * whose version does not support a property in use is kept out.
  */
 final class BucketRegistry {
     private static final long EXPIRY_CHECK_NANOS = 60_000_000_000L;
@@ -43,14 +41,11 @@ final class BucketRegistry {
     private final IntSupplier replicas;
     private final HybridLogicalClock clock = new HybridLogicalClock();
     private final BucketTable table = new BucketTable();
+    private final OlderCatalogue older = new OlderCatalogue(table);
 
     /** The changes that other members are yet to be told of. */
     private final List<BucketProperties> changes = new ArrayList<>();
 
-    /** The table as older members have it, and its hash there; null until it is needed. */
-    private Message.@Nullable BucketTable ofOlderMembers;
-
-    private long hashOfOlderMembers;
     private long expiryCheckNanos;
 
     /** @param replicas returns the present N */
@@ -67,41 +62,8 @@ final class BucketRegistry {
         return table.hash();
     }
 
-    /** Whether the member's version sends its catalogue whole, and has one time for all properties of a bucket. */
-    static boolean isOlder(MemberRecord member) {
-        return member.wireFormat() < Formats.CATALOGUES;
-    }
-
-    /** The hash that an older member computes for the same catalogue. The first call after a change scans the table. */
-    long hashOfOlderMembers() {
-        ofOlderMembers();
-        return hashOfOlderMembers;
-    }
-
-    private Message.BucketTable ofOlderMembers() {
-        if (ofOlderMembers == null) {
-            Message.BucketTable theirs = table.ofOlderMembers();
-            hashOfOlderMembers = Hashes.fnv(MessageCodec.encode(theirs));
-            ofOlderMembers = theirs;
-        }
-        return ofOlderMembers;
-    }
-
-    /**
-     * Returns the whole catalogue in the form that an older member understands.
-     *
-     * @param theirs the catalogue that the member has just sent. If it still uses a DynamoDB table whose bucket was
-     *     deleted (retired) here, the deletion is added to the result
-     */
-    Message.BucketTable forOlderMember(Message.@Nullable BucketTable theirs) {
-        List<BucketProperties> all = new ArrayList<>(ofOlderMembers().buckets());
-        for (BucketProperties bucket : theirs == null ? List.<BucketProperties>of() : theirs.buckets()) {
-            BucketProperties ours = table.catalogue().get(bucket.bucket());
-            if (ours != null && ours.isRetired() && !bucket.isRetired()) {
-                all.add(ours.at(ours.time()));
-            }
-        }
-        return new Message.BucketTable(all);
+    OlderCatalogue older() {
+        return older;
     }
 
     /** Returns the changes since the last call. */
@@ -176,8 +138,8 @@ final class BucketRegistry {
 
         String objection = BucketTable.objection(asked, set.named(), replicas.getAsInt());
         if (objection.isEmpty()) {
-            boolean isMixed = members.values().stream().anyMatch(BucketRegistry::isOlder);
-            objection = table.objectionToSize(next, isMixed ? BucketTable.Size.MAX_OF_OLDER : BucketTable.Size.MAX);
+            boolean isMixed = members.values().stream().anyMatch(OlderCatalogue::isUsedBy);
+            objection = table.objectionToSize(next, isMixed ? OlderCatalogue.MAX_SIZE : BucketTable.Size.MAX);
         }
         if (objection.isEmpty()) {
             // A member that can't decode these properties could not decode the message around them either.
@@ -310,7 +272,7 @@ final class BucketRegistry {
         if (node.wireFormat() >= MessageCodec.FORMAT) {
             return "";
         }
-        if (isOlder(node) && !table.fitsOlderMembers()) {
+        if (OlderCatalogue.isUsedBy(node) && !older.fits()) {
             return "its version (" + node.program() + ") can't hold as many buckets and tables as the cluster has."
                     + " Upgrade that node";
         }
@@ -346,7 +308,7 @@ final class BucketRegistry {
     private List<BucketProperties> publish(List<BucketProperties> buckets, List<ControlEffect> effects) {
         List<BucketProperties> changed = table.merge(buckets);
         if (!changed.isEmpty()) {
-            ofOlderMembers = null;
+            older.invalidate();
             effects.add(new ControlEffect.PublishBuckets(table.catalogue(), changed));
         }
         return changed;

@@ -4,6 +4,7 @@ import dev.gramme.model.access.AccessKeyTable;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.model.version.Now;
+import dev.gramme.protocol.compat.OlderCatalogue;
 import dev.gramme.protocol.controlplane.admin.ClusterJoin;
 import dev.gramme.protocol.controlplane.admin.KeyAgreement;
 import dev.gramme.protocol.membership.MemberWarnings;
@@ -67,7 +68,7 @@ final class TableExchange {
     private long pushedBucketsHash;
     private long lastPushNanos;
 
-    /** Whether any member {@linkplain BucketRegistry#isOlder is older}; cached until {@link Swim#changes} moves on. */
+    /** Whether any member {@linkplain OlderCatalogue#isUsedBy is older}; cached until {@link Swim#changes} moves on. */
     private boolean hasOlderMembers;
 
     private long olderMembersCheckedAt = -1;
@@ -108,14 +109,14 @@ final class TableExchange {
     void updateDigests() {
         long keysHash = accessKeys.savedHash();
         boolean lacksKeys = keysHash != 0 && keyAgreement.mayLack();
-        long ownHash = hasOlderMembers() ? buckets.hashOfOlderMembers() : buckets.hash();
+        long ownHash = hasOlderMembers() ? buckets.older().hash() : buckets.hash();
         swim.setTableHashes(ring.tableHash(), ownHash ^ keysHash ^ (lacksKeys ? MAY_LACK_KEYS : 0));
     }
 
     private boolean hasOlderMembers() {
         if (olderMembersCheckedAt != swim.changes()) {
             olderMembersCheckedAt = swim.changes();
-            hasOlderMembers = swim.records().values().stream().anyMatch(BucketRegistry::isOlder);
+            hasOlderMembers = swim.records().values().stream().anyMatch(OlderCatalogue::isUsedBy);
         }
         return hasOlderMembers;
     }
@@ -213,7 +214,8 @@ final class TableExchange {
      */
     private boolean isOurs(long digest) {
         long ofBuckets = digest ^ accessKeys.hash();
-        return ofBuckets == buckets.hash() || (hasOlderMembers() && ofBuckets == buckets.hashOfOlderMembers());
+        return ofBuckets == buckets.hash()
+                || (hasOlderMembers() && ofBuckets == buckets.older().hash());
     }
 
     /** A member has answered a ping. If it has the same keys, that counts towards {@link KeyAgreement}'s majority. */
@@ -310,13 +312,13 @@ final class TableExchange {
             return null;
         }
         return isOlder(to)
-                ? buckets.forOlderMember(theirs)
+                ? buckets.older().answerTo(theirs)
                 : buckets.table().differences(theirs, TimeUnit.NANOSECONDS.toMillis(nowNanos));
     }
 
     private boolean isOlder(NodeId member) {
         MemberRecord record = swim.records().get(member);
-        return record != null && BucketRegistry.isOlder(record);
+        return record != null && OlderCatalogue.isUsedBy(record);
     }
 
     /**
@@ -380,7 +382,7 @@ final class TableExchange {
         boolean isKnownToAll = !bucketsChanged && ring.tableHash() == receivedRingHash;
         if (!isKnownToAll || swim.someAlive(PUSH_FANOUT + 1).size() > PUSH_FANOUT) {
             for (NodeId peer : swim.someAlive(PUSH_FANOUT)) {
-                Message.BucketTable understood = isOlder(peer) ? changes.forOlderMembers() : changes;
+                Message.BucketTable understood = isOlder(peer) ? OlderCatalogue.pageOf(changes.buckets()) : changes;
                 out.send(peer, message(peer, false, 0, ringChanged, bucketsChanged ? understood : null));
             }
         }

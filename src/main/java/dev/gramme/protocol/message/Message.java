@@ -452,12 +452,6 @@ public sealed interface Message
         public int sizeBytes() {
             return buckets.stream().mapToInt(BucketProperties::sizeBytes).sum() + Long.BYTES * segments.size();
         }
-
-        /** Returns this as older members understand it. They have one time for all properties of a bucket. */
-        public BucketTable forOlderMembers() {
-            return new BucketTable(
-                    buckets.stream().map(bucket -> bucket.at(bucket.time())).toList());
-        }
     }
 
     /**

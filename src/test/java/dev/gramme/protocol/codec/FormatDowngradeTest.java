@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gramme.protocol.compat.FormatDowngrade;
 import dev.gramme.protocol.message.Message;
 import java.util.Random;
 import org.junit.jupiter.api.Test;

@@ -12,6 +12,7 @@ import dev.gramme.model.access.Right;
 import dev.gramme.model.encoding.MalformedException;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Dot;
+import dev.gramme.protocol.compat.FormatDowngrade;
 import dev.gramme.protocol.message.Gossip;
 import dev.gramme.protocol.message.Message;
 import java.util.Arrays;

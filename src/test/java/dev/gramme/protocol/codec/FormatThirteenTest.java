@@ -26,6 +26,7 @@ import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.compat.FormatDowngrade;
 import dev.gramme.protocol.message.Message;
 import java.util.HexFormat;
 import java.util.List;

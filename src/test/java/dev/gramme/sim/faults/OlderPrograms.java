@@ -3,9 +3,10 @@ package dev.gramme.sim.faults;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.CausalContext;
-import dev.gramme.protocol.codec.FormatDowngrade;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.codec.MessageCodec;
+import dev.gramme.protocol.compat.FormatDowngrade;
+import dev.gramme.protocol.compat.OlderCatalogue;
 import dev.gramme.protocol.message.DiskMark;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.sim.engine.Randomness;
@@ -111,7 +112,7 @@ public final class OlderPrograms {
                 m.answersToFollow(),
                 m.gossip(),
                 m.ring(),
-                m.buckets().forOlderMembers(),
+                OlderCatalogue.pageOf(m.buckets().buckets()),
                 m.accessKeys());
     }
 

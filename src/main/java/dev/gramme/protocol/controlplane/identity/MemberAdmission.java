@@ -3,6 +3,7 @@ package dev.gramme.protocol.controlplane.identity;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.protocol.codec.Formats;
+import dev.gramme.protocol.compat.OlderProvenance;
 import dev.gramme.protocol.controlplane.RingAgreement;
 import dev.gramme.protocol.controlplane.identity.AdmissionRules.Witness;
 import dev.gramme.protocol.controlplane.identity.Callers.Caller;
@@ -12,7 +13,6 @@ import dev.gramme.protocol.message.MemberRecord;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.Provenance;
 import dev.gramme.protocol.message.Provenance.Fact;
-import dev.gramme.protocol.message.RingSnapshot;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -74,7 +74,10 @@ public final class MemberAdmission {
 
     public Step judge(MemberRecord sender, Message.Exchange exchange, long nowNanos) {
         boolean isOlder = sender.wireFormat() < Formats.CLUSTER_IDS;
-        Provenance theirs = isOlder ? ofOlderVersion(sender, exchange.ring()) : exchange.provenance();
+        Provenance theirs = isOlder
+                ? OlderProvenance.of(
+                        sender, exchange.ring(), ring.newestTopology().latest())
+                : exchange.provenance();
         boolean hasRing = (theirs == null ? sender.progress().settled() : theirs.ringVersion()) > 0;
         if (!hasRing && disputes().isShutOut()) {
             // An empty node takes the first ring that it gets.
@@ -100,17 +103,6 @@ public final class MemberAdmission {
             return Step.ANSWER;
         }
         return isOlder || exchange.answersToFollow() == 0 ? Step.IGNORE : Step.ANSWER_LAST;
-    }
-
-    /** An older version tells only its ring, and gets the benefit of the doubt for the rest. */
-    private Provenance ofOlderVersion(MemberRecord sender, @Nullable RingSnapshot table) {
-        return new Provenance(
-                0,
-                table == null ? sender.progress().settled() : table.settled().version(),
-                (table == null ? ring.newestTopology().latest() : table.settled()).hash(),
-                EnumSet.of(Fact.BACKED, Fact.LISTS_RECEIVER, Fact.KNEW_RECEIVER),
-                0,
-                "");
     }
 
     private String objectionTo(MemberRecord sender, Provenance theirs) {

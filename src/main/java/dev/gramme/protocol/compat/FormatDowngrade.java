@@ -1,10 +1,14 @@
-package dev.gramme.protocol.codec;
+package dev.gramme.protocol.compat;
 
+import dev.gramme.model.access.AccessKeyTable;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.Terms;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.AccessKeyCodec;
+import dev.gramme.protocol.codec.Formats;
+import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.message.IndexRequest;
 import dev.gramme.protocol.message.ListReply;
 import dev.gramme.protocol.message.Message;
@@ -76,7 +80,7 @@ public final class FormatDowngrade {
                 && exchange.accessKeys() != null
                 && understands < AccessKeyCodec.formatOf(exchange.accessKeys())) {
             return exchange.withAccessKeys(
-                    understands < Formats.ACCESS_KEYS ? null : AccessKeyCodec.forOlderMembers(exchange.accessKeys()));
+                    understands < Formats.ACCESS_KEYS ? null : withoutNewerKeys(exchange.accessKeys()));
         }
         if (understands < Formats.DOTS && MessageCodec.formatOf(message) >= Formats.DOTS) {
             return convert(
@@ -95,6 +99,14 @@ public final class FormatDowngrade {
                             : outcome);
         }
         return message;
+    }
+
+    /**
+     * Returns the table for members that do not know prefixes and certificates. They let nobody in by such keys:
+     * without the limit, a key would allow more than it says.
+     */
+    private static AccessKeyTable withoutNewerKeys(AccessKeyTable table) {
+        return table.unawareOf(key -> AccessKeyCodec.formatOf(key.grant()) > Formats.ACCESS_KEYS);
     }
 
     private static Message convert(

@@ -1,0 +1,98 @@
+package dev.gramme.protocol.compat;
+
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.Catalogue;
+import dev.gramme.model.bucket.Indexes;
+import dev.gramme.model.version.Hashes;
+import dev.gramme.protocol.catalogue.BucketTable;
+import dev.gramme.protocol.codec.Formats;
+import dev.gramme.protocol.codec.MessageCodec;
+import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.Message;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * This node's catalogue as a version before format 14 has it after a merge. Such a version sends its catalogue whole,
+ * holds fewer buckets, and has one time for all properties of a bucket.
+ */
+public final class OlderCatalogue {
+    public static final BucketTable.Size MAX_SIZE = new BucketTable.Size(1_024, Indexes.MAX_OF_CLUSTER, 2 << 20);
+
+    private final BucketTable replica;
+
+    /** Null until it is needed. */
+    private Message.@Nullable BucketTable converted;
+
+    private long hash;
+
+    public OlderCatalogue(BucketTable replica) {
+        this.replica = replica;
+    }
+
+    public static boolean isUsedBy(MemberRecord member) {
+        return member.wireFormat() < Formats.CATALOGUES;
+    }
+
+    /** Returns a message with these buckets that an older member understands. */
+    public static Message.BucketTable pageOf(List<BucketProperties> buckets) {
+        return new Message.BucketTable(
+                buckets.stream().map(bucket -> bucket.at(bucket.time())).toList());
+    }
+
+    /** Must be called whenever the replica has changed. */
+    public void invalidate() {
+        converted = null;
+    }
+
+    /** Whether an older member can hold all buckets that are in use. */
+    public boolean fits() {
+        BucketTable.Size size = replica.size();
+        return size.buckets() <= MAX_SIZE.buckets() && size.characters() <= MAX_SIZE.characters();
+    }
+
+    /** The hash that an older member computes. The first call after a change scans the catalogue. */
+    public long hash() {
+        converted();
+        return hash;
+    }
+
+    /**
+     * Returns the whole catalogue for an older member.
+     *
+     * @param theirs the catalogue that the member has just sent. If it still uses a DynamoDB table whose bucket was
+     *     retired here, the deletion is added to the result
+     */
+    public Message.BucketTable answerTo(Message.@Nullable BucketTable theirs) {
+        List<BucketProperties> all = new ArrayList<>(converted().buckets());
+        for (BucketProperties bucket : theirs == null ? List.<BucketProperties>of() : theirs.buckets()) {
+            BucketProperties ours = replica.catalogue().get(bucket.bucket());
+            if (ours != null && ours.isRetired() && !bucket.isRetired()) {
+                all.add(ours.at(ours.time()));
+            }
+        }
+        return new Message.BucketTable(all);
+    }
+
+    private Message.BucketTable converted() {
+        if (converted == null) {
+            converted = pageOf(keptBuckets(replica.catalogue()));
+            hash = Hashes.fnv(MessageCodec.encode(converted));
+        }
+        return converted;
+    }
+
+    private static List<BucketProperties> keptBuckets(Catalogue catalogue) {
+        int most = MAX_SIZE.buckets();
+        Stream<BucketProperties> retired = catalogue.list(Catalogue.Kind.ANY).stream()
+                .filter(BucketProperties::isRetired)
+                .sorted(BucketTable.LATEST_FIRST)
+                .limit(most);
+        return Stream.concat(catalogue.list(Catalogue.Kind.USED, "", most).stream(), retired)
+                .sorted(Comparator.comparing(BucketProperties::bucket))
+                .toList();
+    }
+}

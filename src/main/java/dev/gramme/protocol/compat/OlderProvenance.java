@@ -1,0 +1,25 @@
+package dev.gramme.protocol.compat;
+
+import dev.gramme.model.ring.Ring;
+import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.Provenance;
+import dev.gramme.protocol.message.Provenance.Fact;
+import dev.gramme.protocol.message.RingSnapshot;
+import java.util.EnumSet;
+import org.jspecify.annotations.Nullable;
+
+/** A version before format 16 tells only its ring, and gets the benefit of the doubt for the rest. */
+public final class OlderProvenance {
+    private OlderProvenance() {}
+
+    /** @param theirs null if the sender has left its ring out */
+    public static Provenance of(MemberRecord sender, @Nullable RingSnapshot theirs, Ring ours) {
+        return new Provenance(
+                0,
+                theirs == null ? sender.progress().settled() : theirs.settled().version(),
+                (theirs == null ? ours : theirs.settled()).hash(),
+                EnumSet.of(Fact.BACKED, Fact.LISTS_RECEIVER, Fact.KNEW_RECEIVER),
+                0,
+                "");
+    }
+}

@@ -1,0 +1,19 @@
+/**
+ * What a node does only for members that run an older version, during a rolling upgrade. The current protocol can be
+ * read without this package.
+ *
+ * <ul>
+ *   <li>{@link FormatDowngrade} leaves out of a message what its receiver would not understand, where that is safe.
+ *   <li>{@link OlderCatalogue} presents the catalogue as versions before format 14 compare and exchange it.
+ *   <li>{@link OlderProvenance} stands in for the provenance that versions before format 16 do not send.
+ * </ul>
+ *
+ * <p>This package builds on the model and the codec, so their share stays with them. The codec chooses the oldest
+ * format for every message and stored bucket, whoever reads it, and {@code model.item.OlderItemWrite} writes items
+ * whose owners can't evaluate a condition. A state machine that only skips a step for an older member checks one of the
+ * {@link dev.gramme.protocol.codec.Formats} at that step.
+ */
+@NullMarked
+package dev.gramme.protocol.compat;
+
+import org.jspecify.annotations.NullMarked;
