@@ -183,7 +183,8 @@ record ServerSettings(
                 loops,
                 ExchangeLimits.DEFAULT.withInterval(repairMillis),
                 hints,
-                PurgeLimits.DEFAULT.withAge(collectAfterMillis).withQueue(maxQueuedBytes));
+                PurgeLimits.DEFAULT.withAge(collectAfterMillis).withQueue(maxQueuedBytes),
+                Runtime.getRuntime().maxMemory());
     }
 
     private static StorageSettings storage(NodeConfig config, NodeId self, int loops) {

@@ -30,6 +30,7 @@ import dev.gramme.protocol.controlplane.admin.ClusterCommandOutcome;
 import dev.gramme.protocol.controlplane.admin.ClusterSnapshot;
 import dev.gramme.protocol.controlplane.identity.HeldMessages;
 import dev.gramme.protocol.core.BackgroundWork;
+import dev.gramme.protocol.core.ByteBudget;
 import dev.gramme.protocol.core.Effect;
 import dev.gramme.protocol.core.Event;
 import dev.gramme.protocol.core.IncompletePartitions;
@@ -159,7 +160,8 @@ public final class NodeProcess {
                 .start(runId);
         UnreliableClient commands = new UnreliableClient(
                 node, this, runId, (to, message) -> effectRunner.run(CONTROL, new DataEffect.Send(to, message)));
-        this.transactions = new Transactions(node.id(), runId, tampering.transactions(commands), commands);
+        this.transactions = new Transactions(
+                node.id(), runId, tampering.transactions(commands), commands, ByteBudget.BASE_HEAP_BYTES);
         BulkDeleter deleter = cluster.bulkDeleter();
         this.bulkDeletes = deleter == null ? null : deleter.startOn(node, this, background.of(BackgroundWork.DELETES));
     }

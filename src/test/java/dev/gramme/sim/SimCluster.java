@@ -11,6 +11,7 @@ import dev.gramme.protocol.antientropy.ExchangeLimits;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.controlplane.ControlPlane;
 import dev.gramme.protocol.controlplane.ControlSettings;
+import dev.gramme.protocol.core.ByteBudget;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.dataplane.DataPlaneSettings;
@@ -395,8 +396,8 @@ public final class SimCluster {
 
     DataPlaneSettings settings(NodeId self) {
         PurgeLimits purges = purging ? new PurgeLimits(PURGE_AFTER_MILLIS, 300, 10) : PurgeLimits.DEFAULT;
-        DataPlaneSettings settings =
-                DataPlaneSettings.of(self, loops, new ExchangeLimits(4, EXCHANGE_MILLIS), hintLimits, purges);
+        DataPlaneSettings settings = DataPlaneSettings.of(
+                self, loops, new ExchangeLimits(4, EXCHANGE_MILLIS), hintLimits, purges, ByteBudget.BASE_HEAP_BYTES);
         return scenario.tightLimits() ? PlaneSettings.withRequests(settings, 2, 3) : settings;
     }
 

@@ -13,6 +13,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.codec.Formats;
+import dev.gramme.protocol.core.ByteBudget;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.LocalClient;
 import dev.gramme.protocol.message.Message;
@@ -63,10 +64,10 @@ public final class ChangeStreams {
      * The budget for the pages that are being published in <em>histories</em>, the streams whose events include the old
      * and new values. The heads that are being read have as much.
      */
-    static final int MAX_PAGE_BYTES_IN_FLIGHT = 24 << 20;
+    static final int BASE_PAGE_BYTES_IN_FLIGHT = 24 << 20;
 
     /** The budget for the heads (the latest pages) that are kept for further readers. */
-    static final int MAX_CACHED_BYTES = 8 << 20;
+    static final int BASE_CACHED_BYTES = 8 << 20;
 
     private static final int END_CHECK_MILLIS = 10_000;
 
@@ -121,9 +122,9 @@ public final class ChangeStreams {
     private final Set<Shard> closing = new LinkedHashSet<>();
     private final Set<Shard> closed = new LinkedHashSet<>();
     private final Queue<Runnable> nextReads = new ArrayDeque<>();
-    private final PageMemory pagesInProgress = new PageMemory(MAX_PAGE_BYTES_IN_FLIGHT);
-    private final PageMemory headReads = new PageMemory(MAX_PAGE_BYTES_IN_FLIGHT);
-    private final PageMemory cachedHeads = new PageMemory(MAX_CACHED_BYTES);
+    private final ByteBudget pagesInProgress;
+    private final ByteBudget headReads;
+    private final ByteBudget cachedHeads;
     private int reads;
     private boolean isBeginningReads;
     /** The number of changed keys that owners have sent, and that have no answer yet. */
@@ -132,10 +133,13 @@ public final class ChangeStreams {
     private boolean isStopping;
 
     /** @param run a name that is unique to this process, from which ids and idempotency keys are derived */
-    public ChangeStreams(NodeId self, Node node, LocalClient client, String run) {
+    public ChangeStreams(NodeId self, Node node, LocalClient client, String run, long heapBytes) {
         this.self = self;
         this.node = node;
         this.requests = new Requests(node, client, run);
+        this.pagesInProgress = new ByteBudget(ByteBudget.scaled(BASE_PAGE_BYTES_IN_FLIGHT, heapBytes));
+        this.headReads = new ByteBudget(ByteBudget.scaled(BASE_PAGE_BYTES_IN_FLIGHT, heapBytes));
+        this.cachedHeads = new ByteBudget(ByteBudget.scaled(BASE_CACHED_BYTES, heapBytes));
     }
 
     /** Begins to look for streams that have ended. */
@@ -202,7 +206,9 @@ public final class ChangeStreams {
         return stream == null
                 ? null
                 : publishers.computeIfAbsent(
-                        shard, first -> new Publisher(shard, stream.isHistory(), requests, pagesInProgress.newShare()));
+                        shard,
+                        first -> new Publisher(
+                                shard, stream.isHistory(), requests, new PageReservation(pagesInProgress)));
     }
 
     private boolean hasEnded(Shard shard) {
@@ -395,7 +401,7 @@ public final class ChangeStreams {
                     first -> new HeadWatch(
                             shard,
                             requests,
-                            headReads.newShare(),
+                            new PageReservation(headReads),
                             cachedHeads.newShare(),
                             () -> closeIfEnded(shard),
                             () -> heads.remove(shard)));

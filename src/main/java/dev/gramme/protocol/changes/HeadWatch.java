@@ -2,6 +2,7 @@ package dev.gramme.protocol.changes;
 
 import dev.gramme.model.request.Reservation;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.core.ByteBudget;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.message.Shard;
 import dev.gramme.protocol.message.ShardMessage;
@@ -36,8 +37,8 @@ final class HeadWatch {
 
     private final Shard shard;
     private final Requests requests;
-    private final PageMemory.Share readMemory;
-    private final PageMemory.Share cacheMemory;
+    private final PageReservation readMemory;
+    private final ByteBudget.Share cacheMemory;
     private final Runnable onOpen;
     private final Runnable onIdle;
 
@@ -71,8 +72,8 @@ final class HeadWatch {
     HeadWatch(
             Shard shard,
             Requests requests,
-            PageMemory.Share readMemory,
-            PageMemory.Share cacheMemory,
+            PageReservation readMemory,
+            ByteBudget.Share cacheMemory,
             Runnable onOpen,
             Runnable onIdle) {
         this.shard = shard;
@@ -179,7 +180,8 @@ final class HeadWatch {
         }
         serveReaders();
         // Only now, so that the readers above could use the entries even if the cache has no room for them.
-        if (!cacheMemory.tryHold(sizeBytes)) {
+        if (!cacheMemory.tryResize(sizeBytes)) {
+            cacheMemory.release();
             head = present.withoutEntries();
             hasEntries = false;
         }

@@ -82,7 +82,7 @@ final class Publisher {
     private final boolean isHistory;
 
     private final Requests requests;
-    private final PageMemory.Share memory;
+    private final PageReservation memory;
     private final Backpressure backpressure;
     private final WaitingKeys waiting = new WaitingKeys();
 
@@ -134,7 +134,7 @@ final class Publisher {
     /** Whether the page in progress is the last one. */
     private boolean isClosing;
 
-    Publisher(Shard shard, boolean isHistory, Requests requests, PageMemory.Share memory) {
+    Publisher(Shard shard, boolean isHistory, Requests requests, PageReservation memory) {
         this.shard = shard;
         this.isHistory = isHistory;
         this.requests = requests;

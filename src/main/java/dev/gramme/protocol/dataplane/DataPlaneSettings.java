@@ -22,6 +22,7 @@ import dev.gramme.protocol.tombstone.PurgeLimits;
  * @param exchanges limits of anti-entropy
  * @param hints limits of the hints for owners that are down
  * @param purges limits of the garbage collection of tombstones
+ * @param heapBytes the largest possible heap, from which memory budgets are derived
  */
 public record DataPlaneSettings(
         NodeId self,
@@ -35,7 +36,8 @@ public record DataPlaneSettings(
         int pullPageBytes,
         ExchangeLimits exchanges,
         HintLimits hints,
-        PurgeLimits purges) {
+        PurgeLimits purges,
+        long heapBytes) {
     public static final int DEFAULT_PULLS_AT_ONCE = 4;
     public static final int DEFAULT_PULL_PAGE_BYTES = 512 << 10;
 
@@ -56,7 +58,7 @@ public record DataPlaneSettings(
 
     /** Returns the settings with the given limits, and the default of all others. */
     public static DataPlaneSettings of(
-            NodeId self, int loops, ExchangeLimits exchanges, HintLimits hints, PurgeLimits purges) {
+            NodeId self, int loops, ExchangeLimits exchanges, HintLimits hints, PurgeLimits purges, long heapBytes) {
         return new DataPlaneSettings(
                 self,
                 loops,
@@ -69,6 +71,7 @@ public record DataPlaneSettings(
                 DEFAULT_PULL_PAGE_BYTES,
                 exchanges,
                 hints,
-                purges);
+                purges,
+                heapBytes);
     }
 }

@@ -144,7 +144,10 @@ final class PlaneComponents {
         this.replica = new Replica(self, store, hints, dots, incompletePartitions);
         Acceptor acceptor = new Acceptor(self, replica.stateView(), incompletePartitions, dots);
         this.coordinator = new Coordinator(
-                coordinatorLimits(settings), replica, new LocalProposer(acceptor, loopPartitions), topology.epoch());
+                coordinatorLimits(settings),
+                replica,
+                new LocalProposer(acceptor, loopPartitions, settings.heapBytes()),
+                topology.epoch());
 
         // The purge of tombstones.
         QuarantinePlanner quarantine =

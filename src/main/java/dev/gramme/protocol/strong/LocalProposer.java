@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>a transaction has locked its key, so that it must wait for the <em>release</em> of the lock;
  *   <li>its key holds too many changes that the bucket's change stream has not published yet, so that it must wait
  *       until the node that publishes them removes (<em>trims</em>) them from the key;
- *   <li>the rounds of other keys use up the {@link RoundMemory}.
+ *   <li>the rounds of other keys use up the memory for {@link LargeRounds}.
  * </ul>
  *
  * <p>The parked commands of a key join the round of the release or the trim, the oldest first. They also try again on a
@@ -52,7 +52,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Apart from that, {@link PacedWrites} throttles all writes to a change stream whose publisher has fallen behind.
  */
 public final class LocalProposer implements Proposer {
-    private final RoundMemory memory = new RoundMemory();
+    private final LargeRounds memory;
     private final Acceptor acceptor;
     private final LaggingOwners laggingOwners;
     private final PacedWrites pacedWrites;
@@ -70,7 +70,8 @@ public final class LocalProposer implements Proposer {
     /**
      * @param acceptor casts this node's own votes, which a proposer always gets before it asks others
      */
-    public LocalProposer(Acceptor acceptor, LoopPartitions loopPartitions) {
+    public LocalProposer(Acceptor acceptor, LoopPartitions loopPartitions, long heapBytes) {
+        this.memory = new LargeRounds(heapBytes, loopPartitions.loops());
         this.pacedWrites = new PacedWrites(this, loopPartitions);
         this.acceptor = acceptor;
         this.laggingOwners = new LaggingOwners(acceptor);

@@ -9,6 +9,7 @@ import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.Register;
 import dev.gramme.protocol.codec.Formats;
+import dev.gramme.protocol.core.ByteBudget;
 import dev.gramme.protocol.core.FanOut;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,7 +46,7 @@ final class Locking {
     /** Sends cleanup commands, which get at least the default timeout however late it is. */
     private final Steps beyondDeadline;
 
-    private final ValueMemory.Reservation memory;
+    private final ByteBudget.Share memory;
     private final long deadlineNanos;
     private final Listener listener;
 
@@ -59,7 +60,7 @@ final class Locking {
             Transactions.Node node,
             Steps untilDeadline,
             Steps beyondDeadline,
-            ValueMemory.Reservation memory,
+            ByteBudget.Share memory,
             long deadlineNanos,
             Listener listener) {
         this.keys = keys;

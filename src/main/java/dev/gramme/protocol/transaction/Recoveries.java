@@ -3,6 +3,7 @@ package dev.gramme.protocol.transaction;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.protocol.core.ByteBudget;
 import dev.gramme.protocol.message.TransactionMessage;
 import dev.gramme.protocol.message.TransactionMessage.LockedKey;
 import java.util.ArrayList;
@@ -36,17 +37,18 @@ final class Recoveries {
     private final Steps steps;
 
     /** Separate from the budget of coordinators, which may be waiting for the very locks that recovery drops. */
-    private final ValueMemory memory = new ValueMemory();
+    private final ByteBudget memory;
 
     private final Map<Bytes, Recovery> recoveries = new LinkedHashMap<>();
     /** The reports that go to other nodes with the next tick. */
     private final Map<NodeId, List<LockedKey>> unsent = new TreeMap<>();
 
-    Recoveries(NodeId self, Transactions.Node node, Heartbeats heartbeats, Steps steps) {
+    Recoveries(NodeId self, Transactions.Node node, Heartbeats heartbeats, Steps steps, ByteBudget memory) {
         this.self = self;
         this.node = node;
         this.heartbeats = heartbeats;
         this.steps = steps;
+        this.memory = memory;
     }
 
     /**
@@ -84,8 +86,7 @@ final class Recoveries {
                 .count();
         recoveries
                 .computeIfAbsent(
-                        name,
-                        first -> new Recovery(name, node, heartbeats, steps, memory.emptyReservation(), this::advance))
+                        name, first -> new Recovery(name, node, heartbeats, steps, memory.newShare(), this::advance))
                 .report(
                         locked,
                         ownersBefore * (TURN_MILLIS + node.view().sites().roundTripMillis()));

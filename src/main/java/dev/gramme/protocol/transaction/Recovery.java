@@ -6,6 +6,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Dot;
 import dev.gramme.protocol.core.Backoff;
+import dev.gramme.protocol.core.ByteBudget;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.message.TransactionMessage.LockedKey;
@@ -50,7 +51,7 @@ final class Recovery {
     private final Transactions.Node node;
     private final Heartbeats heartbeats;
     private final Steps steps;
-    private final ValueMemory.Reservation memory;
+    private final ByteBudget.Share memory;
     private final Runnable onMemoryFreed;
     private final Backoff pauses = new Backoff(FIRST_PAUSE_MILLIS, MAX_PAUSE_MILLIS);
     /** The overdue locks that are still to be settled. An unfinished record is reported as a lock on its own key. */
@@ -83,7 +84,7 @@ final class Recovery {
             Transactions.Node node,
             Heartbeats heartbeats,
             Steps steps,
-            ValueMemory.Reservation memory,
+            ByteBudget.Share memory,
             Runnable onMemoryFreed) {
         this.name = name;
         this.record = TransactionRecord.keyOf(name);
@@ -210,7 +211,7 @@ final class Recovery {
         // The size of a record is unknown until it has arrived, so a try that ran out of time gets more.
         timeoutMillis = Math.max(
                 RequestOptions.DEFAULT_TIMEOUT_MILLIS, 2 * (nowNanos - beganNanos) / EventContext.NANOS_PER_MILLI);
-        if (decided == null || memory.isScarce()) {
+        if (decided == null || memory.crowdsOut(Transaction.MAX_BYTES)) {
             forgetRecord();
         }
     }

@@ -7,6 +7,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Register;
 import dev.gramme.protocol.core.Backoff;
+import dev.gramme.protocol.core.ByteBudget;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.strong.Decision;
 import java.util.HashSet;
@@ -69,7 +70,7 @@ final class TransactionRun implements TransactionQueue.Entry, Locking.Listener {
     /** Sends the commit and the cleanup, which get at least the default timeout however late it is. */
     private final Steps beyondDeadline;
 
-    private final ValueMemory.Reservation memory;
+    private final ByteBudget.Share memory;
     private final Listener listener;
     private final Consumer<Transaction.Outcome> client;
     private final long deadlineNanos;
@@ -97,7 +98,7 @@ final class TransactionRun implements TransactionQueue.Entry, Locking.Listener {
             Transactions.Node node,
             Heartbeats heartbeats,
             Steps steps,
-            ValueMemory.Reservation memory,
+            ByteBudget.Share memory,
             Listener listener,
             Consumer<Transaction.Outcome> client) {
         this.transaction = keys.transaction();

@@ -15,6 +15,7 @@ import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.KeyLock;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.codec.Formats;
+import dev.gramme.protocol.core.ByteBudget;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.InternalClient;
 import dev.gramme.protocol.core.LocalClient;
@@ -38,6 +39,12 @@ import java.util.function.Consumer;
 public final class Transactions {
     /** The most transactions at a node, whether they wait, run, or finish their work after the answer. */
     static final int MAX_RUNS = 1_024;
+
+    /** The budget for the values that a node's transactions hold, and again for those that it recovers. */
+    private static final int BASE_VALUE_BYTES = 32 << 20;
+
+    /** So much is always granted. The limit on the number of transactions bounds the total. */
+    private static final int SMALL_VALUE_BYTES = 64 << 10;
 
     private static final int TICK_MILLIS = 50;
 
@@ -68,7 +75,7 @@ public final class Transactions {
     private final Heartbeats heartbeats;
     private final Recoveries recoveries;
     private final TransactionQueue queue;
-    private final ValueMemory memory = new ValueMemory();
+    private final ByteBudget memory;
     private final Set<TransactionRun> runs = new LinkedHashSet<>();
     private final TransactionRun.Listener listener = new TransactionRun.Listener() {
         @Override
@@ -90,7 +97,7 @@ public final class Transactions {
     private boolean isTickScheduled;
 
     /** @param runId identifies this process, and differs after each restart of the node */
-    public Transactions(NodeId self, long runId, LocalClient client, Node node) {
+    public Transactions(NodeId self, long runId, LocalClient client, Node node, long heapBytes) {
         this.self = self;
         this.runId = runId;
         this.node = node;
@@ -100,8 +107,13 @@ public final class Transactions {
                 this::nextIdempotencyKey,
                 () -> RequestOptions.DEFAULT_TIMEOUT_MILLIS);
         this.heartbeats = new Heartbeats(self, node);
-        this.recoveries = new Recoveries(self, node, heartbeats, steps);
+        this.recoveries = new Recoveries(self, node, heartbeats, steps, valueBudget(heapBytes));
         this.queue = new TransactionQueue(node);
+        this.memory = valueBudget(heapBytes);
+    }
+
+    private static ByteBudget valueBudget(long heapBytes) {
+        return new ByteBudget(ByteBudget.scaled(BASE_VALUE_BYTES, heapBytes), SMALL_VALUE_BYTES);
     }
 
     private Bytes nextIdempotencyKey() {
@@ -146,7 +158,7 @@ public final class Transactions {
         } else {
             LockedKeys keys = new LockedKeys(withExpiries(transaction, buckets, node.now()), buckets, self);
             TransactionRun run =
-                    new TransactionRun(keys, node, heartbeats, ownSteps, memory.emptyReservation(), listener, done);
+                    new TransactionRun(keys, node, heartbeats, ownSteps, memory.newShare(), listener, done);
             runs.add(run);
             queue.add(run, transaction);
             scheduleTick();

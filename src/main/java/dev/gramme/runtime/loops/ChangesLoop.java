@@ -37,7 +37,8 @@ public final class ChangesLoop implements Changes {
                 self,
                 new ThisNode(environment, control),
                 loop,
-                UUID.randomUUID().toString());
+                UUID.randomUUID().toString(),
+                Runtime.getRuntime().maxMemory());
     }
 
     public void start() {

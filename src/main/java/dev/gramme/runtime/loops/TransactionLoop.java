@@ -38,7 +38,12 @@ public final class TransactionLoop implements TransactionCoordinator {
         this.environment = environment;
         this.loops = loops;
         this.client = new LoopClient(loops, vertx, environment.stopOnFailureOf("a transaction"));
-        this.transactions = new Transactions(self, new SecureRandom().nextLong(), client, new ThisNode());
+        this.transactions = new Transactions(
+                self,
+                new SecureRandom().nextLong(),
+                client,
+                new ThisNode(),
+                Runtime.getRuntime().maxMemory());
     }
 
     @Override

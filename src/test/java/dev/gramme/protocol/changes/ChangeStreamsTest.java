@@ -25,6 +25,7 @@ import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Now;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.core.ByteBudget;
 import dev.gramme.protocol.core.LocalClient;
 import dev.gramme.protocol.core.ValueChange;
 import dev.gramme.protocol.message.Message;
@@ -54,7 +55,7 @@ class ChangeStreamsTest implements ChangeStreams.Node, LocalClient {
 
     private final ClusterView view = Views.of(
             Claim.first(8, 1, List.of(new RingMember(SELF, "a", 100))), new TreeMap<>(Map.of(SELF, Liveness.UP)));
-    private final ChangeStreams streams = new ChangeStreams(SELF, this, this, "run");
+    private final ChangeStreams streams = new ChangeStreams(SELF, this, this, "run", ByteBudget.BASE_HEAP_BYTES);
     private final Queue<BiConsumer<GetOutcome, Now>> gets = new ArrayDeque<>();
     private final List<Message> sent = new ArrayList<>();
     private final List<ChangesOutcome> answers = new ArrayList<>();
@@ -238,7 +239,7 @@ class ChangeStreamsTest implements ChangeStreams.Node, LocalClient {
         Version large = new Version(new Dot(1, 1), 1, Content.value(Bytes.of(new byte[Page.MAX_BYTES]), ""));
         Page.Entry change = new Page.Entry(Key.of("b", "k"), new ValueChange(new Dot(1, 2), 0, false, large, large));
         GetOutcome first = found(new Page(1, 0, List.of(change), Page.Link.NONE).encode());
-        List<Shard> shards = allShards().subList(0, ChangeStreams.MAX_CACHED_BYTES / change.sizeBytes() + 1);
+        List<Shard> shards = allShards().subList(0, ChangeStreams.BASE_CACHED_BYTES / change.sizeBytes() + 1);
         for (Shard shard : shards) {
             read(shard);
             gets.remove().accept(first, NOW);
@@ -263,7 +264,7 @@ class ChangeStreamsTest implements ChangeStreams.Node, LocalClient {
     }
 
     private void failReadsInTurn() {
-        int atOnce = ChangeStreams.MAX_PAGE_BYTES_IN_FLIGHT / PageMemory.LARGE_PAGE_BYTES;
+        int atOnce = ChangeStreams.BASE_PAGE_BYTES_IN_FLIGHT / PageReservation.LARGE_PAGE_BYTES;
         for (int left = ChangeStream.MAX_SHARDS; left > 0; left--) {
             assertThat(gets).hasSize(Math.min(left, atOnce));
             gets.remove().accept(new GetOutcome.Failed(Failure.UNAVAILABLE, "no majority"), NOW);

@@ -2,6 +2,7 @@ package dev.gramme.protocol.dataplane;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.antientropy.ExchangeLimits;
+import dev.gramme.protocol.core.ByteBudget;
 import dev.gramme.protocol.hints.HintLimits;
 import dev.gramme.protocol.tombstone.PurgeLimits;
 
@@ -10,7 +11,13 @@ public final class PlaneSettings {
     private PlaneSettings() {}
 
     public static DataPlaneSettings defaults(NodeId self, int loops) {
-        return DataPlaneSettings.of(self, loops, ExchangeLimits.DEFAULT, HintLimits.DEFAULT, PurgeLimits.DEFAULT);
+        return DataPlaneSettings.of(
+                self,
+                loops,
+                ExchangeLimits.DEFAULT,
+                HintLimits.DEFAULT,
+                PurgeLimits.DEFAULT,
+                ByteBudget.BASE_HEAP_BYTES);
     }
 
     /** The same limits for another node. */
@@ -27,7 +34,8 @@ public final class PlaneSettings {
                 s.pullPageBytes(),
                 s.exchanges(),
                 s.hints(),
-                s.purges());
+                s.purges(),
+                s.heapBytes());
     }
 
     public static DataPlaneSettings withRequests(DataPlaneSettings s, int perLoop, int inFlightPerPeer) {
@@ -43,7 +51,8 @@ public final class PlaneSettings {
                 s.pullPageBytes(),
                 s.exchanges(),
                 s.hints(),
-                s.purges());
+                s.purges(),
+                s.heapBytes());
     }
 
     public static DataPlaneSettings withPulls(DataPlaneSettings s, int atOnce, int pageBytes) {
@@ -59,7 +68,8 @@ public final class PlaneSettings {
                 pageBytes,
                 s.exchanges(),
                 s.hints(),
-                s.purges());
+                s.purges(),
+                s.heapBytes());
     }
 
     public static DataPlaneSettings withExchanges(DataPlaneSettings s, ExchangeLimits bounds) {
@@ -75,7 +85,8 @@ public final class PlaneSettings {
                 s.pullPageBytes(),
                 bounds,
                 s.hints(),
-                s.purges());
+                s.purges(),
+                s.heapBytes());
     }
 
     public static DataPlaneSettings withHints(DataPlaneSettings s, HintLimits bounds) {
@@ -91,7 +102,8 @@ public final class PlaneSettings {
                 s.pullPageBytes(),
                 s.exchanges(),
                 bounds,
-                s.purges());
+                s.purges(),
+                s.heapBytes());
     }
 
     public static DataPlaneSettings withPurges(DataPlaneSettings s, PurgeLimits bounds) {
@@ -107,6 +119,7 @@ public final class PlaneSettings {
                 s.pullPageBytes(),
                 s.exchanges(),
                 s.hints(),
-                bounds);
+                bounds,
+                s.heapBytes());
     }
 }

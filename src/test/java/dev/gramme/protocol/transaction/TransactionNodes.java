@@ -21,6 +21,7 @@ import dev.gramme.model.version.KeyLock;
 import dev.gramme.model.version.Now;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.coordinator.FiveNodes;
+import dev.gramme.protocol.core.ByteBudget;
 import dev.gramme.protocol.core.LocalClient;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.message.TransactionMessage;
@@ -129,7 +130,7 @@ final class TransactionNodes {
 
         Member(NodeId id) {
             this.id = id;
-            this.transactions = new Transactions(id, 1, this, this);
+            this.transactions = new Transactions(id, 1, this, this, ByteBudget.BASE_HEAP_BYTES);
         }
 
         @Override

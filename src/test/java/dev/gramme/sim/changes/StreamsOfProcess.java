@@ -11,6 +11,7 @@ import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.changes.ChangeStreams;
+import dev.gramme.protocol.core.ByteBudget;
 import dev.gramme.protocol.core.LocalClient;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.sim.NodeProcess;
@@ -25,7 +26,12 @@ import java.util.function.Consumer;
 public record StreamsOfProcess(SimNode node, NodeProcess process, BiConsumer<NodeId, Message> sender)
         implements ChangeStreams.Node, LocalClient {
     public ChangeStreams start(long runId) {
-        return new ChangeStreams(node.id(), this, node.cluster().tampering().changes(this), Long.toString(runId));
+        return new ChangeStreams(
+                node.id(),
+                this,
+                node.cluster().tampering().changes(this),
+                Long.toString(runId),
+                ByteBudget.BASE_HEAP_BYTES);
     }
 
     @Override

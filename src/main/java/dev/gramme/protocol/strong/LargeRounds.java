@@ -1,6 +1,7 @@
 package dev.gramme.protocol.strong;
 
 import dev.gramme.model.ring.Key;
+import dev.gramme.protocol.core.ByteBudget;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -13,33 +14,37 @@ import org.jspecify.annotations.Nullable;
  * Limiting the size of requests would not do: a lock or a delete is small, but its round holds the key's whole stored
  * state. {@link LocalProposer} reserves memory here before it starts a round, and a key that gets none waits in line.
  */
-final class RoundMemory {
-    private static final long MAX_BYTES = 8 << 20;
+final class LargeRounds {
+    private static final long BASE_BYTES = 8 << 20;
 
     /** The rounds of smaller states never wait. */
     private static final long SMALL_BYTES = 64 << 10;
 
     /** Used only for lookups. */
-    private final Map<Key, Long> held = new HashMap<>();
+    private final Map<Key, ByteBudget.Share> held = new HashMap<>();
 
     private final SequencedSet<Key> waiting = new LinkedHashSet<>();
-    private long heldBytes;
+    private final ByteBudget budget;
+
+    /** The data loops divide the scaled budget, but each gets at least {@link #BASE_BYTES}. */
+    LargeRounds(long heapBytes, int loops) {
+        this.budget = new ByteBudget(Math.max(BASE_BYTES, ByteBudget.scaled(BASE_BYTES, heapBytes) / loops));
+    }
 
     /** Returns false if the key must wait. Its state is not read again while it does. */
     boolean tryReserve(Key key, LongSupplier stateBytes) {
-        if (heldBytes >= MAX_BYTES && waiting.contains(key)) {
+        if (budget.isFull() && waiting.contains(key)) {
             return false;
         }
         long bytes = stateBytes.getAsLong();
         if (bytes <= SMALL_BYTES) {
             return true;
         }
-        if (heldBytes >= MAX_BYTES) {
+        if (budget.isFull()) {
             waiting.add(key);
             return false;
         }
-        held.put(key, bytes);
-        heldBytes += bytes;
+        held.computeIfAbsent(key, first -> budget.newShare()).resize(bytes);
         return true;
     }
 
@@ -50,11 +55,11 @@ final class RoundMemory {
     /** Returns the key that may try next; null if none waits, or if nothing was freed. */
     @Nullable
     Key release(Key key) {
-        Long bytes = held.remove(key);
-        if (bytes == null) {
+        ByteBudget.Share share = held.remove(key);
+        if (share == null) {
             return null;
         }
-        heldBytes -= bytes;
+        share.release();
         return waiting.isEmpty() ? null : waiting.removeFirst();
     }
 }
