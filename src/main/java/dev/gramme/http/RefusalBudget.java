@@ -1,5 +1,6 @@
 package dev.gramme.http;
 
+import dev.gramme.rate.TokenBucket;
 import java.util.concurrent.TimeUnit;
 
 /**

@@ -4,6 +4,7 @@ import dev.gramme.model.encoding.MalformedException;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.message.Message;
+import dev.gramme.rate.TokenBucket;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.buffer.Buffer;
@@ -56,7 +57,7 @@ final class BridgeServer {
     private final BatchFormat format;
     private final Consumer<Batch> receiver;
     private final RefusalLog refusalLog = new RefusalLog(LOG, System::nanoTime);
-    private final PerSecondLimit refusalNotices = new PerSecondLimit(MAX_REFUSAL_NOTICES_PER_SECOND, System::nanoTime);
+    private final TokenBucket refusalNotices = new TokenBucket(MAX_REFUSAL_NOTICES_PER_SECOND, System.nanoTime());
     private final Map<NetSocket, InboundConnection> connections = new IdentityHashMap<>();
     private final TcpEventBusBridge bridge;
     private final NetServer server;
@@ -147,7 +148,7 @@ final class BridgeServer {
                 new InboundConnection(socket, settings.bounds().maxFrameBytes(), why -> {
                     counts.refusedFrames.increment();
                     refusalLog.warn("cut the connection", socket.remoteAddress(), "it sent " + why);
-                    return refusalNotices.tryAcquire();
+                    return refusalNotices.tryTake(System.nanoTime());
                 });
         connection.guard();
         connections.put(socket, connection);

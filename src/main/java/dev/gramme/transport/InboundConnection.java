@@ -1,6 +1,7 @@
 package dev.gramme.transport;
 
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.rate.TokenBucket;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
@@ -39,7 +40,7 @@ final class InboundConnection extends ByteToMessageDecoder {
     private final NetSocket socket;
     private final int maxFrameBytes;
     private final Predicate<String> onRefusal;
-    private final PerSecondLimit notices = new PerSecondLimit(1, System::nanoTime);
+    private final TokenBucket notices = new TokenBucket(1, System.nanoTime());
     private boolean plain;
     private @Nullable NodeId lastSender;
     private byte[] scratch = new byte[4 << 10];
@@ -116,7 +117,7 @@ final class InboundConnection extends ByteToMessageDecoder {
 
     /** Tells the other side that messages were skipped, at most once a second. */
     void sendNotice(String notice) {
-        if (!refused && !socket.writeQueueFull() && notices.tryAcquire()) {
+        if (!refused && !socket.writeQueueFull() && notices.tryTake(System.nanoTime())) {
             socket.write(BridgeFrames.notice(notice));
         }
     }

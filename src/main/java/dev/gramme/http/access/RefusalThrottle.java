@@ -1,6 +1,6 @@
 package dev.gramme.http.access;
 
-import dev.gramme.http.TokenBucket;
+import dev.gramme.rate.TokenBucket;
 import io.vertx.ext.web.RoutingContext;
 import java.util.concurrent.TimeUnit;
 

@@ -1,6 +1,8 @@
-package dev.gramme.http;
+package dev.gramme.rate;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 
@@ -28,5 +30,13 @@ class TokenBucketTest {
         TokenBucket rate = new TokenBucket(1_000, 0);
         assertEquals(9 * SECOND, rate.take(10_000, 0));
         assertEquals(SECOND / 1_000, rate.waitNanos(9 * SECOND));
+    }
+
+    @Test
+    void a_refused_attempt_takes_no_token() {
+        TokenBucket rate = new TokenBucket(1, 0);
+        assertTrue(rate.tryTake(0));
+        assertFalse(rate.tryTake(SECOND - 1));
+        assertTrue(rate.tryTake(SECOND));
     }
 }

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class AddressAndLimitTest {
+class HostAndPortTest {
     @ParameterizedTest
     @ValueSource(strings = {"127.0.0.1:7101", "node-1.gramme:0", "[::1]:65535"})
     void a_parsed_address_is_printed_unchanged(String text) {
@@ -27,16 +27,5 @@ class AddressAndLimitTest {
     void the_error_names_text_that_is_not_an_address(String text) {
         IllegalArgumentException error = assertThrows(IllegalArgumentException.class, () -> HostAndPort.parse(text));
         assertTrue(error.getMessage().contains("'" + text + "'"), error::getMessage);
-    }
-
-    @Test
-    void the_limit_of_a_second_is_available_again_in_the_next_one() {
-        long[] now = {7};
-        PerSecondLimit perSecondLimit = new PerSecondLimit(2, () -> now[0]);
-        assertTrue(perSecondLimit.tryAcquire());
-        assertTrue(perSecondLimit.tryAcquire());
-        assertFalse(perSecondLimit.tryAcquire());
-        now[0] += 1_000_000_000L;
-        assertTrue(perSecondLimit.tryAcquire());
     }
 }

@@ -1,4 +1,4 @@
-package dev.gramme.http;
+package dev.gramme.rate;
 
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -19,7 +19,7 @@ public final class TokenBucket {
     }
 
     /** @param perPeriod at least 1 */
-    TokenBucket(long perPeriod, long periodNanos, long nowNanos) {
+    public TokenBucket(long perPeriod, long periodNanos, long nowNanos) {
         this.periodNanos = periodNanos;
         this.nanosPerToken = (double) periodNanos / perPeriod;
         this.fullNanos = new AtomicLong(nowNanos);
@@ -28,6 +28,15 @@ public final class TokenBucket {
     /** Returns how long it takes until there is a token; 0 if there is one now. */
     public long waitNanos(long nowNanos) {
         return Math.max(0, fullNanos.get() + (long) nanosPerToken - nowNanos - periodNanos);
+    }
+
+    /** Takes a token if there is one. Concurrent callers may each get the last one, which delays later callers. */
+    public boolean tryTake(long nowNanos) {
+        if (waitNanos(nowNanos) > 0) {
+            return false;
+        }
+        take(1, nowNanos);
+        return true;
     }
 
     /**
