@@ -93,13 +93,14 @@ public final class RestServer implements AutoCloseable {
         var coordinator = node.coordinator();
         var buckets = node.buckets();
         KvReads reads = new KvReads(coordinator, buckets, node.contexts());
-        DocumentWrites documents = new DocumentWrites(coordinator, buckets, node.contexts(), limits, ids);
-        KvWrites writes = new KvWrites(coordinator, buckets, node.contexts(), limits, ids, documents);
+        DocumentWrites documents = new DocumentWrites(buckets, node.contexts(), limits, ids);
+        KvWrites writes = new KvWrites(buckets, node.contexts(), limits, ids, documents);
         KeyListings listings =
                 new KeyListings(coordinator, buckets, new IndexBuilds(coordinator, buckets), node.contexts(), limits);
         var deletes = new BulkDeleteRequests(node.bulkDeletes(), buckets, node.ring(), ids, limits, audit);
         var deleteResource = new BulkDeleteResource(runner, deletes);
-        KvResource kv = new KvResource(runner, buckets, reads, writes, documents, listings, deletes, ids, limits);
+        KvResource kv =
+                new KvResource(runner, coordinator, buckets, reads, writes, documents, listings, deletes, ids, limits);
         BatchResource batch = new BatchResource(runner, reads, writes, coordinator, ids, limits, buckets, audit);
         StrongBuckets strong = new StrongBuckets(buckets, coordinator, node.accessKeys(), node.changes());
         BucketResource bucket = new BucketResource(buckets, node.accessKeys(), strong, null, runner, limits);

@@ -2,12 +2,14 @@ package dev.gramme.http.rest;
 
 import dev.gramme.http.BodyMemory;
 import dev.gramme.http.ConcurrencyLimit;
+import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.ReadWindow;
 import dev.gramme.model.request.Reservation;
 import dev.gramme.protocol.codec.CommandCodec;
+import dev.gramme.runtime.beans.RequestCoordinator;
 import io.smallrye.mutiny.Uni;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -23,7 +25,7 @@ import java.util.function.Supplier;
  *
  * <p>A value counts here only until its outcome is handed over. The batch reserves separately what it keeps.
  */
-final class BatchWindow {
+final class BatchWindow extends RequestContext {
     /** A write holds the old and the new state, until it is durable. */
     private static final long MAX_WRITE_BYTES = 4 * ReadWindow.MAX_BYTES;
 
@@ -35,14 +37,18 @@ final class BatchWindow {
     private final ConcurrencyLimit overflow = new ConcurrencyLimit(2);
     private volatile boolean isExhausted;
 
-    BatchWindow(Reservation memory) {
+    BatchWindow(RequestCoordinator coordinator, Reservation memory) {
+        super(coordinator);
         this.all = memory;
         this.ofReads = all.part(ReadWindow.MAX_BYTES);
         this.ofWrites = all.part(MAX_WRITE_BYTES);
     }
 
-    Uni<GetOutcome> get(Function<Reservation, Uni<GetOutcome>> get) {
-        return isExhausted ? Uni.createFrom().item(GetOutcome.NO_MEMORY) : run(get, ofReads, GetOutcome.NO_MEMORY);
+    @Override
+    public Uni<GetOutcome> get(GetCommand command) {
+        return isExhausted
+                ? Uni.createFrom().item(GetOutcome.NO_MEMORY)
+                : run(part -> coordinator.get(command.within(part)), ofReads, GetOutcome.NO_MEMORY);
     }
 
     /**
@@ -50,7 +56,9 @@ final class BatchWindow {
      * the large state that its read found. That state is charged to the reads' window, as it was during the read. If
      * that is full, it is charged to the whole request, and the put goes first in the queue, to free it soon.
      */
-    Uni<PutOutcome> put(PutCommand command, Function<Reservation, Uni<PutOutcome>> put) {
+    @Override
+    public Uni<PutOutcome> put(PutCommand command) {
+        Function<Reservation, Uni<PutOutcome>> put = part -> coordinator.put(command.within(part));
         long carriedBytes = CommandCodec.stateBytes(command);
         if (carriedBytes <= UNCOUNTED_BYTES) {
             return run(put, ofWrites, PutOutcome.NO_MEMORY);

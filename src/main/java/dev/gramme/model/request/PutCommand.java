@@ -19,7 +19,7 @@ import dev.gramme.model.version.Content;
  * @param mode whether the command applies to the coordinator's own copy of the key, to the result of an earlier read,
  *     or to the agreed value of a strong key
  * @param memory the request's share of the first node's heap. It is charged for the key's existing values, which may be
- *     large although the command is small. The {@code with…} methods do not pass it on
+ *     large although the command is small
  */
 public record PutCommand(
         Key key,
@@ -63,11 +63,11 @@ public record PutCommand(
     }
 
     public PutCommand withSeen(CausalContext otherSeen) {
-        return new PutCommand(key, otherSeen, seenTime, action, options, requestTime, mode);
+        return new PutCommand(key, otherSeen, seenTime, action, options, requestTime, mode, memory);
     }
 
     public PutCommand withOptions(RequestOptions other) {
-        return new PutCommand(key, seen, seenTime, action, other, requestTime, mode);
+        return new PutCommand(key, seen, seenTime, action, other, requestTime, mode, memory);
     }
 
     public PutCommand withTimeoutMillis(int millis) {
@@ -76,7 +76,7 @@ public record PutCommand(
 
     /** @param expiresMillis 0 for never */
     public PutCommand withRequestTime(long time, long expiresMillis) {
-        return new PutCommand(key, seen, seenTime, action.withExpiry(expiresMillis), options, time, mode);
+        return new PutCommand(key, seen, seenTime, action.withExpiry(expiresMillis), options, time, mode, memory);
     }
 
     /** Returns the command with what a read has found. */
@@ -85,6 +85,6 @@ public record PutCommand(
     }
 
     public PutCommand withMode(WriteMode other) {
-        return new PutCommand(key, seen, seenTime, action, options, requestTime, other);
+        return new PutCommand(key, seen, seenTime, action, options, requestTime, other, memory);
     }
 }

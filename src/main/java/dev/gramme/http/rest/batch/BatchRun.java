@@ -10,7 +10,7 @@ import dev.gramme.http.ProblemKind;
 import dev.gramme.http.ProblemReply;
 import dev.gramme.http.Reply;
 import dev.gramme.http.RestLimits;
-import dev.gramme.http.rest.ReservingCoordinator;
+import dev.gramme.http.rest.RequestContext;
 import dev.gramme.http.rest.batch.BatchPlan.Group;
 import dev.gramme.http.rest.batch.BatchPlan.Step;
 import dev.gramme.http.rest.kv.DocumentWrites;
@@ -72,9 +72,11 @@ final class BatchRun {
     private final IdempotencyKeys idempotencyKeys;
     private final RestLimits limits;
     private final BodyMemory.Share memory;
-    private final RequestCoordinator forWrites;
-    private final KvWrites batchWrites;
-    private final KvReads batchReads;
+    private final RequestCoordinator coordinator;
+    private final KvReads reads;
+    private final KvWrites writes;
+    private final RequestContext forReads;
+    private final RequestContext forWrites;
     private final Chunks[] answers;
     private final AtomicLong answerBytes = new AtomicLong();
     private final AtomicLong jsonBytes = new AtomicLong();
@@ -109,13 +111,15 @@ final class BatchRun {
         this.client = Client.of(http);
         this.idempotencyKeys = idempotencyKeys;
         this.limits = limits;
-        this.forWrites = ReservingCoordinator.ofBatch(coordinator, BodyMemory.of(http));
-        this.batchWrites = writes.through(forWrites);
+        this.coordinator = coordinator;
+        this.reads = reads;
+        this.writes = writes;
+        this.forWrites = RequestContext.ofBatch(coordinator, BodyMemory.of(http));
         this.answers = new Chunks[plan.size()];
         plan.refusals().forEach((index, refusal) -> answers[index] = refusal);
         this.memory = plan.hasGets() ? BodyMemory.of(http).forReads() : BodyMemory.of(http);
         memory.require((long) OPERATION_BYTES * Math.max(0, answers.length - UNCOUNTED_OPERATIONS));
-        this.batchReads = reads.through(ReservingCoordinator.ofBatch(coordinator, memory));
+        this.forReads = RequestContext.ofBatch(coordinator, memory);
     }
 
     /** Completes when every operation has its answer. */
@@ -173,25 +177,24 @@ final class BatchRun {
      */
     private Uni<Void> runTogether(Group group) {
         if (group.keys() == 1) {
-            return run(group.stepsByKey().getFirst(), batchWrites);
+            return run(group.stepsByKey().getFirst(), forWrites);
         }
-        GatheredPuts gathered = new GatheredPuts(forWrites, group.keys(), memory);
-        KvWrites together = batchWrites.through(gathered);
+        GatheredPuts gathered = new GatheredPuts(coordinator, forWrites, group.keys(), memory);
         return Uni.combine()
                 .all()
                 .unis(group.stepsByKey().stream()
-                        .map(ofRecord -> run(ofRecord, together).invoke(gathered::recordDone))
+                        .map(ofRecord -> run(ofRecord, gathered).invoke(gathered::recordDone))
                         .toList())
                 .discardItems();
     }
 
-    private Uni<Void> run(List<Step> ofOneKey, KvWrites writes) {
+    private Uni<Void> run(List<Step> ofOneKey, RequestContext requestContext) {
         return ofOneKey.size() == 1
-                ? run(ofOneKey.getFirst(), writes)
+                ? run(ofOneKey.getFirst(), requestContext)
                 : Multi.createFrom()
                         .iterable(ofOneKey)
                         .onItem()
-                        .transformToUniAndConcatenate(step -> run(step, writes))
+                        .transformToUniAndConcatenate(step -> run(step, requestContext))
                         .onItem()
                         .ignoreAsUni();
     }
@@ -200,11 +203,11 @@ final class BatchRun {
      * Runs one operation and stores its answer. It never fails: an error becomes the operation's answer. The
      * reservation {@code scratch} holds the memory that is needed only until the answer is encoded.
      */
-    private Uni<Void> run(Step step, KvWrites writes) {
+    private Uni<Void> run(Step step, RequestContext requestContext) {
         BatchOperation operation = step.operation();
         return BodyMemory.during(
                         memory,
-                        scratch -> start(operation, writes, scratch)
+                        scratch -> start(operation, requestContext, scratch)
                                 .onItemOrFailure()
                                 .invoke((reply, failure) -> noteSize(reply))
                                 .map(reply -> operation.kind() == BatchOperation.Kind.GET
@@ -240,12 +243,12 @@ final class BatchRun {
         return json;
     }
 
-    private Uni<Reply> start(BatchOperation operation, KvWrites writes, Reservation scratch) {
+    private Uni<Reply> start(BatchOperation operation, RequestContext requestContext, Reservation scratch) {
         return switch (operation.kind()) {
             case GET -> get(operation.request(), scratch);
-            case PUT -> put(operation, writes);
-            case PATCH -> patch(operation, writes.documents());
-            case DELETE -> writes.delete(operation.request());
+            case PUT -> put(operation, requestContext);
+            case PATCH -> patch(operation, requestContext);
+            case DELETE -> writes.delete(operation.request(), requestContext);
         };
     }
 
@@ -255,7 +258,7 @@ final class BatchRun {
             // Further values would only be read to be dropped.
             throw BodyMemory.exhausted();
         }
-        return batchReads.get(request, scratch, this::checkAnswerSize);
+        return reads.get(request, forReads, scratch, this::checkAnswerSize);
     }
 
     private void checkAnswerSize() {
@@ -266,13 +269,15 @@ final class BatchRun {
         }
     }
 
-    private Uni<Reply> put(BatchOperation operation, KvWrites writes) {
+    private Uni<Reply> put(BatchOperation operation, RequestContext requestContext) {
         Bytes value = operation.valueWithin(limits);
         Bytes key = idempotencyKeys.of(operation.request().headers().get(IdempotencyKeys.HEADER));
-        return writes.put(operation.request(), key, () -> Uni.createFrom().item(value), KvWrites.noContent());
+        return writes.put(
+                operation.request(), requestContext, key, () -> Uni.createFrom().item(value), KvWrites.noContent());
     }
 
-    private Uni<Reply> patch(BatchOperation operation, DocumentWrites documents) {
+    private Uni<Reply> patch(BatchOperation operation, RequestContext requestContext) {
+        DocumentWrites documents = writes.documents();
         String bucket = operation.request().key().bucket();
         if (!documents.canPatch(operation.request().key())) {
             throw ProblemKind.BAD_REQUEST.failed(
@@ -280,6 +285,7 @@ final class BatchRun {
                     "Use put, or set the bucket's conflictPolicy to merge, or use a strong bucket.");
         }
         Bytes change = operation.valueWithin(limits);
-        return documents.patch(operation.request(), () -> Uni.createFrom().item(change));
+        return documents.patch(
+                operation.request(), requestContext, () -> Uni.createFrom().item(change));
     }
 }

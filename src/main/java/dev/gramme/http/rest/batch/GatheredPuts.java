@@ -1,19 +1,14 @@
 package dev.gramme.http.rest.batch;
 
 import dev.gramme.http.BodyMemory;
+import dev.gramme.http.rest.RequestContext;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
-import dev.gramme.model.request.ListCommand;
-import dev.gramme.model.request.ListOutcome;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
-import dev.gramme.model.request.Renewal;
 import dev.gramme.model.request.Reservation;
-import dev.gramme.model.ring.Key;
-import dev.gramme.model.version.Now;
 import dev.gramme.protocol.codec.CommandCodec;
 import dev.gramme.protocol.coordinator.BundleSizes;
-import dev.gramme.protocol.dataplane.Explanation;
 import dev.gramme.runtime.beans.RequestCoordinator;
 import io.smallrye.mutiny.Uni;
 import io.smallrye.mutiny.subscription.UniEmitter;
@@ -24,19 +19,19 @@ import java.util.stream.IntStream;
 /**
  * Collects the puts of one REST batch to several records of the same key, so that each replica receives and stores them
  * together. A record is a value under a key and a sort key, and all records of a key have the same replicas.
- * {@link BatchRun} gives these operations an instance of this class in place of the node's coordinator.
+ * {@link BatchRun} gives these operations an instance of this class in place of the batch's context.
  *
  * <p>It holds each put back until every record has either reached a put or finished, and then sends all of them in one
  * call. So a put that needs a read first, for a condition, is still stored with the others. All other requests pass
  * straight through.
  */
-final class GatheredPuts implements RequestCoordinator {
+final class GatheredPuts extends RequestContext {
     /** A put that carries at most this much needs no reservation: the batch has reserved more for each operation. */
     private static final int UNCOUNTED_BYTES = 1 << 10;
 
     private record Held(PutCommand command, UniEmitter<? super PutOutcome> answer) {}
 
-    private final RequestCoordinator coordinator;
+    private final RequestContext batch;
 
     /** The memory for stored states that waiting puts hold: the change of a document carries what its read found. */
     private final Reservation carriedStates;
@@ -49,9 +44,10 @@ final class GatheredPuts implements RequestCoordinator {
      * @param records each has one operation in flight at a time, and calls {@link #recordDone} after its last
      * @param memory the request's account of heap memory
      */
-    GatheredPuts(RequestCoordinator coordinator, int records, Reservation memory) {
+    GatheredPuts(RequestCoordinator coordinator, RequestContext batch, int records, Reservation memory) {
+        super(coordinator);
         this.carriedStates = memory.part(2 * BundleSizes.MAX_BYTES);
-        this.coordinator = coordinator;
+        this.batch = batch;
         this.unfinished = records;
     }
 
@@ -110,38 +106,12 @@ final class GatheredPuts implements RequestCoordinator {
         }
     }
 
-    @Override
-    public Uni<List<PutOutcome>> putTogether(List<PutCommand> commands) {
+    private Uni<List<PutOutcome>> putTogether(List<PutCommand> commands) {
         return Uni.createFrom().deferred(() -> coordinator.putTogether(commands));
     }
 
     @Override
     public Uni<GetOutcome> get(GetCommand command) {
-        return coordinator.get(command);
-    }
-
-    @Override
-    public Uni<PutOutcome> renew(Renewal renewal) {
-        return coordinator.renew(renewal);
-    }
-
-    @Override
-    public Uni<ListOutcome> list(ListCommand command) {
-        return coordinator.list(command);
-    }
-
-    @Override
-    public Uni<Explanation> explain(Key key) {
-        return coordinator.explain(key);
-    }
-
-    @Override
-    public long nanoTime() {
-        return coordinator.nanoTime();
-    }
-
-    @Override
-    public Now now() {
-        return coordinator.now();
+        return batch.get(command);
     }
 }

@@ -3,6 +3,7 @@ package dev.gramme.http.rest.kv;
 import dev.gramme.http.ProblemReply;
 import dev.gramme.http.Reply;
 import dev.gramme.http.rest.EntityTag;
+import dev.gramme.http.rest.RequestContext;
 import dev.gramme.model.document.DocumentState;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.GetCommand;
@@ -13,7 +14,6 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.runtime.beans.Buckets;
-import dev.gramme.runtime.beans.RequestCoordinator;
 import dev.gramme.runtime.beans.VectorClocks;
 import io.smallrye.mutiny.Uni;
 import java.util.function.Function;
@@ -29,7 +29,7 @@ import java.util.function.Function;
  * because of the first attempt, so a write that the read already shows is answered as a success instead.
  */
 final class ConditionalWrite {
-    private final RequestCoordinator coordinator;
+    private final RequestContext requestContext;
     private final Buckets buckets;
     private final VectorClocks contexts;
     private final Conditions conditions;
@@ -41,13 +41,13 @@ final class ConditionalWrite {
      * @param done the answer for a successful write, to which the outcome adds its headers
      */
     ConditionalWrite(
-            RequestCoordinator coordinator,
+            RequestContext requestContext,
             Buckets buckets,
             VectorClocks contexts,
             Conditions conditions,
             String uri,
             Reply done) {
-        this.coordinator = coordinator;
+        this.requestContext = requestContext;
         this.buckets = buckets;
         this.contexts = contexts;
         this.conditions = conditions;
@@ -57,7 +57,7 @@ final class ConditionalWrite {
 
     /** Writes without a read. */
     Uni<Reply> put(PutCommand command) {
-        return coordinator.put(command).map(outcome -> KvReplies.of(outcome, command, uri, contexts, done));
+        return requestContext.put(command).map(outcome -> KvReplies.of(outcome, command, uri, contexts, done));
     }
 
     /** Writes to a strong bucket, if the conditions hold at that moment. */
@@ -71,17 +71,21 @@ final class ConditionalWrite {
      * @param write writes a command whose context covers everything that was read
      */
     Uni<Reply> check(PutCommand command, Function<PutCommand, Uni<Reply>> write) {
-        long beganNanos = coordinator.nanoTime();
-        return coordinator.get(new GetCommand(command.key(), command.options())).chain(outcome -> switch (outcome) {
-            // A sloppy write without conditions replaces whatever is left, and must not wait for an operator.
-            case GetOutcome.Failed failed
-            when failed.failure() == Failure.DATA_LOST
-                    && conditions.isEmpty()
-                    && !command.options().strict() -> write.apply(command.after(coordinator.nanoTime() - beganNanos));
-            case GetOutcome.Failed failed ->
-                Uni.createFrom().item(ProblemReply.of(ProblemReply.of(failed.failure(), failed.detail()), uri));
-            case GetOutcome.Read read -> check(command.after(coordinator.nanoTime() - beganNanos), read, write);
-        });
+        long beganNanos = requestContext.nanoTime();
+        return requestContext
+                .get(new GetCommand(command.key(), command.options()))
+                .chain(outcome -> switch (outcome) {
+                    // A sloppy write without conditions replaces whatever is left, and must not wait for an operator.
+                    case GetOutcome.Failed failed
+                    when failed.failure() == Failure.DATA_LOST
+                            && conditions.isEmpty()
+                            && !command.options().strict() ->
+                        write.apply(command.after(requestContext.nanoTime() - beganNanos));
+                    case GetOutcome.Failed failed ->
+                        Uni.createFrom().item(ProblemReply.of(ProblemReply.of(failed.failure(), failed.detail()), uri));
+                    case GetOutcome.Read read ->
+                        check(command.after(requestContext.nanoTime() - beganNanos), read, write);
+                });
     }
 
     /** Checks the conditions on an earlier read, and then writes. */
@@ -101,7 +105,7 @@ final class ConditionalWrite {
         if (retried != null) {
             int w = buckets.properties(command.key().bucket())
                     .writeQuorum(buckets.view().topology().latest());
-            return coordinator
+            return requestContext
                     .renew(retried.keeping(read))
                     .map(kept -> KvReplies.of(retried.outcome(kept, w), command, uri, contexts, done));
         }

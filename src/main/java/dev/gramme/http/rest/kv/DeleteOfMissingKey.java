@@ -3,6 +3,7 @@ package dev.gramme.http.rest.kv;
 import dev.gramme.http.Problem;
 import dev.gramme.http.ProblemReply;
 import dev.gramme.http.Reply;
+import dev.gramme.http.rest.RequestContext;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
@@ -11,7 +12,6 @@ import dev.gramme.model.request.Quorum;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.runtime.beans.Buckets;
-import dev.gramme.runtime.beans.RequestCoordinator;
 import io.smallrye.mutiny.Uni;
 import java.util.EnumSet;
 import java.util.function.BiFunction;
@@ -47,7 +47,7 @@ final class DeleteOfMissingKey {
      * @param write writes the tombstone without another read
      */
     static Uni<Reply> run(
-            RequestCoordinator coordinator,
+            RequestContext requestContext,
             Buckets buckets,
             PutCommand command,
             String uri,
@@ -67,20 +67,20 @@ final class DeleteOfMissingKey {
                         .readQuorum(buckets.view().ring());
         RequestOptions strict =
                 RequestOptions.STRICT.withR(r).withW(options.w()).withTimeoutMillis(readMillis);
-        long beganNanos = coordinator.nanoTime();
+        long beganNanos = requestContext.nanoTime();
         // If the strict read fails in a cluster with several data centres, a majority of the owners in this one will
         // do. A node that starts while its data centre is cut off can serve only such local reads.
-        Uni<GetOutcome> owners = coordinator
+        Uni<GetOutcome> owners = requestContext
                 .get(new GetCommand(command.key(), strict))
                 .chain(outcome -> outcome instanceof GetOutcome.Failed && buckets.spanSites() && options.r() == 0
-                        ? coordinator.get(new GetCommand(
+                        ? requestContext.get(new GetCommand(
                                 command.key(),
                                 RequestOptions.DEFAULT
                                         .withQuorum(Quorum.LOCAL)
                                         .withTimeoutMillis(Math.max(1, readMillis / 2))))
                         : Uni.createFrom().item(outcome));
         return owners.chain(outcome -> {
-            PutCommand left = command.after(coordinator.nanoTime() - beganNanos);
+            PutCommand left = command.after(requestContext.nanoTime() - beganNanos);
             return switch (outcome) {
                 case GetOutcome.Read read -> read.versions().isEmpty() ? write.apply(left) : found.apply(left, read);
                 case GetOutcome.Failed failed ->

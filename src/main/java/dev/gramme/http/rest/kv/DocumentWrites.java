@@ -9,6 +9,7 @@ import dev.gramme.http.RestLimits;
 import dev.gramme.http.rest.ContentHeaders;
 import dev.gramme.http.rest.ContextHeader;
 import dev.gramme.http.rest.Preferences;
+import dev.gramme.http.rest.RequestContext;
 import dev.gramme.model.document.Change;
 import dev.gramme.model.document.RefusedChangeException;
 import dev.gramme.model.request.Action;
@@ -27,7 +28,6 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
 import dev.gramme.runtime.beans.Buckets;
-import dev.gramme.runtime.beans.RequestCoordinator;
 import dev.gramme.runtime.beans.VectorClocks;
 import io.smallrye.mutiny.Uni;
 import io.vertx.core.MultiMap;
@@ -54,28 +54,16 @@ public final class DocumentWrites {
             + ", such as {\"set\":{\"/name\":\"Ann\"},\"increment\":{\"/visits\":1}}, or a JSON merge patch (RFC 7396) as "
             + MERGE_PATCH + '.';
 
-    private final RequestCoordinator coordinator;
     private final Buckets buckets;
     private final VectorClocks contexts;
     private final RestLimits limits;
     private final IdempotencyKeys idempotencyKeys;
 
-    public DocumentWrites(
-            RequestCoordinator coordinator,
-            Buckets buckets,
-            VectorClocks contexts,
-            RestLimits limits,
-            IdempotencyKeys idempotencyKeys) {
-        this.coordinator = coordinator;
+    public DocumentWrites(Buckets buckets, VectorClocks contexts, RestLimits limits, IdempotencyKeys idempotencyKeys) {
         this.buckets = buckets;
         this.contexts = contexts;
         this.limits = limits;
         this.idempotencyKeys = idempotencyKeys;
-    }
-
-    /** Returns a copy that sends its commands to {@code other}, a wrapper that counts memory or gathers puts. */
-    DocumentWrites through(RequestCoordinator other) {
-        return new DocumentWrites(other, buckets, contexts, limits, idempotencyKeys);
     }
 
     /** Whether the key's bucket merges documents. */
@@ -116,12 +104,12 @@ public final class DocumentWrites {
     }
 
     /** Changes parts of a document, and creates it if there is none. */
-    public Uni<Reply> patch(KvRequest request, Supplier<Uni<Bytes>> body) {
+    public Uni<Reply> patch(KvRequest request, RequestContext requestContext, Supplier<Uni<Bytes>> body) {
         TableBucketGuard.refuseChange(request.key());
-        return KvReplies.withoutReason(patchDocument(request, body), request, /* isDocument= */ true);
+        return KvReplies.withoutReason(patchDocument(request, requestContext, body), request, /* isDocument= */ true);
     }
 
-    private Uni<Reply> patchDocument(KvRequest request, Supplier<Uni<Bytes>> body) {
+    private Uni<Reply> patchDocument(KvRequest request, RequestContext requestContext, Supplier<Uni<Bytes>> body) {
         Key key = request.key();
         MultiMap headers = request.headers();
         Conditions conditions = Conditions.of(headers);
@@ -134,7 +122,7 @@ public final class DocumentWrites {
         Bytes idempotencyKey = idempotencyKeys.of(headers.get(IdempotencyKeys.HEADER));
         // Whether the answer is to contain the new document (Prefer: return=representation).
         boolean isShown = request.mayRead() && Preferences.wantRepresentation(headers);
-        long beganNanos = coordinator.nanoTime();
+        long beganNanos = requestContext.nanoTime();
         return body.get().chain(json -> {
             Change change = parse(reading, json, HOW_TO_PATCH);
             PutCommand command =
@@ -144,17 +132,17 @@ public final class DocumentWrites {
             }
             // In a strong bucket, the owners check the conditions and apply the change atomically.
             if (buckets.isStrong(key.bucket())) {
-                return changeIfHolds(command.withMode(conditions.asTerms(isShown)), request);
+                return changeIfHolds(command.withMode(conditions.asTerms(isShown)), request, requestContext);
             }
             // In a merging bucket, a change with If-Match or If-None-Match, or one that replaces something, reads the
             // key first. The command "found" then carries what was read.
             Function<PutCommand, Uni<Reply>> write = isShown
-                    ? found -> changeAndRead(found, request, beganNanos)
-                    : found -> change(found, request, KvWrites.noContent());
+                    ? found -> changeAndRead(found, request, requestContext, beganNanos)
+                    : found -> change(found, request, requestContext, KvWrites.noContent());
             return conditions.isEmpty() && !change.needsRead()
                     ? write.apply(command)
                     : new ConditionalWrite(
-                                    coordinator, buckets, contexts, conditions, request.uri(), KvWrites.noContent())
+                                    requestContext, buckets, contexts, conditions, request.uri(), KvWrites.noContent())
                             .check(command, write);
         });
     }
@@ -175,8 +163,8 @@ public final class DocumentWrites {
     /**
      * Changes a document in a strong bucket. The answer shows exactly the result of this change, if it was asked for.
      */
-    private Uni<Reply> changeIfHolds(PutCommand command, KvRequest request) {
-        return coordinator.put(command).map(outcome -> {
+    private Uni<Reply> changeIfHolds(PutCommand command, KvRequest request, RequestContext requestContext) {
+        return requestContext.put(command).map(outcome -> {
             GetOutcome.Read result = outcome instanceof PutOutcome.Written written ? written.asRead() : null;
             if (result != null && !result.visible().values().isEmpty()) {
                 return KvReplies.of(result, read(request), contexts)
@@ -210,8 +198,8 @@ public final class DocumentWrites {
      *
      * @param done the answer for a successful write
      */
-    Uni<Reply> change(PutCommand command, KvRequest request, Reply done) {
-        return coordinator
+    Uni<Reply> change(PutCommand command, KvRequest request, RequestContext requestContext, Reply done) {
+        return requestContext
                 .put(command)
                 .map(outcome -> KvReplies.unseen(outcome, command, request.uri(), request.mayRead(), done));
     }
@@ -220,8 +208,9 @@ public final class DocumentWrites {
      * Carries out a change, and answers the new document. If that can't be read, or has siblings, the client learns
      * only of its success.
      */
-    private Uni<Reply> changeAndRead(PutCommand command, KvRequest request, long beganNanos) {
-        return coordinator.put(command).chain(outcome -> {
+    private Uni<Reply> changeAndRead(
+            PutCommand command, KvRequest request, RequestContext requestContext, long beganNanos) {
+        return requestContext.put(command).chain(outcome -> {
             Reply done = KvReplies.unseen(outcome, command, request.uri(), /* mayRead= */ true, KvWrites.noContent());
             if (!(outcome instanceof PutOutcome.Written written)) {
                 return Uni.createFrom().item(done);
@@ -238,8 +227,8 @@ public final class DocumentWrites {
             if (asked.quorum() == Quorum.LOCAL || (buckets.spanSites() && !asked.strict())) {
                 options = options.withQuorum(Quorum.LOCAL);
             }
-            return coordinator
-                    .get(new GetCommand(request.key(), options.after(coordinator.nanoTime() - beganNanos)))
+            return requestContext
+                    .get(new GetCommand(request.key(), options.after(requestContext.nanoTime() - beganNanos)))
                     .map(read -> read instanceof GetOutcome.Read found && shows(found, written)
                             ? KvReplies.of(found, read(request), contexts)
                                     .header("Preference-Applied", Preferences.REPRESENTATION)
@@ -274,16 +263,21 @@ public final class DocumentWrites {
      * @param options with the new time to live
      */
     Uni<PutOutcome> renew(
-            Key key, GetOutcome.Read read, Conditions conditions, RequestOptions options, MultiMap headers) {
+            Key key,
+            GetOutcome.Read read,
+            Conditions conditions,
+            RequestOptions options,
+            MultiMap headers,
+            RequestContext requestContext) {
         Action renewal = Change.RENEWAL.asPatch(idempotencyKeys.of(headers.get(IdempotencyKeys.HEADER)));
         PutCommand command =
                 new PutCommand(key, CausalContext.EMPTY, read.versions().latestTime(), renewal, options);
         if (!buckets.isStrong(key.bucket())) {
-            return coordinator.put(command.withFound(read));
+            return requestContext.put(command.withFound(read));
         }
         // In a strong bucket, the key must still have a value: without the client's If-Match, "If-Match: *" applies.
         Terms asked = conditions.asTerms(/* isShown= */ false);
         Terms.Tags match = Objects.requireNonNullElse(asked.match(), Terms.Tags.ANY);
-        return coordinator.put(command.withMode(new Terms(/* isShown= */ false, match, asked.noneMatch())));
+        return requestContext.put(command.withMode(new Terms(/* isShown= */ false, match, asked.noneMatch())));
     }
 }

@@ -3,8 +3,10 @@ package dev.gramme.http.rest.kv;
 import dev.gramme.http.ProblemKind;
 import dev.gramme.http.Reply;
 import dev.gramme.http.rest.ReadParameters;
+import dev.gramme.http.rest.RequestContext;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.Reservation;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.runtime.beans.Buckets;
@@ -12,6 +14,7 @@ import dev.gramme.runtime.beans.RequestCoordinator;
 import dev.gramme.runtime.beans.VectorClocks;
 import io.smallrye.mutiny.Uni;
 import jakarta.inject.Singleton;
+import java.util.function.Function;
 
 /**
  * Carries out the read of one key, for {@link KvResource} and for batches: parses its parameters and conditions, asks
@@ -19,28 +22,30 @@ import jakarta.inject.Singleton;
  */
 @Singleton
 public final class KvReads {
-    private final RequestCoordinator coordinator;
+    /** A single get already names its memory, so it saves the allocation of a {@link RequestContext}. */
+    private final Function<GetCommand, Uni<GetOutcome>> direct;
+
     private final Buckets buckets;
     private final VectorClocks contexts;
 
     public KvReads(RequestCoordinator coordinator, Buckets buckets, VectorClocks contexts) {
-        this.coordinator = coordinator;
+        this.direct = coordinator::get;
         this.buckets = buckets;
         this.contexts = contexts;
     }
 
-    /** Returns a copy that sends its reads to {@code other}. A batch passes a wrapper that limits their memory. */
-    public KvReads through(RequestCoordinator other) {
-        return new KvReads(other, buckets, contexts);
-    }
-
     /** @param memory is charged for the value, and for an answer with siblings */
     Uni<Reply> get(KvRequest request, Reservation memory) {
-        return get(request, memory, () -> {});
+        return read(request, direct, memory, () -> {});
     }
 
     /** @param beforeAnswer may throw, if the answer is no longer worth encoding */
-    public Uni<Reply> get(KvRequest request, Reservation memory, Runnable beforeAnswer) {
+    public Uni<Reply> get(KvRequest request, RequestContext batch, Reservation memory, Runnable beforeAnswer) {
+        return read(request, batch::get, memory, beforeAnswer);
+    }
+
+    private Uni<Reply> read(
+            KvRequest request, Function<GetCommand, Uni<GetOutcome>> get, Reservation memory, Runnable beforeAnswer) {
         BucketProperties bucket = buckets.properties(request.key().bucket());
         ReadParameters parameters = ReadParameters.parse(request.query(), bucket, buckets.replicas());
         if (parameters.conflicts() && bucket.policy() != ConflictPolicy.MERGE) {
@@ -59,8 +64,7 @@ public final class KvReads {
                 parameters.tombstones(),
                 parameters.conflicts(),
                 memory);
-        return coordinator
-                .get(new GetCommand(request.key(), parameters.options(), memory))
+        return get.apply(new GetCommand(request.key(), parameters.options(), memory))
                 .map(outcome -> {
                     beforeAnswer.run();
                     return KvReplies.of(outcome, read, contexts);

@@ -11,10 +11,12 @@ import dev.gramme.http.Reply;
 import dev.gramme.http.RequestBody;
 import dev.gramme.http.RequestRunner;
 import dev.gramme.http.RestLimits;
+import dev.gramme.http.rest.RequestContext;
 import dev.gramme.http.rest.listing.KeyListings;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.runtime.beans.Buckets;
+import dev.gramme.runtime.beans.RequestCoordinator;
 import io.smallrye.mutiny.Uni;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.ext.web.RoutingContext;
@@ -43,6 +45,7 @@ public class KvResource {
     private static final String RECORD = "{key}/{sort}";
 
     private final RequestRunner requestRunner;
+    private final RequestCoordinator coordinator;
     private final Buckets buckets;
     private final KvReads reads;
     private final KvWrites writes;
@@ -54,6 +57,7 @@ public class KvResource {
 
     public KvResource(
             RequestRunner requestRunner,
+            RequestCoordinator coordinator,
             Buckets buckets,
             KvReads reads,
             KvWrites writes,
@@ -63,6 +67,7 @@ public class KvResource {
             IdempotencyKeys idempotencyKeys,
             RestLimits limits) {
         this.requestRunner = requestRunner;
+        this.coordinator = coordinator;
         this.buckets = buckets;
         this.reads = reads;
         this.writes = writes;
@@ -110,8 +115,8 @@ public class KvResource {
         return requestRunner.run(isChange ? MeasuredOperation.PATCH : MeasuredOperation.RENEW, http, () -> {
             KvRequest request = request(http);
             return isChange && documents.canPatch(request.key())
-                    ? writes(http).documents().patch(request, () -> value(http))
-                    : writes(http).renew(http, request.key());
+                    ? documents.patch(request, context(http), () -> value(http))
+                    : writes.renew(http, request.key(), context(http));
         });
     }
 
@@ -121,7 +126,7 @@ public class KvResource {
         return requestRunner.run(MeasuredOperation.PUT, http, () -> {
             KvRequest request = request(http);
             Bytes idempotencyKey = idempotencyKeys.of(http.request().getHeader(IdempotencyKeys.HEADER));
-            return writes(http).put(request, idempotencyKey, () -> value(http), KvWrites.noContent());
+            return writes.put(request, context(http), idempotencyKey, () -> value(http), KvWrites.noContent());
         });
     }
 
@@ -131,8 +136,7 @@ public class KvResource {
         KeyPath path = KeyPathFilter.find(http);
         return path != null && path.isRange()
                 ? deleteMany(http)
-                : requestRunner.run(
-                        MeasuredOperation.DELETE, http, () -> writes(http).delete(request(http)));
+                : requestRunner.run(MeasuredOperation.DELETE, http, () -> writes.delete(request(http), context(http)));
     }
 
     @GET
@@ -170,13 +174,17 @@ public class KvResource {
             String name = IdempotencyKeys.nameFor(bucket, idempotencyKey);
             Reply created = Reply.of(201, Reply.Ending.OK)
                     .header("Location", ForwardedPrefix.before(KeyPath.KV + bucket + '/' + name, http));
-            return writes(http)
-                    .put(KvRequest.of(http, Key.of(bucket, name)), idempotencyKey, () -> value(http), created);
+            return writes.put(
+                    KvRequest.of(http, Key.of(bucket, name)),
+                    context(http),
+                    idempotencyKey,
+                    () -> value(http),
+                    created);
         });
     }
 
-    private KvWrites writes(RoutingContext http) {
-        return writes.within(BodyMemory.of(http));
+    private RequestContext context(RoutingContext http) {
+        return RequestContext.ofOneKey(coordinator, BodyMemory.of(http));
     }
 
     private KvRequest request(RoutingContext http) {

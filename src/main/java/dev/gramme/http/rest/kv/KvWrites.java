@@ -11,8 +11,8 @@ import dev.gramme.http.RestLimits;
 import dev.gramme.http.rest.ContentHeaders;
 import dev.gramme.http.rest.ContextHeader;
 import dev.gramme.http.rest.EntityTag;
+import dev.gramme.http.rest.RequestContext;
 import dev.gramme.http.rest.RequestOptionsParser;
-import dev.gramme.http.rest.ReservingCoordinator;
 import dev.gramme.model.access.Right;
 import dev.gramme.model.request.ClientContext;
 import dev.gramme.model.request.GetCommand;
@@ -21,13 +21,11 @@ import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.Renewal;
 import dev.gramme.model.request.RequestOptions;
-import dev.gramme.model.request.Reservation;
 import dev.gramme.model.request.TimeToLive;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Content;
 import dev.gramme.runtime.beans.Buckets;
-import dev.gramme.runtime.beans.RequestCoordinator;
 import dev.gramme.runtime.beans.VectorClocks;
 import io.smallrye.mutiny.Uni;
 import io.vertx.core.MultiMap;
@@ -51,7 +49,6 @@ import java.util.function.Supplier;
  */
 @Singleton
 public final class KvWrites {
-    private final RequestCoordinator coordinator;
     private final Buckets buckets;
     private final VectorClocks contexts;
     private final RestLimits limits;
@@ -59,13 +56,11 @@ public final class KvWrites {
     private final DocumentWrites documents;
 
     public KvWrites(
-            RequestCoordinator coordinator,
             Buckets buckets,
             VectorClocks contexts,
             RestLimits limits,
             IdempotencyKeys idempotencyKeys,
             DocumentWrites documents) {
-        this.coordinator = coordinator;
         this.buckets = buckets;
         this.contexts = contexts;
         this.limits = limits;
@@ -77,16 +72,6 @@ public final class KvWrites {
         return documents;
     }
 
-    /** Returns a copy for a single request, which charges the values that it reads to that request's memory. */
-    KvWrites within(Reservation memory) {
-        return through(ReservingCoordinator.ofOneKey(coordinator, memory));
-    }
-
-    /** Returns a copy that sends its commands to {@code other}, a wrapper that counts memory or gathers puts. */
-    public KvWrites through(RequestCoordinator other) {
-        return new KvWrites(other, buckets, contexts, limits, idempotencyKeys, documents.through(other));
-    }
-
     /**
      * Writes a value. Everything else is checked before the value is read, so that a client whose request can't succeed
      * need not send it.
@@ -94,12 +79,24 @@ public final class KvWrites {
      * @param body reads the value
      * @param done the answer for a successful write, to which the outcome adds its headers
      */
-    public Uni<Reply> put(KvRequest request, Bytes idempotencyKey, Supplier<Uni<Bytes>> body, Reply done) {
+    public Uni<Reply> put(
+            KvRequest request,
+            RequestContext requestContext,
+            Bytes idempotencyKey,
+            Supplier<Uni<Bytes>> body,
+            Reply done) {
         return KvReplies.withoutReason(
-                putValue(request, idempotencyKey, body, done), request, documents.canPatch(request.key()));
+                putValue(request, requestContext, idempotencyKey, body, done),
+                request,
+                documents.canPatch(request.key()));
     }
 
-    private Uni<Reply> putValue(KvRequest request, Bytes idempotencyKey, Supplier<Uni<Bytes>> body, Reply done) {
+    private Uni<Reply> putValue(
+            KvRequest request,
+            RequestContext requestContext,
+            Bytes idempotencyKey,
+            Supplier<Uni<Bytes>> body,
+            Reply done) {
         Key key = request.key();
         MultiMap headers = request.headers();
         Conditions conditions = Conditions.of(headers);
@@ -124,23 +121,25 @@ public final class KvWrites {
             if (isDocument) {
                 PutCommand command =
                         new PutCommand(key, seen.seen(), seen.time(), DocumentWrites.replacement(content), options);
-                ConditionalWrite write = write(conditions, request, done);
+                ConditionalWrite write = write(conditions, request, requestContext, done);
                 return write.check(
                         command,
-                        found -> request.mayRead() ? write.put(found) : documents.change(found, request, done));
+                        found -> request.mayRead()
+                                ? write.put(found)
+                                : documents.change(found, request, requestContext, done));
             }
             // A strong bucket checks the conditions atomically. In any other, they need a read before the write.
             PutCommand command = new PutCommand(key, seen.seen(), seen.time(), content, options);
             if (buckets.isStrong(key.bucket())) {
-                return write(conditions, request, done).putIfHolds(command);
+                return write(conditions, request, requestContext, done).putIfHolds(command);
             }
             if (conditions.isEmpty()) {
-                return coordinator
+                return requestContext
                         .put(command)
                         .map(outcome -> request.mayRead() ? outcome : KvReplies.withoutOthers(outcome, command))
                         .map(outcome -> KvReplies.of(outcome, command, request.uri(), contexts, done));
             }
-            ConditionalWrite write = write(conditions, request, done);
+            ConditionalWrite write = write(conditions, request, requestContext, done);
             return write.check(command, write::put);
         });
     }
@@ -149,15 +148,16 @@ public final class KvWrites {
      * Deletes what the request's context covers. Without a context the node first reads the key and deletes what it
      * finds, as Riak does. A tombstone without a context would only become a sibling of the value.
      */
-    public Uni<Reply> delete(KvRequest request) {
-        Uni<Reply> reply = KvReplies.withoutReason(deleteFound(request), request, documents.canPatch(request.key()));
+    public Uni<Reply> delete(KvRequest request, RequestContext requestContext) {
+        Uni<Reply> reply = KvReplies.withoutReason(
+                deleteFound(request, requestContext), request, documents.canPatch(request.key()));
         // The headers would tell a client that may not read whether there was a value.
         return request.mayRead()
                 ? reply
                 : reply.map(answer -> answer.ending() == Reply.Ending.OK ? noContent() : answer);
     }
 
-    private Uni<Reply> deleteFound(KvRequest request) {
+    private Uni<Reply> deleteFound(KvRequest request, RequestContext requestContext) {
         Key key = request.key();
         MultiMap headers = request.headers();
         Conditions conditions = Conditions.of(headers);
@@ -167,7 +167,7 @@ public final class KvWrites {
         Bytes idempotencyKey = idempotencyKeys.of(headers.get(IdempotencyKeys.HEADER));
         Content tombstone = new Content(true, Bytes.EMPTY, "", Collections.emptySortedMap(), idempotencyKey);
         PutCommand command = new PutCommand(key, seen.seen(), seen.time(), tombstone, options);
-        ConditionalWrite write = write(conditions, request, noContent());
+        ConditionalWrite write = write(conditions, request, requestContext, noContent());
         if (buckets.isStrong(key.bucket())) {
             return write.putIfHolds(command);
         }
@@ -181,7 +181,7 @@ public final class KvWrites {
             }
             // Neither the client nor the read knows a version. Fallbacks may have answered, so the owners are asked.
             return DeleteOfMissingKey.run(
-                    coordinator,
+                    requestContext,
                     buckets,
                     afterRead,
                     request.uri(),
@@ -191,7 +191,7 @@ public final class KvWrites {
     }
 
     /** Extends the expiry of the values that a read finds, and changes nothing else: see {@link Renewal}. */
-    Uni<Reply> renew(RoutingContext http, Key key) {
+    Uni<Reply> renew(RoutingContext http, Key key, RequestContext requestContext) {
         TableBucketGuard.refuseChange(key);
         HttpServerRequest request = http.request();
         MultiMap headers = request.headers();
@@ -212,11 +212,11 @@ public final class KvWrites {
         RequestOptions options = RequestOptionsParser.parse(
                         request.query(), buckets.properties(key.bucket()), buckets.replicas(), null)
                 .withTtlSeconds(ContentHeaders.renewedTtl(headers, bucketTtl));
-        long beganNanos = coordinator.nanoTime();
+        long beganNanos = requestContext.nanoTime();
         // A renewal reveals whether the key exists, so it needs the read permission. The access filter misses that if
         // the empty body comes in chunks, because the request then looks like a change.
         return nothing.invoke(() -> Client.check(http, key.bucket(), key.name(), Right.READ))
-                .chain(none -> coordinator.get(new GetCommand(key, options)))
+                .chain(none -> requestContext.get(new GetCommand(key, options)))
                 .chain(outcome -> {
                     Reply found = KvReplies.renewable(outcome, key, KeyPathFilter.uri(http), contexts);
                     if (!(outcome instanceof GetOutcome.Read read) || found.ending() != Reply.Ending.OK) {
@@ -227,17 +227,18 @@ public final class KvWrites {
                     boolean isDocument = documents.canPatch(key);
                     conditions.check(EntityTag.named(
                             read, buckets.properties(key.bucket()).policy()));
-                    RequestOptions left = options.after(coordinator.nanoTime() - beganNanos);
+                    RequestOptions left = options.after(requestContext.nanoTime() - beganNanos);
                     Uni<PutOutcome> renewed = isDocument
-                            ? documents.renew(key, read, conditions, left, headers)
-                            : coordinator.renew(new Renewal(key, read.replicaState(), read.fence(), left));
+                            ? documents.renew(key, read, conditions, left, headers, requestContext)
+                            : requestContext.renew(new Renewal(key, read.replicaState(), read.fence(), left));
                     return renewed.map(outcomeOfPut ->
                             KvReplies.renewed(outcomeOfPut, read, isDocument, found, key, KeyPathFilter.uri(http)));
                 });
     }
 
-    private ConditionalWrite write(Conditions conditions, KvRequest request, Reply done) {
-        return new ConditionalWrite(coordinator, buckets, contexts, conditions, request.uri(), done);
+    private ConditionalWrite write(
+            Conditions conditions, KvRequest request, RequestContext requestContext, Reply done) {
+        return new ConditionalWrite(requestContext, buckets, contexts, conditions, request.uri(), done);
     }
 
     public static Reply noContent() {

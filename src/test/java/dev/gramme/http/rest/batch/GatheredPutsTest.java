@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.http.BodyMemory;
 import dev.gramme.http.MemoryNode;
+import dev.gramme.http.rest.RequestContext;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.request.Reservation;
 import dev.gramme.model.request.WriteMode;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
@@ -28,7 +30,9 @@ class GatheredPutsTest {
     void only_so_many_documents_wait_for_the_other_records_as_there_is_memory_for(int budgetMegabytes, int waiting) {
         BodyMemory memory = new BodyMemory((long) budgetMegabytes << 20);
         memory.open().require(6 << 20);
-        GatheredPuts gathered = new GatheredPuts(new MemoryNode(), 1_000, memory.open());
+        MemoryNode node = new MemoryNode();
+        GatheredPuts gathered =
+                new GatheredPuts(node, RequestContext.ofBatch(node, Reservation.UNCOUNTED), 1_000, memory.open());
         Version document = new Version(new Dot(1, 1), 1, Content.value(Bytes.of(new byte[1 << 20]), ""));
         PutCommand delete = new PutCommand(
                         Key.of("b", "k"), CausalContext.EMPTY, 0, Content.delete(), RequestOptions.DEFAULT)

@@ -7,12 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.http.MemoryNode;
 import dev.gramme.http.Reply;
+import dev.gramme.http.rest.RequestContext;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.request.Actions;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.request.Reservation;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
@@ -39,7 +41,7 @@ class DeleteOfMissingKeyTest {
     private Reply delete(RequestOptions options) {
         PutCommand command = new PutCommand(KEY, CausalContext.EMPTY, 0, Content.delete(), options);
         Uni<Reply> reply = DeleteOfMissingKey.run(
-                node,
+                RequestContext.ofOneKey(node, Reservation.UNCOUNTED),
                 node,
                 command,
                 "/v1/kv/b/k",

@@ -10,6 +10,7 @@ import dev.gramme.http.IdempotencyKeys;
 import dev.gramme.http.MemoryNode;
 import dev.gramme.http.ProblemException;
 import dev.gramme.http.Reply;
+import dev.gramme.http.rest.RequestContext;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.request.Reservation;
 import dev.gramme.model.ring.ClusterView;
@@ -66,20 +67,19 @@ class DocumentWritesTest {
         return new KvRequest(KEY, all, query, null, "/v1/kv/carts/ann", true, 0);
     }
 
+    private RequestContext at(NodeId node) {
+        return RequestContext.ofOneKey(new MiniClusterCoordinator(five, node), Reservation.UNCOUNTED);
+    }
+
     private Reply patch(NodeId node, String change, String... headers) {
-        DocumentWrites documents = new DocumentWrites(
-                new MiniClusterCoordinator(five, node),
-                properties,
-                properties,
-                properties.limits(),
-                new IdempotencyKeys());
-        return await(
-                documents.patch(request(null, headers), () -> Uni.createFrom().item(Bytes.utf8(change))));
+        DocumentWrites documents =
+                new DocumentWrites(properties, properties, properties.limits(), new IdempotencyKeys());
+        return await(documents.patch(
+                request(null, headers), at(node), () -> Uni.createFrom().item(Bytes.utf8(change))));
     }
 
     private Reply delete(NodeId node, String... headers) {
-        return await(RestWrites.of(new MiniClusterCoordinator(five, node), properties, properties)
-                .delete(request(null, headers)));
+        return await(RestWrites.of(properties, properties).delete(request(null, headers), at(node)));
     }
 
     private Reply get(NodeId node) {

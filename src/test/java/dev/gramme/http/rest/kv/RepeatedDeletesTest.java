@@ -7,11 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import dev.gramme.http.IdempotencyKeys;
 import dev.gramme.http.MemoryNode;
+import dev.gramme.http.rest.RequestContext;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.request.Reservation;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.NodeId;
@@ -106,9 +108,11 @@ class RepeatedDeletesTest {
 
     /** @return the status of the answer */
     private int delete(MiniClusterCoordinator coordinator, String idempotencyKey, @Nullable String query) {
-        KvWrites writes = RestWrites.of(coordinator, properties, properties);
+        KvWrites writes = RestWrites.of(properties, properties);
         MultiMap headers = MultiMap.caseInsensitiveMultiMap().add(IdempotencyKeys.HEADER, idempotencyKey);
-        return writes.delete(new KvRequest(KEY, headers, query, null, "/v1/kv/b/k", true, 0))
+        return writes.delete(
+                        new KvRequest(KEY, headers, query, null, "/v1/kv/b/k", true, 0),
+                        RequestContext.ofOneKey(coordinator, Reservation.UNCOUNTED))
                 .await()
                 .atMost(Duration.ofSeconds(5))
                 .status();

@@ -5,8 +5,10 @@ import dev.gramme.http.ProblemReply;
 import dev.gramme.http.Reply;
 import dev.gramme.http.RequestRunner;
 import dev.gramme.http.RestLimits;
+import dev.gramme.http.rest.RequestContext;
 import dev.gramme.http.rest.bucket.BucketResource;
 import dev.gramme.http.rest.bucket.StrongBuckets;
+import dev.gramme.model.request.Reservation;
 import dev.gramme.model.ring.FullName;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
@@ -31,9 +33,10 @@ public final class RestRoutes {
         router.get("/v1/buckets/:bucket").handler(answer(http -> buckets.get(http.pathParam("bucket"), http)));
         router.put("/v1/buckets/:bucket").handler(answer(http -> buckets.put(http.pathParam("bucket"), http)));
 
+        RequestContext context = RequestContext.ofOneKey(node.coordinator(), Reservation.UNCOUNTED);
         IdempotencyKeys ids = new IdempotencyKeys();
-        DocumentWrites documents = new DocumentWrites(node.coordinator(), node.buckets(), node.contexts(), limits, ids);
-        KvWrites writes = new KvWrites(node.coordinator(), node.buckets(), node.contexts(), limits, ids, documents);
+        DocumentWrites documents = new DocumentWrites(node.buckets(), node.contexts(), limits, ids);
+        KvWrites writes = new KvWrites(node.buckets(), node.contexts(), limits, ids, documents);
         Function<RoutingContext, KvRequest> request = http -> new KvRequest(
                 keyOf(http, node),
                 http.request().headers(),
@@ -43,13 +46,13 @@ public final class RestRoutes {
                 true,
                 0);
         router.put(ITEM)
-                .handler(answer(
-                        http -> writes.put(request.apply(http), ids.of(null), () -> body(http), KvWrites.noContent())));
+                .handler(answer(http -> writes.put(
+                        request.apply(http), context, ids.of(null), () -> body(http), KvWrites.noContent())));
         router.patch(ITEM)
                 .handler(answer(http -> http.request().getHeader("Content-Type") == null
-                        ? writes.renew(http, keyOf(http, node))
-                        : documents.patch(request.apply(http), () -> body(http))));
-        router.delete(ITEM).handler(answer(http -> writes.delete(request.apply(http))));
+                        ? writes.renew(http, keyOf(http, node), context)
+                        : documents.patch(request.apply(http), context, () -> body(http))));
+        router.delete(ITEM).handler(answer(http -> writes.delete(request.apply(http), context)));
     }
 
     /** Returns the path by which these routes know a key. */

@@ -5,9 +5,11 @@ import dev.gramme.http.ProblemException;
 import dev.gramme.http.ProblemReply;
 import dev.gramme.http.Reply;
 import dev.gramme.http.rest.EntityTag;
+import dev.gramme.http.rest.RequestContext;
 import dev.gramme.http.rest.RequestOptionsParser;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.request.Reservation;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
@@ -23,12 +25,12 @@ import org.jspecify.annotations.Nullable;
 public final class RestWrites {
     private static final String URI = "/v1/kv";
 
-    private final RequestCoordinator coordinator;
+    private final RequestContext context;
     private final Buckets buckets;
     private final VectorClocks contexts;
 
     public RestWrites(RequestCoordinator coordinator, Buckets buckets, VectorClocks contexts) {
-        this.coordinator = coordinator;
+        this.context = RequestContext.ofOneKey(coordinator, Reservation.UNCOUNTED);
         this.buckets = buckets;
         this.contexts = contexts;
     }
@@ -36,18 +38,12 @@ public final class RestWrites {
     /** Deletes a key without a context. */
     public Uni<Reply> delete(Key key, String idempotencyKey, String query) {
         MultiMap headers = MultiMap.caseInsensitiveMultiMap().add(IdempotencyKeys.HEADER, idempotencyKey);
-        return of(coordinator, buckets, contexts).delete(new KvRequest(key, headers, query, null, URI, true, 0));
+        return of(buckets, contexts).delete(new KvRequest(key, headers, query, null, URI, true, 0), context);
     }
 
-    static KvWrites of(RequestCoordinator coordinator, Buckets buckets, VectorClocks contexts) {
+    static KvWrites of(Buckets buckets, VectorClocks contexts) {
         IdempotencyKeys keys = new IdempotencyKeys();
-        return new KvWrites(
-                coordinator,
-                buckets,
-                contexts,
-                null,
-                keys,
-                new DocumentWrites(coordinator, buckets, contexts, null, keys));
+        return new KvWrites(buckets, contexts, null, keys, new DocumentWrites(buckets, contexts, null, keys));
     }
 
     /**
@@ -61,8 +57,8 @@ public final class RestWrites {
                         query, buckets.properties(key.bucket()), buckets.replicas(), null)
                 .withTtlSeconds(ttlSeconds);
         PutCommand command = new PutCommand(key, CausalContext.EMPTY, 0, content, options);
-        ConditionalWrite write = new ConditionalWrite(
-                coordinator, buckets, contexts, Conditions.of(conditions), URI, KvWrites.noContent());
+        ConditionalWrite write =
+                new ConditionalWrite(context, buckets, contexts, Conditions.of(conditions), URI, KvWrites.noContent());
         return (conditions.isEmpty() ? write.put(command) : write.check(command, write::put))
                 .onFailure(ProblemException.class)
                 .recoverWithItem(refused -> ProblemReply.of(((ProblemException) refused).problem(), URI));

@@ -9,6 +9,7 @@ import dev.gramme.http.MemoryNode;
 import dev.gramme.http.ProblemException;
 import dev.gramme.http.ProblemKind;
 import dev.gramme.http.Reply;
+import dev.gramme.http.rest.RequestContext;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
@@ -66,19 +67,12 @@ class StrongBucketTest {
         return new KvRequest(KEY, all, "timeout=2000", null, "/v1/kv/seats/row-1", mayRead, 0);
     }
 
-    private DocumentWrites documents(NodeId node) {
-        return new DocumentWrites(
-                new MiniClusterCoordinator(five, node), properties, properties, properties.limits(), idempotencyKeys);
+    private DocumentWrites documents() {
+        return new DocumentWrites(properties, properties, properties.limits(), idempotencyKeys);
     }
 
-    private KvWrites writes(NodeId node) {
-        return new KvWrites(
-                new MiniClusterCoordinator(five, node),
-                properties,
-                properties,
-                properties.limits(),
-                idempotencyKeys,
-                documents(node));
+    private KvWrites writes() {
+        return new KvWrites(properties, properties, properties.limits(), idempotencyKeys, documents());
     }
 
     private static Supplier<Uni<Bytes>> body(String text) {
@@ -88,15 +82,19 @@ class StrongBucketTest {
     private Reply put(NodeId node, String value, String... headers) {
         KvRequest request = request(true, headers);
         Bytes key = idempotencyKeys.of(request.headers().get(IdempotencyKeys.HEADER));
-        return await(writes(node).put(request, key, body(value), KvWrites.noContent()));
+        return await(writes().put(request, at(node), key, body(value), KvWrites.noContent()));
+    }
+
+    private RequestContext at(NodeId node) {
+        return RequestContext.ofOneKey(new MiniClusterCoordinator(five, node), Reservation.UNCOUNTED);
     }
 
     private Reply patch(NodeId node, String change, String... headers) {
-        return await(documents(node).patch(request(true, headers), body(change)));
+        return await(documents().patch(request(true, headers), at(node), body(change)));
     }
 
     private Reply delete(NodeId node, String... headers) {
-        return await(writes(node).delete(request(true, headers)));
+        return await(writes().delete(request(true, headers), at(node)));
     }
 
     private Reply get(NodeId node) {
@@ -185,7 +183,7 @@ class StrongBucketTest {
     @Test
     void conditions_on_fields_need_the_right_to_read() {
         ProblemException refused = assertThrows(
-                ProblemException.class, () -> await(documents(first).patch(request(false), body(SELL))));
+                ProblemException.class, () -> await(documents().patch(request(false), at(first), body(SELL))));
 
         assertEquals(ProblemKind.RIGHT_MISSING, refused.problem().kind());
     }
@@ -200,7 +198,7 @@ class StrongBucketTest {
                 "{\"set\":{\"/name/first\":1}}");
 
         List<Reply> refusals = changes.stream()
-                .map(change -> await(documents(first).patch(request(false), body(change))))
+                .map(change -> await(documents().patch(request(false), at(first), body(change))))
                 .toList();
 
         assertThat(refusals).allMatch(reply -> reply.status() == 409);

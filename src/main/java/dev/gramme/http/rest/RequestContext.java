@@ -1,0 +1,65 @@
+package dev.gramme.http.rest;
+
+import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.Renewal;
+import dev.gramme.model.request.Reservation;
+import dev.gramme.runtime.beans.RequestCoordinator;
+import io.smallrye.mutiny.Uni;
+
+/**
+ * Sends the commands of one HTTP request to the coordinator, and charges the values that they read to that request's
+ * memory. The code that issues the commands is shared by all requests, and knows nothing about memory limits.
+ */
+public abstract class RequestContext {
+    protected final RequestCoordinator coordinator;
+
+    protected RequestContext(RequestCoordinator coordinator) {
+        this.coordinator = coordinator;
+    }
+
+    /** For a request about one key. The values that it reads stay charged until it ends. */
+    public static RequestContext ofOneKey(RequestCoordinator coordinator, Reservation memory) {
+        return new OfOneKey(coordinator, memory);
+    }
+
+    /** For a batch. A value is charged only while its get or put runs, and {@link BatchWindow} limits their sum. */
+    public static RequestContext ofBatch(RequestCoordinator coordinator, Reservation memory) {
+        return new BatchWindow(coordinator, memory);
+    }
+
+    public abstract Uni<GetOutcome> get(GetCommand command);
+
+    public abstract Uni<PutOutcome> put(PutCommand command);
+
+    /** Charges nothing, because a renewal carries only what an earlier get has found. */
+    public final Uni<PutOutcome> renew(Renewal renewal) {
+        return coordinator.renew(renewal);
+    }
+
+    /** Returns the time by which the request measures what is left of its deadline. */
+    public final long nanoTime() {
+        return coordinator.nanoTime();
+    }
+
+    private static final class OfOneKey extends RequestContext {
+        private final Reservation memory;
+
+        OfOneKey(RequestCoordinator coordinator, Reservation memory) {
+            super(coordinator);
+            this.memory = memory;
+        }
+
+        @Override
+        public Uni<GetOutcome> get(GetCommand command) {
+            return coordinator.get(command.within(memory));
+        }
+
+        @Override
+        public Uni<PutOutcome> put(PutCommand command) {
+            return coordinator.put(command.within(memory.part()));
+        }
+    }
+}
