@@ -1,7 +1,9 @@
 package dev.gramme.http;
 
+import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.Reservation;
+import dev.gramme.model.table.Refusal;
 import io.smallrye.mutiny.Uni;
 import io.vertx.ext.web.RoutingContext;
 import java.util.Objects;
@@ -70,18 +72,16 @@ public final class BodyMemory {
 
     /** The problem of a request that finds no room. */
     public static ProblemException exhausted() {
-        return ProblemKind.OVERLOADED.failed(GetOutcome.NO_MEMORY.detail());
+        return ProblemReply.of(Failure.NO_MEMORY, GetOutcome.NO_MEMORY.detail()).toException();
     }
 
-    /**
-     * Whether a request has failed for lack of memory, here or in a coordinator.
-     *
-     * <p>A coordinator reports that as {@link GetOutcome#NO_MEMORY}, which differs from other overloads only in its
-     * detail. The REST API and DynamoDB's API wrap the detail in different exceptions, so it is all that they have in
-     * common.
-     */
+    /** Whether a request has failed for lack of memory, here or in a coordinator. */
     public static boolean isExhausted(Throwable failure) {
-        return GetOutcome.NO_MEMORY.detail().equals(failure.getMessage());
+        return switch (failure) {
+            case ProblemException rest -> rest.problem().failure() == Failure.NO_MEMORY;
+            case Refusal dynamoDb -> dynamoDb.failure() == Failure.NO_MEMORY;
+            default -> false;
+        };
     }
 
     /** @throws ProblemException if there is no room */

@@ -185,7 +185,7 @@ public enum ProblemKind {
 
     /** @param remedy takes the place of this kind's hint */
     public ProblemException exception(String detail, String remedy) {
-        return new Problem(this, detail, remedy, null, Map.of()).toException();
+        return new Problem(this, detail, remedy, null, Map.of(), null).toException();
     }
 
     /** As {@link #exception(String)}, but the answer also says that nothing was written. */
@@ -194,6 +194,6 @@ public enum ProblemKind {
     }
 
     public ProblemException failed(String detail, String remedy) {
-        return new Problem(this, detail, remedy, Problem.FAILED, Map.of()).toException();
+        return new Problem(this, detail, remedy, Problem.FAILED, Map.of(), null).toException();
     }
 }

@@ -84,7 +84,7 @@ public final class ProblemReply {
             case UNAVAILABLE -> ProblemKind.UNAVAILABLE;
             case DATA_LOST -> ProblemKind.DATA_LOST;
             case TIMEOUT -> ProblemKind.TIMEOUT;
-            case OVERLOADED -> ProblemKind.OVERLOADED;
+            case OVERLOADED, NO_MEMORY -> ProblemKind.OVERLOADED;
             case IMPOSSIBLE_QUORUM -> ProblemKind.BAD_PARAMETER;
             case STORAGE_FULL -> ProblemKind.STORAGE_FULL;
             case STORAGE_BROKEN -> ProblemKind.STORAGE_BROKEN;
@@ -94,7 +94,7 @@ public final class ProblemReply {
             case CONDITION_FAILED -> ProblemKind.PRECONDITION_FAILED;
             case LOCKED -> ProblemKind.OVERLOADED;
         };
-        return Problem.of(kind, detail).withOutcome(Problem.FAILED);
+        return new Problem(kind, detail, kind.hint(), Problem.FAILED, Map.of(), failure);
     }
 
     private static Reply.Ending ending(Problem problem) {

@@ -2,7 +2,10 @@ package dev.gramme.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.Reservation;
+import dev.gramme.model.table.Refusal;
 import dev.gramme.model.version.Bytes;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.vertx.core.Vertx;
@@ -200,5 +203,15 @@ class BodyMemoryTest {
         assertThat(window.part().take(LIMIT / 3)).isFalse();
         assertThat(window.part().take(0)).isFalse();
         assertThat(request.part().take(100)).isTrue();
+    }
+
+    @Test
+    void a_lack_of_memory_is_told_from_other_overloads_whatever_its_text() {
+        assertThat(List.of(BodyMemory.exhausted(), Refusal.of(Failure.NO_MEMORY, "any")))
+                .allMatch(BodyMemory::isExhausted);
+        String same = GetOutcome.NO_MEMORY.detail();
+        assertThat(List.of(
+                        ProblemReply.of(Failure.OVERLOADED, same).toException(), Refusal.of(Failure.OVERLOADED, same)))
+                .noneMatch(BodyMemory::isExhausted);
     }
 }

@@ -382,7 +382,7 @@ class TransactOperations implements Operations {
                     case Transaction.Failed failed ->
                         throw failed.mayHaveActed()
                                 ? ItemCall.unknown(failed.detail())
-                                : ItemCall.refusalOf(failed.failure(), failed.detail());
+                                : Refusal.of(failed.failure(), failed.detail());
                 });
     }
 }

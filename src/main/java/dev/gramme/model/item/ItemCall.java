@@ -1,7 +1,6 @@
 package dev.gramme.model.item;
 
 import dev.gramme.model.request.Action;
-import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
@@ -59,13 +58,8 @@ public record ItemCall(Key key, ItemWrite write, Bytes idempotencyKey, boolean m
     public static GetOutcome.Read readOf(GetOutcome outcome) {
         return switch (outcome) {
             case GetOutcome.Read read -> read;
-            case GetOutcome.Failed failed -> throw refusalOf(failed.failure(), failed.detail());
+            case GetOutcome.Failed failed -> throw Refusal.of(failed.failure(), failed.detail());
         };
-    }
-
-    /** Refuses a request that has had no effect, with an error that SDKs retry. */
-    public static Refusal refusalOf(Failure failure, String detail) {
-        return new Refusal(failure == Failure.OVERLOADED ? Refusal.Kind.THROTTLING : Refusal.Kind.UNAVAILABLE, detail);
     }
 
     public static Refusal unknown(String detail) {

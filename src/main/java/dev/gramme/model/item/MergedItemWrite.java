@@ -118,7 +118,7 @@ public final class MergedItemWrite {
         return new ItemStep.Put(command, first -> {
             if (first.equals(PutOutcome.NO_MEMORY)) {
                 // No reason to settle for fewer replicas.
-                throw ItemCall.refusalOf(Failure.OVERLOADED, PutOutcome.NO_MEMORY.detail());
+                throw Refusal.of(Failure.NO_MEMORY, PutOutcome.NO_MEMORY.detail());
             }
             return isDone(first)
                     ? then.get()
@@ -144,7 +144,7 @@ public final class MergedItemWrite {
             return;
         }
         if (first instanceof PutOutcome.Failed && second instanceof PutOutcome.Failed(Failure why, String detail)) {
-            throw why == Failure.CHANGE_REFUSED ? new RefusedChangeException(detail) : ItemCall.refusalOf(why, detail);
+            throw why == Failure.CHANGE_REFUSED ? new RefusedChangeException(detail) : Refusal.of(why, detail);
         }
         throw ItemCall.unknown("no node has confirmed it");
     }

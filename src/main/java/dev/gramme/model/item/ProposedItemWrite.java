@@ -90,7 +90,7 @@ public record ProposedItemWrite(Content content, Bytes result, boolean isWorthRe
         return switch (outcome) {
             case PutOutcome.Written written -> written.shown();
             case PutOutcome.Failed failed when failed.failure() == Failure.IDEMPOTENCY_KEY_REUSED -> null;
-            case PutOutcome.Failed failed -> throw ItemCall.refusalOf(failed.failure(), failed.detail());
+            case PutOutcome.Failed failed -> throw Refusal.of(failed.failure(), failed.detail());
             case PutOutcome.Indeterminate unknown -> throw ItemCall.unknown(unknown.detail());
         };
     }

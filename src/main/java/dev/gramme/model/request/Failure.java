@@ -29,7 +29,14 @@ public enum Failure {
     /** Another transaction holds the key. Only {@link Action.Lock} fails so; writes wait. Since format 14. */
     LOCKED,
     /** The owners that can be reached have lost part of the key's partition. Since format 16. */
-    DATA_LOST;
+    DATA_LOST,
+    /** The request's {@link Reservation} has no room. Other nodes and clients see this as {@link #OVERLOADED}. It must stay last, because it has no number on the wire. */
+    NO_MEMORY;
+
+    /** Returns the failure as other nodes and clients see it. */
+    public Failure reported() {
+        return this == NO_MEMORY ? OVERLOADED : this;
+    }
 
     /** Whether every node would give the same answer, because the reason is the request and not the node. */
     public boolean isSameEverywhere() {
@@ -40,7 +47,7 @@ public enum Failure {
                     CHANGE_REFUSED,
                     CONDITION_FAILED,
                     LOCKED -> true;
-            case UNAVAILABLE, TIMEOUT, OVERLOADED, STORAGE_FULL, STORAGE_BROKEN, DATA_LOST -> false;
+            case UNAVAILABLE, TIMEOUT, OVERLOADED, STORAGE_FULL, STORAGE_BROKEN, DATA_LOST, NO_MEMORY -> false;
         };
     }
 }

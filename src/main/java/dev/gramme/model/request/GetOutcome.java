@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /** The outcome of a get. */
 public sealed interface GetOutcome {
     /** The request's share of memory, its {@link Reservation}, has no room for the key's versions. */
-    Failed NO_MEMORY = new Failed(Failure.OVERLOADED, "other requests in flight leave no memory for this one");
+    Failed NO_MEMORY = new Failed(Failure.NO_MEMORY, "other requests in flight leave no memory for this one");
 
     /**
      * The replies of R replicas, merged, and then resolved by the bucket's conflict policy.

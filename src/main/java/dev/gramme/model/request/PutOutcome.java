@@ -13,7 +13,7 @@ public sealed interface PutOutcome {
      * The request's share of memory, its {@link Reservation}, has no room for the values that the key holds. Nothing
      * was begun.
      */
-    Failed NO_MEMORY = new Failed(Failure.OVERLOADED, GetOutcome.NO_MEMORY.detail());
+    Failed NO_MEMORY = new Failed(Failure.NO_MEMORY, GetOutcome.NO_MEMORY.detail());
 
     /**
      * At least W nodes have written the new version durably.

@@ -1,6 +1,7 @@
 package dev.gramme.model.table;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.gramme.model.request.Failure;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +52,7 @@ public final class Refusal extends RuntimeException {
     private final Kind kind;
     private final transient @Nullable Item item;
     private transient List<Optional<Refusal>> reasons = List.of();
+    private @Nullable Failure failure;
 
     public Refusal(Kind kind, String message) {
         this(kind, message, null);
@@ -61,6 +63,14 @@ public final class Refusal extends RuntimeException {
         super(message, null, false, false);
         this.kind = kind;
         this.item = item;
+    }
+
+    /** Reports that the store could not carry out a request. */
+    public static Refusal of(Failure failure, String detail) {
+        Refusal refusal =
+                new Refusal(failure.reported() == Failure.OVERLOADED ? Kind.THROTTLING : Kind.UNAVAILABLE, detail);
+        refusal.failure = failure;
+        return refusal;
     }
 
     /** @param reasons for each operation of a transaction; empty for those that would have succeeded */
@@ -109,6 +119,11 @@ public final class Refusal extends RuntimeException {
             default -> json.getNodeType() + "_VALUE cannot be converted to " + wanted;
         };
         return new Refusal(Kind.SERIALIZATION, message);
+    }
+
+    /** Returns null unless the store has failed. */
+    public @Nullable Failure failure() {
+        return failure;
     }
 
     public Kind kind() {

@@ -18,6 +18,7 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.PurgeFence;
+import java.util.Arrays;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -57,7 +58,8 @@ public final class CommandCodec {
     private static final int FAILED = 1;
     private static final int INDETERMINATE = 2;
 
-    private static final Failure[] FAILURES = Failure.values();
+    static final Failure[] FAILURES =
+            Arrays.stream(Failure.values()).map(Failure::reported).distinct().toArray(Failure[]::new);
     private static final Quorum[] QUORUMS = Quorum.values();
 
     private CommandCodec() {}
@@ -262,7 +264,8 @@ public final class CommandCodec {
                     }
                 }
             }
-            case PutOutcome.Failed f -> out.u8(FAILED).u8(f.failure().ordinal()).text(f.detail());
+            case PutOutcome.Failed f ->
+                out.u8(FAILED).u8(f.failure().reported().ordinal()).text(f.detail());
             case PutOutcome.Indeterminate i ->
                 out.u8(INDETERMINATE).count(i.acks()).count(i.needed()).text(i.detail());
         }

@@ -245,8 +245,14 @@ final class MessageFormats {
             case CONDITION_FAILED -> Formats.STRONG_BUCKETS;
             case CHANGE_REFUSED -> Formats.DOCUMENTS;
             case IDEMPOTENCY_KEY_REUSED -> Formats.DOTS;
-            case UNAVAILABLE, TIMEOUT, OVERLOADED, IMPOSSIBLE_QUORUM, STORAGE_FULL, STORAGE_BROKEN, TOO_MANY_SIBLINGS ->
-                FIRST;
+            case UNAVAILABLE,
+                    TIMEOUT,
+                    OVERLOADED,
+                    NO_MEMORY,
+                    IMPOSSIBLE_QUORUM,
+                    STORAGE_FULL,
+                    STORAGE_BROKEN,
+                    TOO_MANY_SIBLINGS -> FIRST;
         };
     }
 

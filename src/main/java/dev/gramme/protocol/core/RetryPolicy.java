@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 public record RetryPolicy(int maxRetries, int firstPauseMillis, int maxPauseMillis, Predicate<PutOutcome> isRetried) {
     /** Whether a node has refused the write because a queue was full. */
     public static boolean isOverload(PutOutcome outcome) {
-        return outcome instanceof PutOutcome.Failed failed && failed.failure() == Failure.OVERLOADED;
+        return outcome instanceof PutOutcome.Failed failed && failed.failure().reported() == Failure.OVERLOADED;
     }
 
     /** Whether the outcome is unknown, or is a failure of nodes and not of the request. */

@@ -214,7 +214,7 @@ class FormatOneTest {
                         "CONDITION_FAILED",
                         "LOCKED",
                         "DATA_LOST"),
-                names(Failure.values()));
+                names(CommandCodec.FAILURES));
         assertEquals(List.of("SIBLINGS", "LAST_WRITE_WINS", "MERGE", "STRONG"), names(ConflictPolicy.values()));
         assertEquals(List.of("SERVING", "IDLE", "LEAVING_FOR_RESTART"), names(MemberRecord.Standing.values()));
     }

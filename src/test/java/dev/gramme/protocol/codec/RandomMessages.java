@@ -491,7 +491,7 @@ final class RandomMessages {
                         count(),
                         count(),
                         expiresMillis());
-            case 1 -> new PutOutcome.Failed(Failure.values()[random.nextInt(Failure.values().length)], text());
+            case 1 -> new PutOutcome.Failed(Failure.values()[random.nextInt(Failure.NO_MEMORY.ordinal())], text());
             default -> new PutOutcome.Indeterminate(count(), count(), text());
         };
     }

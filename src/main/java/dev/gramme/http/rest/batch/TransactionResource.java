@@ -160,7 +160,13 @@ public class TransactionResource {
             } catch (ProblemException e) {
                 Problem problem = e.problem();
                 String detail = "operation " + (byKey.size() + 1) + ": " + problem.detail();
-                throw new Problem(problem.kind(), detail, problem.hint(), Problem.FAILED, problem.headers())
+                throw new Problem(
+                                problem.kind(),
+                                detail,
+                                problem.hint(),
+                                Problem.FAILED,
+                                problem.headers(),
+                                problem.failure())
                         .toException();
             }
         }

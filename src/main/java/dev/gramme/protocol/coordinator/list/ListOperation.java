@@ -313,7 +313,7 @@ public final class ListOperation extends Operation {
         }
         KeyPage merged = KeyPageMerge.merge(pages, keys.range().order(), keys.limit());
         if (!keys.memory().take(merged.nameBytes())) {
-            answer(new ListOutcome.Failed(Failure.OVERLOADED, GetOutcome.NO_MEMORY.detail()), event);
+            answer(new ListOutcome.Failed(Failure.NO_MEMORY, GetOutcome.NO_MEMORY.detail()), event);
             return;
         }
         // After half of the remaining time no further get begins, so that a shorter page still arrives in time.
