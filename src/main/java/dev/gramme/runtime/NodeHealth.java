@@ -4,6 +4,8 @@ import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
 import dev.gramme.protocol.controlplane.transition.PersistedTopology;
 import dev.gramme.runtime.beans.LocalNode;
+import dev.gramme.runtime.doctor.NodeProblem;
+import dev.gramme.runtime.doctor.Rule;
 import dev.gramme.runtime.loops.SerialLoop;
 import dev.gramme.runtime.settings.InitialMembership;
 import dev.gramme.storage.StorageStatus;
@@ -22,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 record NodeHealth(
         boolean recovered, StorageStatus disk, int incomplete, List<String> problems, boolean live, boolean draining) {
-    static final String DISK_FULL = "the disk is full: the node refuses writes until there is room";
+    private static final String DISK_FULL = "the disk is full: the node refuses writes until there is room";
     static final String ASKING_FOR_KEYS = "the node is asking the other members whether clients need access keys";
 
     LocalNode.NodeState state() {
@@ -36,9 +38,9 @@ record NodeHealth(
         if (draining) {
             return "the node is stopping";
         }
-        String ofDisk = ofDisk(disk);
-        if (!ofDisk.isEmpty()) {
-            return ofDisk;
+        Optional<NodeProblem> ofDisk = ofDisk(disk);
+        if (ofDisk.isPresent()) {
+            return ofDisk.get().text();
         }
         if (incomplete > 0) {
             return "the node is comparing " + incomplete + " partitions with their other owners";
@@ -47,20 +49,22 @@ record NodeHealth(
     }
 
     /** The worst problem of the disk; empty if there is none. */
-    static String ofDisk(StorageStatus disk) {
+    static Optional<NodeProblem> ofDisk(StorageStatus disk) {
         if (!disk.logFailure().isEmpty()) {
-            return "the disk failed: " + disk.logFailure();
+            return Optional.of(Rule.DISK_DAMAGE.problem("the disk failed: " + disk.logFailure()));
         }
         if (!disk.unavailableFiles().isEmpty()) {
             int others = disk.unavailableFiles().size() - 1;
-            return disk.unavailableFiles().getFirst() + (others > 0 ? " (and " + others + " more files)" : "");
+            return Optional.of(Rule.DISK_DAMAGE.problem(
+                    disk.unavailableFiles().getFirst() + (others > 0 ? " (and " + others + " more files)" : "")));
         }
         if (disk.full()) {
-            return DISK_FULL;
+            return Optional.of(Rule.DISK_FULL.problem(DISK_FULL));
         }
         return disk.damage().isEmpty()
-                ? ""
-                : "damage found on the disk: " + disk.damage().getLast();
+                ? Optional.empty()
+                : Optional.of(Rule.DISK_DAMAGE.problem(
+                        "damage found on the disk: " + disk.damage().getLast()));
     }
 
     /** Returns a warning if the ring has only one member, which is no majority of its replicas. */

@@ -1,6 +1,6 @@
 package dev.gramme.runtime;
 
-import dev.gramme.protocol.controlplane.identity.Disputes;
+import dev.gramme.protocol.controlplane.admin.ClusterSnapshot;
 import dev.gramme.protocol.controlplane.transition.RingStatus;
 import dev.gramme.runtime.beans.AntiEntropy;
 import dev.gramme.runtime.doctor.NodeProblem;
@@ -10,7 +10,6 @@ import dev.gramme.runtime.loops.ControlLoop;
 import dev.gramme.runtime.security.NodeCertificates;
 import dev.gramme.runtime.security.OpenAccess;
 import dev.gramme.runtime.security.PlainTraffic;
-import dev.gramme.runtime.settings.SettingDisagreements;
 import dev.gramme.storage.NodeStorage;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,73 +60,37 @@ final class ProblemSources {
      * The problems of the cluster, and of this node's disk. While this node knows no ring, also the reasons why it
      * can't find one.
      */
-    List<String> problems() {
-        List<String> problems = new ArrayList<>(control.cluster().problems());
-        String ofDisk = NodeHealth.ofDisk(storage.status());
-        if (!ofDisk.isEmpty()) {
-            problems.add(ofDisk);
-        }
+    List<NodeProblem> problems() {
+        ClusterSnapshot cluster = control.cluster();
+        List<NodeProblem> problems = new ArrayList<>(Rule.NODE_PROBLEM.problems(cluster.problems()));
+        cluster.disputes().problem().map(Rule.FOREIGN_VOLUME::problem).ifPresent(problems::add);
+        NodeHealth.ofDisk(storage.status()).ifPresent(problems::add);
         if (!antiEntropy.lostPartitions().isEmpty()) {
-            problems.add(AntiEntropy.DATA_LOST);
+            problems.add(Rule.DATA_LOST.problem(AntiEntropy.DATA_LOST));
         }
-        environment.marks().rollback().ifPresent(problems::add);
-        antiEntropy.rebuild().obstacle().ifPresent(problems::add);
-        problems.addAll(seeds.problems());
-        problems.addAll(settingsWatch.problems());
-        following.ifPresent(loop -> problems.addAll(loop.problems()));
-        problems.addAll(certificates.problems());
-        environment.clock().problem().ifPresent(problems::add);
+        environment.marks().rollback().map(Rule.DISK_ROLLED_BACK::problem).ifPresent(problems::add);
+        antiEntropy.rebuild().obstacle().map(Rule.NODE_PROBLEM::problem).ifPresent(problems::add);
+        problems.addAll(Rule.NODE_PROBLEM.problems(seeds.problems()));
+        problems.addAll(Rule.MIXED_SETTINGS.problems(settingsWatch.problems()));
+        following.ifPresent(loop -> problems.addAll(Rule.SCALING_BLOCKED.problems(loop.problems())));
+        problems.addAll(Rule.CERTIFICATE_EXPIRING.problems(certificates.problems()));
+        environment.clock().problem().map(Rule.WRONG_CLOCK::problem).ifPresent(problems::add);
         if (environment.accessKeys() == null) {
-            problems.add(NodeHealth.ASKING_FOR_KEYS);
+            problems.add(Rule.NODE_PROBLEM.problem(NodeHealth.ASKING_FOR_KEYS));
         }
-        openAccess.warning().ifPresent(problems::add);
-        plainTraffic.warning().ifPresent(problems::add);
-        RingStatus ring = control.cluster().ring();
-        if (ring.topology().settled().version() == 0) {
-            problems.addAll(ring.waitingFor());
-            environment.bridge().transport().contacts().values().stream()
-                    .filter(seed -> !seed.lastError().isEmpty())
-                    .forEach(seed -> problems.add("the seed " + seed.address() + ": " + seed.lastError()));
+        openAccess.warning().map(Rule.UNSECURED::problem).ifPresent(problems::add);
+        plainTraffic.warning().map(Rule.UNSECURED::problem).ifPresent(problems::add);
+        if (cluster.ring().topology().settled().version() == 0) {
+            problems.addAll(Rule.NODE_PROBLEM.problems(whyNoRing(cluster.ring())));
         }
         return problems;
     }
 
-    List<NodeProblem> withRules() {
-        return problems().stream().map(text -> ruleOf(text).problem(text)).toList();
-    }
-
-    /** Finds the rule for one of the {@link #problems} by its source. */
-    private Rule ruleOf(String problem) {
-        if (problem.equals(AntiEntropy.DATA_LOST)) {
-            return Rule.DATA_LOST;
-        }
-        if (problem.equals(NodeHealth.DISK_FULL)) {
-            return Rule.DISK_FULL;
-        }
-        if (problem.equals(NodeHealth.ofDisk(storage.status()))) {
-            return Rule.DISK_DAMAGE;
-        }
-        if (environment.marks().rollback().equals(Optional.of(problem))) {
-            return Rule.DISK_ROLLED_BACK;
-        }
-        if (problem.startsWith(Disputes.PREFIX)) {
-            return Rule.FOREIGN_VOLUME;
-        }
-        if (problem.startsWith(SettingDisagreements.PREFIX)) {
-            return Rule.MIXED_SETTINGS;
-        }
-        if (following.map(FollowLoop::problems).orElse(List.of()).contains(problem)) {
-            return Rule.SCALING_BLOCKED;
-        }
-        if (environment.clock().problem().equals(Optional.of(problem))) {
-            return Rule.WRONG_CLOCK;
-        }
-        if (certificates.problems().contains(problem)) {
-            return Rule.CERTIFICATE_EXPIRING;
-        }
-        if (List.of(openAccess.warning(), plainTraffic.warning()).contains(Optional.of(problem))) {
-            return Rule.UNSECURED;
-        }
-        return Rule.NODE_PROBLEM;
+    private List<String> whyNoRing(RingStatus ring) {
+        List<String> reasons = new ArrayList<>(ring.waitingFor());
+        environment.bridge().transport().contacts().values().stream()
+                .filter(seed -> !seed.lastError().isEmpty())
+                .forEach(seed -> reasons.add("the seed " + seed.address() + ": " + seed.lastError()));
+        return reasons;
     }
 }

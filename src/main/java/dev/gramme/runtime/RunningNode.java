@@ -192,7 +192,7 @@ final class RunningNode {
     }
 
     List<String> problems() {
-        return parts.problemSources.problems();
+        return parts.problemSources.problems().stream().map(NodeProblem::text).toList();
     }
 
     Optional<String> clockProblem() {
@@ -200,7 +200,7 @@ final class RunningNode {
     }
 
     private NodeFacts facts() {
-        List<NodeProblem> problems = parts.problemSources.withRules();
+        List<NodeProblem> problems = parts.problemSources.problems();
         return NodeFacts.read(
                 parts.storage,
                 parts.environment.now().wallMillis(),

@@ -118,7 +118,6 @@ public final class MemberStatusEvaluator {
         if (discovery.isUnanswered()) {
             lines.add(settings.unansweredWarning());
         }
-        disputes.problem().ifPresent(lines::add);
         return new ClusterSnapshot(states, lines, ring, clusterId, disputes);
     }
 

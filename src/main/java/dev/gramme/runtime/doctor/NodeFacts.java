@@ -80,7 +80,7 @@ public record NodeFacts(
                 status.sites().stream().collect(Collectors.toMap(Site::zone, Site::lagMillis)),
                 0,
                 List.of(),
-                status.problems().stream().map(Rule.NODE_PROBLEM::problem).toList(),
+                Rule.NODE_PROBLEM.problems(status.problems()),
                 null);
     }
 }

@@ -90,4 +90,8 @@ public enum Rule {
     public NodeProblem problem(String text) {
         return new NodeProblem(id(), text);
     }
+
+    public List<NodeProblem> problems(List<String> texts) {
+        return texts.stream().map(this::problem).toList();
+    }
 }

@@ -16,18 +16,15 @@ public record Disputes(SortedMap<NodeId, String> reasons, boolean isShutOut) {
 
     public static final Disputes NONE = new Disputes(Collections.emptySortedMap(), false);
 
-    /** The beginning of {@link #problem}. */
-    public static final String PREFIX = "data directories do not belong together: ";
-
     /** Returns the cause and the remedy in one line. */
     public Optional<String> problem() {
         if (reasons.isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of(
-                PREFIX + reasons.firstEntry().getValue() + ". This node exchanges no data with " + reasons.keySet()
-                        + ", and nothing was deleted. Check that every node has its own volume mounted. If a volume is a"
-                        + " leftover, stop its node, move its data directory aside, and start it again."
-                        + " If these are separate clusters, correct their seeds");
+        return Optional.of("data directories do not belong together: "
+                + reasons.firstEntry().getValue() + ". This node exchanges no data with " + reasons.keySet()
+                + ", and nothing was deleted. Check that every node has its own volume mounted. If a volume is a"
+                + " leftover, stop its node, move its data directory aside, and start it again."
+                + " If these are separate clusters, correct their seeds");
     }
 }
