@@ -20,6 +20,7 @@ import dev.gramme.model.table.RequestJson;
 import dev.gramme.model.table.RequestTypes;
 import dev.gramme.model.table.StoredItems;
 import dev.gramme.model.table.WireItems;
+import dev.gramme.model.text.Objection;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
@@ -148,7 +149,7 @@ class ParsersPropertyTest {
                 input -> {
                     String[] lines = (text(input) + "\n").split("\n", 2);
                     List<Index> indexes = List.of(Index.of("i", List.of(lines[0])));
-                    String objection = Indexes.of(indexes).objection(false);
+                    String objection = Objection.toText(Indexes.of(indexes).objection(false));
                     if (!objection.isEmpty()) {
                         throw Refusal.invalid(objection);
                     }

@@ -71,7 +71,7 @@ final class ArchitectureRules {
         List<ArchRule> rules = new ArrayList<>();
         rules.add(usesOnly("model", List.of()));
         rules.add(usesOnly("model.version", List.of()));
-        rules.add(usesOnly("model.ring", List.of("model.version")));
+        rules.add(usesOnly("model.ring", List.of("model.version", "model.text")));
         rules.add(usesOnly("protocol", List.of("model")));
         rules.add(usesOnly("protocol.message", List.of("model")));
         STATE_MACHINES.forEach(name -> rules.add(stateMachineUses(name)));

@@ -6,12 +6,14 @@ import dev.gramme.cli.Subcommand;
 import dev.gramme.model.access.Grant;
 import dev.gramme.model.access.SecretText;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.text.Objection;
 import dev.gramme.runtime.security.NewKeyFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -63,7 +65,8 @@ final class InitKeyCommand extends Subcommand {
     @Override
     public Integer call() throws IOException, InterruptedException {
         Grant grant = Grant.everything(name);
-        require(grant.objection().isEmpty(), grant.objection());
+        Optional<Objection> objection = grant.objection();
+        require(objection.isEmpty(), Objection.toText(objection));
         if (!Files.isDirectory(data)) {
             throw new IOException(data + " is not a directory. Name the data directory of a node with --data");
         }

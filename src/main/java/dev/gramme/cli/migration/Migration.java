@@ -4,6 +4,7 @@ import dev.gramme.api.MigrationResult;
 import dev.gramme.model.table.Item;
 import dev.gramme.model.table.Table;
 import dev.gramme.model.table.WireItems;
+import dev.gramme.model.text.Objection;
 import dev.gramme.model.text.Printable;
 import dev.gramme.model.text.Units;
 import dev.gramme.protocol.table.ImportPosition;
@@ -14,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
@@ -53,11 +55,12 @@ final class Migration {
         ImportPosition.Export next = export.description();
         // Null if no export has been applied to the table yet.
         ImportPosition last = saved.read();
-        String objection = last == null
+        Optional<Objection> objection = last == null
                 ? ImportPosition.objectionToFirst(next, client.count(1, count -> {}) == 0)
                 : last.objectionTo(next);
-        if (!objection.isEmpty()) {
-            throw new IOException("table " + table.name() + " can't take this export: " + objection);
+        if (objection.isPresent()) {
+            throw new IOException("table " + table.name() + " can't take this export: "
+                    + objection.get().reason());
         }
         ImportPosition start = last == null || restarts ? new ImportPosition(next, 0) : last.at(next);
         if (start.recordsDone() > 0) {

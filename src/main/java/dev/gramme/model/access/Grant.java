@@ -1,9 +1,11 @@
 package dev.gramme.model.access;
 
+import dev.gramme.model.text.Objection;
 import dev.gramme.model.version.Bytes;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -103,33 +105,39 @@ public record Grant(
     }
 
     /** Returns why this grant is invalid, as text for the operator; empty if it is valid. */
-    public String objection() {
+    public Optional<Objection> objection() {
         if (!NAME.matcher(name).matches()) {
-            return "a key's name has 1 to 64 letters, digits, dots, dashes or underscores, not '" + name + "'";
+            return Objection.of(
+                    "a key's name has 1 to 64 letters, digits, dots, dashes or underscores, not '" + name + "'");
         }
         if (rights.isEmpty()) {
-            return "a key needs at least one permission: " + Right.names();
+            return Objection.of("a key needs at least one permission: " + Right.names());
         }
         if (buckets.isEmpty() || buckets.size() > MAX_BUCKETS) {
-            return "a key is for 1 to " + MAX_BUCKETS + " buckets or prefixes of buckets, not " + buckets.size()
-                    + ". A name with a star at its end matches all buckets with that prefix, and " + ALL + " for all";
+            return Objection.of("a key is for 1 to " + MAX_BUCKETS + " buckets or prefixes of buckets, not "
+                    + buckets.size() + ". A name with a star at its end matches all buckets with that prefix, and "
+                    + ALL + " for all");
         }
         for (String bucket : buckets) {
-            String objection = Scope.objection(bucket);
-            if (!objection.isEmpty()) {
+            Optional<Objection> objection = Scope.objection(bucket);
+            if (objection.isPresent()) {
                 return objection;
             }
         }
         if (rights.contains(Right.ADMIN) && hasPrefixes()) {
-            return "the permission " + Right.ADMIN.text() + " is for whole buckets: create another key for the prefix";
+            return Objection.of("the permission " + Right.ADMIN.text()
+                    + " is for whole buckets: create another key for the prefix");
         }
         if (!CERTIFICATE.matcher(certificate).matches()) {
-            return "'" + certificate
-                    + "' can't be the name in a certificate: at most 256 characters, and no line break";
+            return Objection.of("'" + certificate
+                    + "' can't be the name in a certificate: at most 256 characters, and no line break");
         }
         if (signs && !certificate.isEmpty()) {
-            return "a key for a certificate has no secret, and can't sign: make another key for DynamoDB's API";
+            return Objection.of(
+                    "a key for a certificate has no secret, and can't sign: make another key for DynamoDB's API");
         }
-        return requestsPerSecond < 0 || bytesPerSecond < 0 ? "a limit can't be negative" : "";
+        return requestsPerSecond < 0 || bytesPerSecond < 0
+                ? Objection.of("a limit can't be negative")
+                : Optional.empty();
     }
 }

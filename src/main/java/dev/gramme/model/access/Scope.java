@@ -1,8 +1,10 @@
 package dev.gramme.model.access;
 
+import dev.gramme.model.text.Objection;
 import dev.gramme.model.version.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
@@ -84,14 +86,16 @@ public final class Scope {
     }
 
     /** Returns why a text is not a valid scope, for the operator; empty if it is valid. */
-    static String objection(String text) {
+    static Optional<Objection> objection(String text) {
         if (PATTERN.matcher(text).matches()) {
-            return "";
+            return Optional.empty();
         }
         return hasPrefix(text)
-                ? "'" + text + "' is not a valid key prefix. Write a bucket, a slash, up to " + MAX_PREFIX_BYTES
-                        + " bytes with which the keys begin, and a star, such as carts/alice-*. Within the keys, write"
-                        + " a star as %2A and a percent sign as %25"
-                : "'" + text + "' is neither a bucket's name nor the beginning of one with a star at its end";
+                ? Objection.of(
+                        "'" + text + "' is not a valid key prefix. Write a bucket, a slash, up to " + MAX_PREFIX_BYTES
+                                + " bytes with which the keys begin, and a star, such as carts/alice-*. Within the keys, write"
+                                + " a star as %2A and a percent sign as %25")
+                : Objection.of(
+                        "'" + text + "' is neither a bucket's name nor the beginning of one with a star at its end");
     }
 }

@@ -1,8 +1,10 @@
 package dev.gramme.model.bucket;
 
 import dev.gramme.model.json.JsonPointers;
+import dev.gramme.model.text.Objection;
 import dev.gramme.model.version.Bytes;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
@@ -71,29 +73,32 @@ public record Index(String name, List<String> fields, long createdTime, boolean 
     }
 
     /** Returns why the index is invalid, as text for the client; empty if it is valid. */
-    String objection(boolean isOfTable) {
+    Optional<Objection> objection(boolean isOfTable) {
         if (!NAME.matcher(name).matches()) {
-            return "an index's name has 1 to 64 letters, digits, dots, dashes or underscores, not '" + name + "'";
+            return Objection.of(
+                    "an index's name has 1 to 64 letters, digits, dots, dashes or underscores, not '" + name + "'");
         }
         if (fields.isEmpty() || fields.size() > 2) {
-            return "the index " + name + " must name one field or two, such as [\"/customer\",\"/due\"]";
+            return Objection.of("the index " + name + " must name one field or two, such as [\"/customer\",\"/due\"]");
         }
         for (String field : isOfTable
                 ? fields.stream().flatMap(each -> pointersOf(each).stream()).toList()
                 : fields) {
             if (Bytes.utf8(field).size() > MAX_POINTER_BYTES) {
-                return "a field of the index " + name + " has more than " + MAX_POINTER_BYTES + " bytes";
+                return Objection.of("a field of the index " + name + " has more than " + MAX_POINTER_BYTES + " bytes");
             }
             String pointer = WHOLE_EACH.matcher(field).replaceAll("/0");
-            if (field.isEmpty() || !JsonPointers.objection(pointer).isEmpty()) {
-                return "the field '" + field + "' of the index " + name + " is not a JSON Pointer: write a slash before"
+            if (field.isEmpty() || JsonPointers.objection(pointer).isPresent()) {
+                return Objection.of("the field '" + field + "' of the index " + name
+                        + " is not a JSON Pointer: write a slash before"
                         + " each name, as in /address/city, and within a name ~0 for ~ and ~1 for /. The step ~*"
-                        + " stands for each element of an array, as in /tags/~*";
+                        + " stands for each element of an array, as in /tags/~*");
             }
         }
         if (isOrdered() && fields.getLast().contains(EACH)) {
-            return "the second field of the index " + name + " sorts the values, so it can't have the step ~*";
+            return Objection.of(
+                    "the second field of the index " + name + " sorts the values, so it can't have the step ~*");
         }
-        return "";
+        return Optional.empty();
     }
 }

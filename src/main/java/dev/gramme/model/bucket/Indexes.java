@@ -1,8 +1,10 @@
 package dev.gramme.model.bucket;
 
+import dev.gramme.model.text.Objection;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -89,15 +91,15 @@ public record Indexes(List<Index> all, boolean wereAny) {
     }
 
     /** Returns why the indexes are invalid, as text for the client; empty if they are valid. */
-    public String objection(boolean isOfTable) {
+    public Optional<Objection> objection(boolean isOfTable) {
         int limit = isOfTable ? MAX_OF_TABLE : MAX_OF_BUCKET;
         if (all.size() > limit) {
-            return (isOfTable ? "a table" : "a bucket") + " has at most " + limit + " indexes, not " + all.size();
+            return Objection.of(
+                    (isOfTable ? "a table" : "a bucket") + " has at most " + limit + " indexes, not " + all.size());
         }
         return all.stream()
                 .map(index -> index.objection(isOfTable))
-                .filter(objection -> !objection.isEmpty())
-                .findFirst()
-                .orElse("");
+                .flatMap(Optional::stream)
+                .findFirst();
     }
 }

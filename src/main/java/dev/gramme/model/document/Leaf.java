@@ -2,9 +2,11 @@ package dev.gramme.model.document;
 
 import dev.gramme.model.json.JsonPointers;
 import dev.gramme.model.json.JsonValues;
+import dev.gramme.model.text.Objection;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.ReplacedWrite;
 import java.util.Comparator;
+import java.util.Optional;
 
 /**
  * One piece of a flattened JSON document: a value or an element, with its path. For example,
@@ -106,9 +108,10 @@ record Leaf(String path, Kind kind, String text, int index) implements Comparabl
 
     /** @throws RefusedChangeException if the text is not a JSON Pointer, or too long */
     static String path(String pointer) {
-        String objection = JsonPointers.objection(pointer);
-        if (!objection.isEmpty()) {
-            throw new RefusedChangeException("'" + pointer + "' is not the path of a field: " + objection);
+        Optional<Objection> objection = JsonPointers.objection(pointer);
+        if (objection.isPresent()) {
+            throw new RefusedChangeException("'" + pointer + "' is not the path of a field: "
+                    + objection.get().reason());
         }
         return DocumentLimits.checkPath(
                 checkName(pointer).replace('/', SEPARATOR).replace("~1", "/").replace("~0", "~"));

@@ -1,5 +1,7 @@
 package dev.gramme.model.json;
 
+import dev.gramme.model.text.Objection;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** Checks JSON Pointers (RFC 6901). */
@@ -13,13 +15,13 @@ public final class JsonPointers {
     private JsonPointers() {}
 
     /** Returns how to correct a text that is not a pointer; empty if it is one. */
-    public static String objection(String pointer) {
+    public static Optional<Objection> objection(String pointer) {
         if (!pointer.isEmpty() && pointer.charAt(0) != '/') {
-            return "it must begin with a slash, as in " + meant(pointer);
+            return Objection.of("it must begin with a slash, as in " + meant(pointer));
         }
         return pointer.indexOf('~') >= 0 && UNKNOWN_ESCAPE.matcher(pointer).find()
-                ? "write ~0 for a tilde in a name, and ~1 for a slash"
-                : "";
+                ? Objection.of("write ~0 for a tilde in a name, and ~1 for a slash")
+                : Optional.empty();
     }
 
     /** Translates a path such as {@code seats[0].state}. */

@@ -1,9 +1,11 @@
 package dev.gramme.model.request;
 
+import dev.gramme.model.text.Objection;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Version;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,17 +34,18 @@ public record Terms(
      * @param seen the causal context that the client has sent. Unless it is empty, it is a third condition: it must
      *     include the current version
      */
-    public String objection(Version current, CausalContext seen) {
+    public Optional<Objection> objection(Version current, CausalContext seen) {
         boolean hasValue = !current.content().tombstone();
         if (match != null && !(hasValue && match.names(current.dot()))) {
-            return "If-Match does not hold; the key has " + (hasValue ? "another ETag" : "no value");
+            return Objection.of("If-Match does not hold; the key has " + (hasValue ? "another ETag" : "no value"));
         }
         if (noneMatch != null && hasValue && noneMatch.names(current.dot())) {
-            return "If-None-Match does not hold; the key has " + (noneMatch.isAny() ? "a value" : "that ETag");
+            return Objection.of(
+                    "If-None-Match does not hold; the key has " + (noneMatch.isAny() ? "a value" : "that ETag"));
         }
         return seen.isEmpty() || seen.covers(current.dot())
-                ? ""
-                : "the Gramme-Context is outdated; the key was written or deleted since it was read";
+                ? Optional.empty()
+                : Objection.of("the Gramme-Context is outdated; the key was written or deleted since it was read");
     }
 
     /**

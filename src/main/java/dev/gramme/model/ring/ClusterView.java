@@ -1,8 +1,10 @@
 package dev.gramme.model.ring;
 
+import dev.gramme.model.text.Objection;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -156,9 +158,11 @@ public final class ClusterView {
     }
 
     /** Returns which nodes must be upgraded before a feature of this format can be used; empty if none. */
-    public String objectionTo(String feature, int format) {
+    public Optional<Objection> objectionTo(String feature, int format) {
         SortedSet<NodeId> older = nodesNotUnderstanding(format);
-        return older.isEmpty() ? "" : feature + " needs the new version on all members: upgrade " + older + " first";
+        return older.isEmpty()
+                ? Optional.empty()
+                : Objection.of(feature + " needs the new version on all members: upgrade " + older + " first");
     }
 
     /** Whether {@code node} understands messages of {@code format}, as far as is known. */

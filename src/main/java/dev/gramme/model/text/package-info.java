@@ -1,4 +1,7 @@
-/** Prepares text for logs and terminals: formats amounts, and escapes line ends and control characters. */
+/**
+ * Prepares text for people: formats amounts, escapes line ends and control characters, and carries the reasons for
+ * refusals.
+ */
 @NullMarked
 package dev.gramme.model.text;
 

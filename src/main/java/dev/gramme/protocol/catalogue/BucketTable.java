@@ -6,6 +6,7 @@ import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.bucket.Indexes;
 import dev.gramme.model.ring.Ring;
+import dev.gramme.model.text.Objection;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.message.Message;
@@ -15,6 +16,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.ToIntFunction;
 import java.util.regex.Pattern;
@@ -198,19 +200,19 @@ public final class BucketTable {
     }
 
     /** Returns why the table can't grow by this change of a bucket, as text for the client; empty if it can. */
-    public String objectionToSize(BucketProperties next, Size most) {
+    public Optional<Objection> objectionToSize(BucketProperties next, Size most) {
         Size after = size.plus(-1, catalogue.get(next.bucket())).plus(1, next);
         if (after.buckets() > Math.max(size.buckets(), most.buckets())) {
-            return most.buckets() + " buckets have properties of their own already, which is the limit"
+            return Objection.of(most.buckets() + " buckets have properties of their own already, which is the limit"
                     + (most.equals(Size.MAX) ? "" : " while a member runs an older version")
-                    + ": use one of those, or the defaults";
+                    + ": use one of those, or the defaults");
         }
         if (after.indexes() > Math.max(size.indexes(), most.indexes())) {
-            return "a cluster has at most " + most.indexes() + " indexes: drop some first";
+            return Objection.of("a cluster has at most " + most.indexes() + " indexes: drop some first");
         }
         return after.characters() > Math.max(size.characters(), most.characters())
-                ? "the definitions of all tables would be too large: delete some tables or tags first"
-                : "";
+                ? Objection.of("the definitions of all tables would be too large: delete some tables or tags first")
+                : Optional.empty();
     }
 
     /**
@@ -219,28 +221,30 @@ public final class BucketTable {
      * @param named the properties that are being set. Only these are checked against N, because an R or W that was set
      *     earlier may exceed an N that has been lowered since
      */
-    public static String objection(BucketProperties properties, Set<BucketProperty<?>> named, int replicas) {
+    public static Optional<Objection> objection(
+            BucketProperties properties, Set<BucketProperty<?>> named, int replicas) {
         if (!NAME.matcher(properties.bucket()).matches()) {
-            return "a bucket's name has 1 to 64 letters, digits, dots, dashes or underscores, not '"
-                    + properties.bucket() + "'";
+            return Objection.of("a bucket's name has 1 to 64 letters, digits, dots, dashes or underscores, not '"
+                    + properties.bucket() + "'");
         }
         ToIntFunction<BucketProperty<?>> most =
                 quorum -> named.contains(quorum) && !properties.usesMajorities() ? replicas : Ring.MAX_REPLICAS;
         if (properties.r() < 0 || properties.r() > most.applyAsInt(BucketProperty.R)) {
-            return "r must be 1 to N = " + replicas + ", not " + properties.r();
+            return Objection.of("r must be 1 to N = " + replicas + ", not " + properties.r());
         }
         if (properties.w() < 0 || properties.w() > most.applyAsInt(BucketProperty.W)) {
-            return "w must be 1 to N = " + replicas + ", not " + properties.w();
+            return Objection.of("w must be 1 to N = " + replicas + ", not " + properties.w());
         }
         try {
             BucketProperty.ALL.forEach(property -> property.validate(properties));
         } catch (IllegalArgumentException invalid) {
-            return String.valueOf(invalid.getMessage());
+            return Objection.of(String.valueOf(invalid.getMessage()));
         }
         if (properties.stream() instanceof ChangeStream stream
                 && stream.isHistory()
                 && properties.policy() != ConflictPolicy.STRONG) {
-            return "only a strong bucket can have a history, because the writes of others have no order: use keys";
+            return Objection.of(
+                    "only a strong bucket can have a history, because the writes of others have no order: use keys");
         }
         return properties.indexes().objection(properties.table() != null);
     }

@@ -14,6 +14,7 @@ import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.request.Terms;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.table.TableBuckets;
+import dev.gramme.model.text.Objection;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
@@ -22,6 +23,7 @@ import dev.gramme.model.version.Version;
 import dev.gramme.protocol.core.InternalClient;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -52,7 +54,7 @@ public final class TableAgreement {
          *
          * @param then receives the result, and the reason for a refusal or else an empty text
          */
-        void draft(BucketProperties bucket, BiConsumer<BucketProperties, String> then);
+        void draft(BucketProperties bucket, BiConsumer<BucketProperties, Optional<Objection>> then);
 
         /** Merges buckets into the catalogue. */
         void learn(List<BucketProperties> buckets, Runnable then);
@@ -127,7 +129,10 @@ public final class TableAgreement {
                     if (objection.isEmpty()) {
                         attempt();
                     } else {
-                        done.accept(change.applyTo(null) == null ? new Agreed(null, null) : new Refused(objection));
+                        done.accept(
+                                change.applyTo(null) == null
+                                        ? new Agreed(null, null)
+                                        : new Refused(objection.get().reason()));
                     }
                 });
     }
@@ -190,7 +195,7 @@ public final class TableAgreement {
             if (objection.isEmpty()) {
                 write(present, drafted, unchanged);
             } else {
-                done.accept(new Refused(objection));
+                done.accept(new Refused(objection.get().reason()));
             }
         });
     }

@@ -9,10 +9,12 @@ import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.encoding.ContextCodec;
 import dev.gramme.model.encoding.MalformedException;
+import dev.gramme.model.text.Objection;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -149,9 +151,9 @@ public final class AccessKeyCodec {
         String certificate = format >= Formats.KEY_PREFIXES ? in.text("a certificate's name") : "";
         boolean signs = format >= Formats.KEY_PREFIXES && in.flag("signs");
         Grant grant = new Grant(name, rights, buckets, ends, requests, bytes, certificate, signs);
-        String objection = grant.objection();
-        if (!objection.isEmpty()) {
-            throw in.malformed(objection);
+        Optional<Objection> objection = grant.objection();
+        if (objection.isPresent()) {
+            throw in.malformed(objection.get().reason());
         }
         return grant;
     }

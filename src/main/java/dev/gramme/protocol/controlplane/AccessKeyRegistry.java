@@ -6,6 +6,7 @@ import dev.gramme.model.access.AccessKeyTable;
 import dev.gramme.model.access.Grant;
 import dev.gramme.model.access.Right;
 import dev.gramme.model.access.StoredAccessKeys;
+import dev.gramme.model.text.Objection;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Hashes;
 import dev.gramme.model.version.Now;
@@ -14,6 +15,7 @@ import dev.gramme.protocol.controlplane.admin.ClusterCommandOutcome;
 import dev.gramme.protocol.message.MemberRecord;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -130,13 +132,12 @@ final class AccessKeyRegistry {
 
     private ClusterCommandOutcome add(
             AccessKeyChange.Add add, Collection<MemberRecord> members, Now now, List<ControlEffect> effects) {
-        String impossible = add.grant().objection();
         String feature = "access keys with prefixes, certificates or signatures";
-        String objection = impossible.isEmpty()
-                ? MemberRecord.objectionTo(feature, AccessKeyCodec.formatOf(add.grant()), members)
-                : impossible;
-        if (!objection.isEmpty()) {
-            return ClusterCommandOutcome.refused(objection);
+        Optional<Objection> objection = add.grant()
+                .objection()
+                .or(() -> MemberRecord.objectionTo(feature, AccessKeyCodec.formatOf(add.grant()), members));
+        if (objection.isPresent()) {
+            return ClusterCommandOutcome.refused(objection.get().reason());
         }
         if (table.isOpen()) {
             return ClusterCommandOutcome.refused(

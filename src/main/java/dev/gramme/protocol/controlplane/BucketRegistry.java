@@ -9,6 +9,7 @@ import dev.gramme.model.bucket.Indexes;
 import dev.gramme.model.bucket.PropertySlot;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.table.Table;
+import dev.gramme.model.text.Objection;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.Now;
@@ -21,6 +22,7 @@ import dev.gramme.protocol.message.Message;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -136,7 +138,7 @@ final class BucketRegistry {
         Indexes indexes = asked.indexes().after(changesPolicy ? Indexes.NONE : present.indexes(), time);
         BucketProperties next = merged(present, asked.with(indexes).at(time), set.named());
 
-        String objection = BucketTable.objection(asked, set.named(), replicas.getAsInt());
+        Optional<Objection> objection = BucketTable.objection(asked, set.named(), replicas.getAsInt());
         if (objection.isEmpty()) {
             boolean isMixed = members.values().stream().anyMatch(OlderCatalogue::isUsedBy);
             objection = table.objectionToSize(next, isMixed ? OlderCatalogue.MAX_SIZE : BucketTable.Size.MAX);
@@ -147,7 +149,7 @@ final class BucketRegistry {
             objection = MemberRecord.objectionTo(newestProperty(next), format, members.values());
         }
         if (objection.isEmpty() && changesPolicy && present.policy() == ConflictPolicy.STRONG) {
-            objection = "the bucket " + asked.bucket() + " is strong, and stays so: use another bucket";
+            objection = Objection.of("the bucket " + asked.bucket() + " is strong, and stays so: use another bucket");
         }
         if (objection.isEmpty() && MessageCodec.formatFor(next) > MessageCodec.formatFor(present)) {
             objection = objectionToUnknown(members, ringMembers, next);
@@ -155,7 +157,8 @@ final class BucketRegistry {
         if (members.values().stream().allMatch(member -> member.wireFormat() >= Formats.ENDED_STREAMS)) {
             next = keepingEndedStream(present, next);
         }
-        return new ControlEffect.BucketSet(set.request(), objection.isEmpty() ? next : asked, objection);
+        return new ControlEffect.BucketSet(
+                set.request(), objection.isEmpty() ? next : asked, Objection.toText(objection));
     }
 
     /** If the change ends the bucket's stream, records it as an ended stream, which can be read until it expires. */
@@ -253,43 +256,44 @@ final class BucketRegistry {
      * started; empty if it has. Such a member may run an older version, and {@link #objectionTo} would then refuse it
      * when it comes back.
      */
-    private static String objectionToUnknown(
+    private static Optional<Objection> objectionToUnknown(
             SortedMap<NodeId, MemberRecord> members, SortedSet<NodeId> ringMembers, BucketProperties asked) {
         for (NodeId id : ringMembers) {
             if (!members.containsKey(id)) {
-                return id + " has been down since this node started, and may run a version that does not support "
-                        + newestProperty(asked) + ": start it with the new version first, or remove it";
+                return Objection.of(
+                        id + " has been down since this node started, and may run a version that does not support "
+                                + newestProperty(asked) + ": start it with the new version first, or remove it");
             }
         }
-        return "";
+        return Optional.empty();
     }
 
     /**
      * Returns why a node can't be a member while the buckets are as they are; empty if it can. A version that does not
      * know documents would show its clients their encoding, and let them overwrite what others have changed.
      */
-    String objectionTo(MemberRecord node) {
+    Optional<Objection> objectionTo(MemberRecord node) {
         if (node.wireFormat() >= MessageCodec.FORMAT) {
-            return "";
+            return Optional.empty();
         }
         if (OlderCatalogue.isUsedBy(node) && !older.fits()) {
-            return "its version (" + node.program() + ") can't hold as many buckets and tables as the cluster has."
-                    + " Upgrade that node";
+            return Objection.of("its version (" + node.program()
+                    + ") can't hold as many buckets and tables as the cluster has. Upgrade that node");
         }
         for (BucketProperties bucket : table.catalogue().values()) {
             if (node.wireFormat() < MessageCodec.formatFor(bucket)) {
-                return "its version (" + node.program() + ") does not support " + newestProperty(bucket)
-                        + ", which the bucket " + bucket.bucket() + " has. Upgrade that node";
+                return Objection.of("its version (" + node.program() + ") does not support " + newestProperty(bucket)
+                        + ", which the bucket " + bucket.bucket() + " has. Upgrade that node");
             }
             // A node that has a ring was here before, so N has not changed.
             if (node.wireFormat() < Formats.PLACEMENT
                     && node.progress().settled() == 0
                     && bucket.hasQuorumsOfOtherReplicas(replicas.getAsInt())) {
-                return "its version (" + node.program() + ") would use the quorums that the bucket " + bucket.bucket()
-                        + " had before N was changed. Upgrade that node";
+                return Objection.of("its version (" + node.program() + ") would use the quorums that the bucket "
+                        + bucket.bucket() + " had before N was changed. Upgrade that node");
             }
         }
-        return "";
+        return Optional.empty();
     }
 
     /** Merges properties that another node has sent or agreed to. Returns whether anything has changed. */

@@ -3,6 +3,7 @@ package dev.gramme.protocol.controlplane;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Topology;
+import dev.gramme.model.text.Objection;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.controlplane.admin.ClusterJoin;
 import dev.gramme.protocol.controlplane.admin.KeyAgreement;
@@ -22,6 +23,7 @@ import dev.gramme.protocol.message.Provenance;
 import dev.gramme.protocol.message.Rumour;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -214,9 +216,9 @@ final class ControlMessageHandler implements MembershipEffects {
             return;
         }
         MemberRecord theirs = recordOf(from, exchange.gossip());
-        String objection = objectionTo(from, exchange, theirs);
-        if (!objection.isEmpty()) {
-            refuse(from, runId, objection);
+        Optional<Objection> objection = objectionTo(from, exchange, theirs);
+        if (objection.isPresent()) {
+            refuse(from, runId, objection.get().reason());
         } else if (theirs == null || theirs.runId() != runId) {
             memberWarnings.warnAboutUnknownSender(
                     from, from + " did not send its member record, so its messages are ignored", now.nanos());
@@ -247,17 +249,15 @@ final class ControlMessageHandler implements MembershipEffects {
     }
 
     /** Returns why the sender can't be a member; empty if it can. */
-    private String objectionTo(NodeId from, Message.Exchange exchange, @Nullable MemberRecord theirs) {
-        String objection = compatibilityCheck.objection(exchange);
-        if (!objection.isEmpty() || theirs == null) {
+    private Optional<Objection> objectionTo(NodeId from, Message.Exchange exchange, @Nullable MemberRecord theirs) {
+        Optional<Objection> objection = compatibilityCheck.objection(exchange);
+        if (objection.isPresent() || theirs == null) {
             return objection;
         }
-        objection = CompatibilityCheck.objection(theirs);
-        if (objection.isEmpty()) {
-            boolean isListed = settings.bridges().containsKey(from);
-            objection = CompatibilityCheck.objectionToReplicas(exchange.replicas(), theirs, ring.table(), isListed);
-        }
-        return objection.isEmpty() ? buckets.objectionTo(theirs) : objection;
+        boolean isListed = settings.bridges().containsKey(from);
+        return CompatibilityCheck.objection(theirs)
+                .or(() -> CompatibilityCheck.objectionToReplicas(exchange.replicas(), theirs, ring.table(), isListed))
+                .or(() -> buckets.objectionTo(theirs));
     }
 
     private static @Nullable MemberRecord recordOf(NodeId id, Gossip gossip) {

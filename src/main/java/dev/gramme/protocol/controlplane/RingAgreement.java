@@ -7,6 +7,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Topology;
+import dev.gramme.model.text.Objection;
 import dev.gramme.model.version.Invariants;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.codec.Formats;
@@ -33,6 +34,7 @@ import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -104,10 +106,11 @@ public final class RingAgreement {
                 : new StagedChanges(
                         persisted.table().settled().version(), persisted.table().staged());
         if (persisted != null) {
-            String objection = RingGossip.shapeObjection(persisted.table().settled(), noRing);
-            if (!objection.isEmpty()) {
-                throw new IllegalArgumentException(
-                        "the ring on this node's disk " + objection + ": start it with its previous settings");
+            Optional<Objection> objection =
+                    RingGossip.shapeObjection(persisted.table().settled(), noRing);
+            if (objection.isPresent()) {
+                throw new IllegalArgumentException("the ring on this node's disk "
+                        + objection.get().reason() + ": start it with its previous settings");
             }
             transition.resume(persisted);
         }
@@ -233,15 +236,15 @@ public final class RingAgreement {
      * @param theirLineage 0 if it is not known
      * @return why it can't be merged, for operators; empty if it was
      */
-    public String merge(RingSnapshot other, long theirLineage, NodeId from) {
+    public Optional<Objection> merge(RingSnapshot other, long theirLineage, NodeId from) {
         Ring theirs = other.settled();
         Proposal proposal = other.proposal();
         switch (adoption.judge(other, theirLineage, from, records)) {
             case Verdict.Ignore ignore -> {
-                return "";
+                return Optional.empty();
             }
             case Verdict.Refuse refuse -> {
-                return refuse.reason();
+                return Objection.of(refuse.reason());
             }
             case Verdict.AdoptWithoutMemory adopt -> adoptWithoutMemory(theirs, proposal, adopt.isForgotten());
             case Verdict.AdoptLater adopt -> {
@@ -259,7 +262,7 @@ public final class RingAgreement {
             }
         }
         advance();
-        return "";
+        return Optional.empty();
     }
 
     /**

@@ -13,6 +13,7 @@ import dev.gramme.protocol.message.Message;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,8 +50,8 @@ final class SizeFollowing implements SizeFollower.Out {
         }
         if (observation.isTerminating() && messages.admission().disputes().isShutOut()) {
             // The members will neither take this pod's data nor give it a turn.
-            return List.of(
-                    new ControlEffect.Followed(new FollowDecision(RingStep.NONE, /* mayStop= */ true, "", List.of())));
+            return List.of(new ControlEffect.Followed(
+                    new FollowDecision(RingStep.NONE, /* mayStop= */ true, Optional.empty(), List.of())));
         }
         Objects.requireNonNull(follower).observed(observation, cluster(messages), now.nanos(), this);
         return takeEffects();

@@ -3,6 +3,7 @@ package dev.gramme.protocol.controlplane;
 import dev.gramme.model.access.AccessKeyTable;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
+import dev.gramme.model.text.Objection;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.compat.OlderCatalogue;
 import dev.gramme.protocol.controlplane.admin.ClusterJoin;
@@ -15,6 +16,7 @@ import dev.gramme.protocol.message.MemberRecord;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.RingSnapshot;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -240,13 +242,15 @@ final class TableExchange {
 
     private void mergeRing(NodeId from, Message.Exchange exchange, RingSnapshot theirs, Now now) {
         ring.membersChanged(new TreeMap<>(swim.records()));
-        String objection = ring.merge(theirs, exchange.lineage(), from);
+        Optional<Objection> objection = ring.merge(theirs, exchange.lineage(), from);
         if (objection.isEmpty()) {
             conflicts.remove(from);
             ring.memberAnswered();
         } else {
-            conflicts.put(from, new Conflict(exchange.gossip().ringHash(), objection));
-            memberWarnings.warnAboutMember(from, objection, now.nanos());
+            conflicts.put(
+                    from,
+                    new Conflict(exchange.gossip().ringHash(), objection.get().reason()));
+            memberWarnings.warnAboutMember(from, objection.get().reason(), now.nanos());
         }
     }
 

@@ -12,12 +12,14 @@ import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.PreferenceList;
 import dev.gramme.model.table.TableBuckets;
+import dev.gramme.model.text.Objection;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -97,15 +99,14 @@ public final class Admission {
 
     /** Why no node can coordinate the put now; null if one may. */
     public static PutOutcome.@Nullable Failed refusal(PutRequest request, ClusterState cluster) {
-        // An objection names the members that must be upgraded before a feature can be used. It is empty if none must.
-        String objection = request.write() instanceof PutCommand put && Change.appends(put.action())
+        Optional<Objection> objection = request.write() instanceof PutCommand put && Change.appends(put.action())
                 ? objectionToLists(cluster)
-                : "";
+                : Optional.empty();
         if (request.quorum() == Quorum.LOCAL && objection.isEmpty()) {
             objection = cluster.view().objectionTo("quorum=local", Formats.SITES);
         }
-        if (!objection.isEmpty()) {
-            return failed(Failure.UNAVAILABLE, objection);
+        if (objection.isPresent()) {
+            return failed(Failure.UNAVAILABLE, objection.get().reason());
         }
         if (emptiesLiveTable(request, cluster)) {
             return failed(Failure.UNAVAILABLE, "an owner has not heard yet that the table was deleted: try again");
@@ -135,7 +136,7 @@ public final class Admission {
      * such documents. A member that this node has not heard of does not count, so that a node takes appends when it
      * starts alone. If that member turns out to run an older version, it is not sent these documents.
      */
-    public static String objectionToLists(ClusterState cluster) {
+    public static Optional<Objection> objectionToLists(ClusterState cluster) {
         return cluster.view().objectionTo("append", Formats.LISTS);
     }
 

@@ -1,12 +1,14 @@
 package dev.gramme.protocol.membership;
 
 import dev.gramme.model.ring.RingMember;
+import dev.gramme.model.text.Objection;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.codec.RingSnapshotCodec;
 import dev.gramme.protocol.message.MemberRecord;
 import dev.gramme.protocol.message.Message.Exchange;
 import dev.gramme.protocol.message.RingSnapshot;
 import dev.gramme.protocol.message.Rumour;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -44,16 +46,16 @@ public final class CompatibilityCheck {
     }
 
     /** Returns why the sender can't be a member of this cluster, as text for its operator; empty if it can. */
-    public String objection(Exchange exchange) {
+    public Optional<Objection> objection(Exchange exchange) {
         if (!exchange.cluster().equals(cluster)) {
-            return "it belongs to cluster '" + exchange.cluster() + "', and this node to cluster '" + cluster
-                    + "'. Correct its cluster name, or its list of members or seeds";
+            return Objection.of("it belongs to cluster '" + exchange.cluster() + "', and this node to cluster '"
+                    + cluster + "'. Correct its cluster name, or its list of members or seeds");
         }
         if (exchange.partitions() != partitions) {
-            return "it has Q = " + exchange.partitions() + " partitions, and this cluster has " + partitions
-                    + ". Q can't change: start the node with the cluster's Q and an empty data directory";
+            return Objection.of("it has Q = " + exchange.partitions() + " partitions, and this cluster has "
+                    + partitions + ". Q can't change: start the node with the cluster's Q and an empty data directory");
         }
-        return "";
+        return Optional.empty();
     }
 
     /**
@@ -64,40 +66,43 @@ public final class CompatibilityCheck {
      * @param mine this node's ring table. Without a ring, it has the configured N
      * @param isListed whether the sender is among this node's configured members
      */
-    public static String objectionToReplicas(int theirs, MemberRecord sender, RingSnapshot mine, boolean isListed) {
+    public static Optional<Objection> objectionToReplicas(
+            int theirs, MemberRecord sender, RingSnapshot mine, boolean isListed) {
         boolean isOlder = sender.wireFormat() < Formats.PLACEMENT;
         if (isOlder && RingSnapshotCodec.changesPlacement(mine)) {
-            return "its version (" + sender.program()
-                    + ") does not support the pending change of N or of a zone. Upgrade that node";
+            return Objection.of("its version (" + sender.program()
+                    + ") does not support the pending change of N or of a zone. Upgrade that node");
         }
         // Both nodes are configured members of a new cluster, and neither has a ring yet (version 0).
         boolean areFounding =
                 isListed && mine.settled().version() == 0 && sender.progress().settled() == 0;
         int replicas = mine.settled().replicas();
         return theirs != replicas && (isOlder || areFounding)
-                ? "it has N = " + theirs + " replicas, and this cluster has " + replicas
-                        + ". Start the node with the cluster's N"
-                : "";
+                ? Objection.of("it has N = " + theirs + " replicas, and this cluster has " + replicas
+                        + ". Start the node with the cluster's N")
+                : Optional.empty();
     }
 
     /** Returns what is impossible in a member's record, as text for its operator; empty if nothing is. */
-    public static String objection(MemberRecord record) {
+    public static Optional<Objection> objection(MemberRecord record) {
         if (!isAddress(record.bridge())) {
-            return "its address is '" + record.bridge() + "', which is not a host:port that other nodes can connect to";
+            return Objection.of("its address is '" + record.bridge()
+                    + "', which is not a host:port that other nodes can connect to");
         }
         if (record.weight() < 1 || record.weight() > RingMember.MAX_WEIGHT) {
-            return "its weight is " + record.weight() + ": it must be 1 to " + RingMember.MAX_WEIGHT;
+            return Objection.of("its weight is " + record.weight() + ": it must be 1 to " + RingMember.MAX_WEIGHT);
         }
         if (record.zone().length() > MAX_NAME || record.program().length() > MAX_NAME) {
-            return "its zone or version has more than " + MAX_NAME + " characters";
+            return Objection.of("its zone or version has more than " + MAX_NAME + " characters");
         }
         if (record.http().length() > MAX_ADDRESS) {
-            return "its address has more than " + MAX_ADDRESS + " characters";
+            return Objection.of("its address has more than " + MAX_ADDRESS + " characters");
         }
         if (record.incarnation() > MAX_INCARNATION) {
-            return "its incarnation is " + record.incarnation() + ": its clock is thousands of years ahead";
+            return Objection.of(
+                    "its incarnation is " + record.incarnation() + ": its clock is thousands of years ahead");
         }
-        return "";
+        return Optional.empty();
     }
 
     /**

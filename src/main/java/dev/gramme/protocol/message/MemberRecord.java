@@ -1,7 +1,9 @@
 package dev.gramme.protocol.message;
 
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.text.Objection;
 import java.util.Collection;
+import java.util.Optional;
 
 /**
  * The description that a member of the cluster publishes about itself by gossip. Only the member changes it. If a node
@@ -45,14 +47,14 @@ public record MemberRecord(
      * Returns an error message that names a member too old for {@code feature}, which needs the wire format
      * {@code format}; empty if all members understand it.
      */
-    public static String objectionTo(String feature, int format, Collection<MemberRecord> members) {
+    public static Optional<Objection> objectionTo(String feature, int format, Collection<MemberRecord> members) {
         for (MemberRecord member : members) {
             if (member.wireFormat < format) {
-                return member.id + " runs an older version (" + member.program + ") that does not support " + feature
-                        + ": upgrade it first, or remove it";
+                return Objection.of(member.id + " runs an older version (" + member.program + ") that does not support "
+                        + feature + ": upgrade it first, or remove it");
             }
         }
-        return "";
+        return Optional.empty();
     }
 
     public MemberRecord withIncarnation(long next) {

@@ -1,11 +1,13 @@
 package dev.gramme.protocol.replica;
 
+import dev.gramme.model.text.Objection;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateCodec;
+import java.util.Optional;
 
 /**
  * Limits how far puts may enlarge the state of one key. Clients that never send a context pile up siblings. Each write
@@ -28,9 +30,10 @@ final class SiblingLimits {
      *
      * @param replaced the causal context that covers the siblings which the put replaces
      */
-    static String objection(VersionSet before, CausalContext replaced, Content content, ConflictPolicy policy) {
+    static Optional<Objection> objection(
+            VersionSet before, CausalContext replaced, Content content, ConflictPolicy policy) {
         if (before.siblings().isEmpty() || policy == ConflictPolicy.LAST_WRITE_WINS) {
-            return "";
+            return Optional.empty();
         }
         int siblings = 1;
         long bytes = StateCodec.sizeHint(content);
@@ -41,11 +44,12 @@ final class SiblingLimits {
             }
         }
         if (siblings > MAX_SIBLINGS && siblings >= before.siblings().size()) {
-            return "the key would have " + siblings + " siblings; the limit is " + MAX_SIBLINGS;
+            return Objection.of("the key would have " + siblings + " siblings; the limit is " + MAX_SIBLINGS);
         }
         if (siblings > 1 && bytes > MAX_STATE_BYTES && bytes >= StateCodec.sizeHint(before)) {
-            return "the key's siblings would take " + bytes + " bytes together; the limit is " + MAX_STATE_BYTES;
+            return Objection.of(
+                    "the key's siblings would take " + bytes + " bytes together; the limit is " + MAX_STATE_BYTES);
         }
-        return "";
+        return Optional.empty();
     }
 }

@@ -9,6 +9,7 @@ import dev.gramme.model.request.Renewal;
 import dev.gramme.model.request.TimeToLive;
 import dev.gramme.model.request.WriteMode;
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.text.Objection;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
@@ -25,6 +26,7 @@ import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.core.WriteResult;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -98,9 +100,10 @@ final class VersionWriter {
         if (made == null) {
             CausalContext replaces =
                     policy == ConflictPolicy.SIBLINGS ? withExpired(command, before, event.now()) : command.seen();
-            String objection = SiblingLimits.objection(before, replaces, content, policy);
-            if (!objection.isEmpty()) {
-                return new WriteResult.Refused(Failure.TOO_MANY_SIBLINGS, objection);
+            Optional<Objection> objection = SiblingLimits.objection(before, replaces, content, policy);
+            if (objection.isPresent()) {
+                return new WriteResult.Refused(
+                        Failure.TOO_MANY_SIBLINGS, objection.get().reason());
             }
             made = create(command, content, bucket, before, replaces, target.isOwned(), event);
         } else {

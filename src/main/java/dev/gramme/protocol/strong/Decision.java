@@ -14,6 +14,7 @@ import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.Terms;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.text.Objection;
 import dev.gramme.model.version.Ballot;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.ConflictPolicy;
@@ -28,6 +29,7 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.UnsentChanges;
 import dev.gramme.protocol.core.ValueChange;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -291,9 +293,12 @@ public final class Decision {
                             + RecentRequests.ALL_SECONDS
                             + " seconds, which is the limit: spread them over several keys");
         }
-        String objection = terms.objection(current, command.seen());
-        if (!objection.isEmpty()) {
-            return refuse(command, new RefusedChangeException(Failure.CONDITION_FAILED, objection));
+        Optional<Objection> objection = terms.objection(current, command.seen());
+        if (objection.isPresent()) {
+            return refuse(
+                    command,
+                    new RefusedChangeException(
+                            Failure.CONDITION_FAILED, objection.get().reason()));
         }
         try {
             return write.get();

@@ -1,6 +1,8 @@
 package dev.gramme.protocol.table;
 
+import dev.gramme.model.text.Objection;
 import java.time.Instant;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,38 +25,41 @@ public record ImportPosition(Export export, long recordsDone) {
     public record Export(String id, String source, @Nullable Instant from, Instant to, long records) {}
 
     /** Returns why a table without a position can't take this export; empty if it can. */
-    public static String objectionToFirst(Export next, boolean isTableEmpty) {
+    public static Optional<Objection> objectionToFirst(Export next, boolean isTableEmpty) {
         if (next.from != null) {
-            return "it is incremental, and no full export has been imported. Import the full export first";
+            return Objection.of(
+                    "it is incremental, and no full export has been imported. Import the full export first");
         }
-        return isTableEmpty ? "" : "the table has items already, which a full export would not remove. Use a new table";
+        return isTableEmpty
+                ? Optional.empty()
+                : Objection.of("the table has items already, which a full export would not remove. Use a new table");
     }
 
     /** Returns why this export can't come next; empty if it can, or if it continues this one. */
-    public String objectionTo(Export next) {
+    public Optional<Objection> objectionTo(Export next) {
         if (next.equals(export)) {
-            return "";
+            return Optional.empty();
         }
         if (!next.source.equals(export.source)) {
-            return "it is of another table in DynamoDB than the earlier exports";
+            return Objection.of("it is of another table in DynamoDB than the earlier exports");
         }
         if (recordsDone < export.records) {
-            return "the import of " + export.id + " is unfinished. Run that one again first";
+            return Objection.of("the import of " + export.id + " is unfinished. Run that one again first");
         }
         if (export.to.equals(next.from)) {
-            return "";
+            return Optional.empty();
         }
         String remedy = ". The next one must be incremental, with the ExportFromTime " + export.to;
         if (next.from == null) {
-            return "the table has a full export already" + remedy;
+            return Objection.of("the table has a full export already" + remedy);
         }
         if (next.from.isAfter(export.to)) {
-            return "it would leave a gap until " + next.from + remedy;
+            return Objection.of("it would leave a gap until " + next.from + remedy);
         }
-        return (next.to.isAfter(export.to)
+        return Objection.of((next.to.isAfter(export.to)
                         ? "it overlaps the last one, and so may lack deletes"
                         : "the table is already past it")
-                + remedy;
+                + remedy);
     }
 
     /** Returns the position at which an accepted export begins or continues. */

@@ -10,6 +10,7 @@ import dev.gramme.model.request.TimeToLive;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.text.Objection;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.KeyLock;
@@ -24,6 +25,7 @@ import dev.gramme.protocol.message.TransactionMessage;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -144,17 +146,18 @@ public final class Transactions {
             node.count(eventOf(outcome));
             then.accept(outcome);
         };
-        String objection = node.view().objectionTo("a transaction", Formats.TRANSACTIONS);
+        Optional<Objection> objection = node.view().objectionTo("a transaction", Formats.TRANSACTIONS);
         if (objection.isEmpty() && !node.now().isConfirmed()) {
-            objection = Now.NOT_CONFIRMED;
+            objection = Objection.of(Now.NOT_CONFIRMED);
         }
         if (runs.size() >= MAX_RUNS) {
             done.accept(new Transaction.Failed(
                     Failure.OVERLOADED,
                     MAX_RUNS + " transactions are in progress at this node: try again later",
                     false));
-        } else if (!objection.isEmpty()) {
-            done.accept(new Transaction.Failed(Failure.UNAVAILABLE, objection, false));
+        } else if (objection.isPresent()) {
+            done.accept(
+                    new Transaction.Failed(Failure.UNAVAILABLE, objection.get().reason(), false));
         } else {
             LockedKeys keys = new LockedKeys(withExpiries(transaction, buckets, node.now()), buckets, self);
             TransactionRun run =

@@ -1,5 +1,6 @@
 package dev.gramme.runtime.follow;
 
+import dev.gramme.model.text.Objection;
 import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.protocol.controlplane.admin.ClusterCommand;
 import dev.gramme.protocol.controlplane.admin.RingPlan;
@@ -14,6 +15,7 @@ import dev.gramme.runtime.metrics.NodeMetrics;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -45,7 +47,7 @@ public final class FollowLoop implements AutoCloseable {
     private volatile boolean isTerminating;
     private volatile int size = PodStatus.UNKNOWN_SIZE;
     private volatile FollowDecision decision = FollowDecision.NONE;
-    private volatile String ringObstacle = "";
+    private volatile Optional<Objection> ringObstacle = Optional.empty();
 
     // Only the control loop uses these two.
     private boolean isCommitting;
@@ -80,14 +82,14 @@ public final class FollowLoop implements AutoCloseable {
     }
 
     private void decided(FollowDecision next, Consumer<FollowedChange> audit) {
-        if (!next.stopObstacle().isEmpty() && !next.stopObstacle().equals(decision.stopObstacle())) {
-            LOG.info(describeWait(next.stopObstacle()));
+        if (next.stopObstacle().isPresent() && !next.stopObstacle().equals(decision.stopObstacle())) {
+            LOG.info(describeWait(next.stopObstacle().get()));
         }
         decision = next;
         switch (next.ring()) {
-            case RingStep.None ignored -> blockedBy("");
-            case RingStep.Create ignored -> blockedBy("");
-            case RingStep.Blocked blocked -> blockedBy(blocked.reason());
+            case RingStep.None ignored -> blockedBy(Optional.empty());
+            case RingStep.Create ignored -> blockedBy(Optional.empty());
+            case RingStep.Blocked blocked -> blockedBy(Objection.of(blocked.reason()));
             case RingStep.Commit commit -> commit(commit.command(), audit);
         }
     }
@@ -100,7 +102,7 @@ public final class FollowLoop implements AutoCloseable {
         control.administer(command, outcome -> {
             isCommitting = false;
             nextCommitNanos = System.nanoTime() + RETRY_NANOS;
-            blockedBy(outcome.refusal());
+            blockedBy(Objection.fromText(outcome.refusal()));
             RingPlan plan = outcome.plan();
             if (plan != null) {
                 List<String> changes = plan.changes().stream()
@@ -112,19 +114,19 @@ public final class FollowLoop implements AutoCloseable {
         });
     }
 
-    private void blockedBy(String obstacle) {
-        if (!obstacle.isEmpty() && !obstacle.equals(ringObstacle)) {
-            LOG.info(describeBlock(obstacle));
+    private void blockedBy(Optional<Objection> obstacle) {
+        if (obstacle.isPresent() && !obstacle.equals(ringObstacle)) {
+            LOG.info(describeBlock(obstacle.get()));
         }
         ringObstacle = obstacle;
     }
 
-    private String describeBlock(String obstacle) {
-        return "the ring can't follow " + source + " yet: " + obstacle;
+    private String describeBlock(Objection obstacle) {
+        return "the ring can't follow " + source + " yet: " + obstacle.reason();
     }
 
-    private static String describeWait(String obstacle) {
-        return "this node was asked to stop, but " + obstacle;
+    private static String describeWait(Objection obstacle) {
+        return "this node was asked to stop, but " + obstacle.reason();
     }
 
     /** Notes that the process has received SIGTERM. */
@@ -139,14 +141,8 @@ public final class FollowLoop implements AutoCloseable {
     /** The reasons why the ring and this node are waiting, one line each. */
     public List<String> problems() {
         List<String> problems = new ArrayList<>();
-        String ofRing = ringObstacle;
-        if (!ofRing.isEmpty()) {
-            problems.add(describeBlock(ofRing));
-        }
-        String ofStop = decision.stopObstacle();
-        if (!ofStop.isEmpty()) {
-            problems.add(describeWait(ofStop));
-        }
+        ringObstacle.map(this::describeBlock).ifPresent(problems::add);
+        decision.stopObstacle().map(FollowLoop::describeWait).ifPresent(problems::add);
         return problems;
     }
 

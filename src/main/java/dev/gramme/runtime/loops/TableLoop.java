@@ -3,6 +3,7 @@ package dev.gramme.runtime.loops;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.text.Objection;
 import dev.gramme.protocol.catalogue.TableAgreement;
 import dev.gramme.protocol.controlplane.ControlEffect;
 import dev.gramme.protocol.controlplane.ControlEvent;
@@ -13,6 +14,7 @@ import dev.gramme.runtime.beans.NotReadyException;
 import io.smallrye.mutiny.Uni;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
@@ -89,10 +91,10 @@ public final class TableLoop {
 
         /** Checks the properties against the cluster's limits and timestamps them, without storing them. */
         @Override
-        public void draft(BucketProperties bucket, BiConsumer<BucketProperties, String> then) {
+        public void draft(BucketProperties bucket, BiConsumer<BucketProperties, Optional<Objection>> then) {
             ask(
                     request -> new ControlEvent.DraftBucket(request, bucket),
-                    set -> then.accept(set.properties(), set.error()));
+                    set -> then.accept(set.properties(), Objection.fromText(set.error())));
         }
 
         /** Merges properties on which the nodes have agreed into the catalogue. */

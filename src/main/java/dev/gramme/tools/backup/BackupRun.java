@@ -4,6 +4,7 @@ import dev.gramme.api.Json;
 import dev.gramme.api.backup.BackupManifest;
 import dev.gramme.api.backup.BackupOverview;
 import dev.gramme.api.backup.LastBackup;
+import dev.gramme.model.text.Objection;
 import dev.gramme.protocol.core.Backoff;
 import dev.gramme.tools.ErrorText;
 import dev.gramme.tools.ProgressLine;
@@ -20,6 +21,7 @@ import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -195,8 +197,7 @@ public final class BackupRun {
             sources = askMembers();
             overview = sources.getFirst().overview();
             ParallelBackup backup = new ParallelBackup(archive, overview.partitions(), previous, fetched);
-            // Empty as long as all is well.
-            String failure;
+            Optional<Objection> failure;
             try (SnapshotClient snapshot = new SnapshotClient(sources)) {
                 failure = snapshot.take();
                 // For the next attempt: if the snapshot was taken but fails later, the read may have been too long for
@@ -213,10 +214,11 @@ public final class BackupRun {
             // Keeps the whole files that the next attempt can build on.
             deleteCreatedExcept(previous.summarised().stream(), lock);
             if (attempt == MAX_SNAPSHOT_ATTEMPTS) {
-                throw new IOException(
-                        "no consistent backup was made: " + failure + ". Try again later, or without --consistent");
+                throw new IOException("no consistent backup was made: "
+                        + failure.get().reason() + ". Try again later, or without --consistent");
             }
-            System.err.println("gramme: the snapshot has failed: " + failure + ". Trying again");
+            System.err.println(
+                    "gramme: the snapshot has failed: " + failure.get().reason() + ". Trying again");
             TimeUnit.MILLISECONDS.sleep(pauses.nextMillis());
         }
     }

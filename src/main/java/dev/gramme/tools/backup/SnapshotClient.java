@@ -1,6 +1,7 @@
 package dev.gramme.tools.backup;
 
 import dev.gramme.api.backup.SnapshotState;
+import dev.gramme.model.text.Objection;
 import dev.gramme.protocol.backup.snapshot.LoopSnapshot;
 import dev.gramme.protocol.backup.snapshot.SnapshotAttempt;
 import dev.gramme.protocol.backup.snapshot.SnapshotReply;
@@ -16,6 +17,7 @@ import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -57,8 +59,8 @@ final class SnapshotClient implements SnapshotAttempt.Members, AutoCloseable {
     /**
      * Takes the snapshots, and makes the sources read from them. Returns the reason for a failure; empty on success.
      */
-    String take() {
-        String failure = attempt.take(this);
+    Optional<Objection> take() {
+        Optional<Objection> failure = attempt.take(this);
         if (failure.isEmpty()) {
             sources.values().forEach(source -> source.use(attempt));
             renewals = new RepeatingTask(
@@ -73,7 +75,7 @@ final class SnapshotClient implements SnapshotAttempt.Members, AutoCloseable {
      *
      * @param contributors for each partition, the owners whose data the backup has
      */
-    String verify(List<List<String>> contributors) {
+    Optional<Objection> verify(List<List<String>> contributors) {
         return attempt.verify(this, contributors);
     }
 
@@ -99,7 +101,7 @@ final class SnapshotClient implements SnapshotAttempt.Members, AutoCloseable {
                         answer.statusCode() == 404 ? "it runs a version before 0.5" : ProblemText.describe(answer));
             }
             SnapshotState state = RestClient.read(answer.body(), SnapshotState.class);
-            return new SnapshotReply(state.obstacle(), state.ringVersion(), state.majority());
+            return new SnapshotReply(Objection.fromText(state.obstacle()), state.ringVersion(), state.majority());
         } catch (RestClient.RequestFailedException e) {
             return SnapshotReply.failed(String.valueOf(e.getMessage()));
         }

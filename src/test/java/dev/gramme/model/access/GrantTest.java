@@ -4,9 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gramme.model.text.Objection;
 import dev.gramme.model.version.Bytes;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class GrantTest {
@@ -55,7 +57,7 @@ class GrantTest {
         assertObjection("such as carts/alice-*", new Grant("a", read, List.of("b/" + "x".repeat(9_000) + "*")));
         assertObjection("admin is for whole buckets", new Grant("a", List.of(Right.ADMIN), List.of("carts/a*")));
         for (String typed : List.of("carts/alice-*", "carts/a/b c+Zoë%00*", "*/x*", "team-*/x*", "carts", "*")) {
-            assertEquals("", new Grant("a", read, List.of(Scope.escaped(typed))).objection());
+            assertEquals(Optional.empty(), new Grant("a", read, List.of(Scope.escaped(typed))).objection());
         }
         assertEquals("carts/a/b%20c%2BZo%C3%AB%00*", Scope.escaped("carts/a/b c+Zoë%00*"));
     }
@@ -63,7 +65,7 @@ class GrantTest {
     @Test
     void an_impossible_grant_is_refused_with_the_reason() {
         List<Right> read = List.of(Right.READ);
-        assertEquals("", Grant.everything("first").objection());
+        assertEquals(Optional.empty(), Grant.everything("first").objection());
         assertObjection("a key's name", new Grant("a b", read, List.of("b")));
         assertObjection(
                 "at least one permission: read, write, admin, metrics", new Grant("a", List.of(), List.of("b")));
@@ -74,6 +76,6 @@ class GrantTest {
     }
 
     private static void assertObjection(String part, Grant grant) {
-        assertTrue(grant.objection().contains(part), grant.objection());
+        assertTrue(Objection.toText(grant.objection()).contains(part), Objection.toText(grant.objection()));
     }
 }

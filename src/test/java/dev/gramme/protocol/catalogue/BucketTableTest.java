@@ -6,6 +6,7 @@ import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.BucketProperty;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.request.TimeToLive;
+import dev.gramme.model.text.Objection;
 import dev.gramme.model.version.ConflictPolicy;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -82,7 +83,7 @@ class BucketTableTest {
                 tableOf(List.of(first, BucketProperties.defaults("second", 3).at(1)));
         BucketTable.Size one = new BucketTable.Size(1, 0, 0);
 
-        assertThat(table.objectionToSize(BucketProperties.defaults("third", 3), one))
+        assertThat(Objection.toText(table.objectionToSize(BucketProperties.defaults("third", 3), one)))
                 .contains("which is the limit");
         assertThat(table.objectionToSize(first.withRecords(), one)).isEmpty();
         assertThat(table.objectionToSize(first.retired(), one)).isEmpty();
@@ -105,7 +106,7 @@ class BucketTableTest {
                     .ttlSeconds(seconds)
                     .time(2)
                     .build();
-            assertThat(BucketTable.objection(wrong, Set.of(), 3))
+            assertThat(Objection.toText(BucketTable.objection(wrong, Set.of(), 3)))
                     .isEqualTo("ttlSeconds must be a whole number of seconds from 1 to 315360000, or 0 for values that"
                             + " never expire, not " + seconds);
             assertThat(tableOf(List.of(wrong)).catalogue()).isEmpty();

@@ -11,11 +11,13 @@ import dev.gramme.model.request.ListOutcome;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.table.TableBuckets;
+import dev.gramme.model.text.Objection;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.core.InternalClient;
 import dev.gramme.protocol.core.LocalClient;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
@@ -52,8 +54,8 @@ class TableAgreementTest {
         }
 
         @Override
-        public void draft(BucketProperties bucket, BiConsumer<BucketProperties, String> then) {
-            then.accept(bucket, OBJECTION);
+        public void draft(BucketProperties bucket, BiConsumer<BucketProperties, Optional<Objection>> then) {
+            then.accept(bucket, Objection.of(OBJECTION));
         }
 
         @Override

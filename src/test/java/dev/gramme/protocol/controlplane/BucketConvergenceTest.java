@@ -9,6 +9,7 @@ import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.bucket.Index;
 import dev.gramme.model.bucket.Indexes;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.text.Objection;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.codec.MessageCodec;
@@ -21,6 +22,7 @@ import dev.gramme.protocol.message.TransitionProgress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -99,7 +101,7 @@ class BucketConvergenceTest {
         assertFalse(set(registry, reset, List.of(member(14)), effects));
         assertTrue(set(registry, reset, List.of(member(15)), effects));
 
-        assertTrue(registry.objectionTo(member(14)).contains("resetting r or w"));
+        assertTrue(Objection.toText(registry.objectionTo(member(14))).contains("resetting r or w"));
         Message changes = registry.takeChanges();
         assertEquals(changes, MessageCodec.decode(MessageCodec.encode(changes)));
     }
@@ -115,8 +117,10 @@ class BucketConvergenceTest {
             BucketRegistry registry = new BucketRegistry(() -> replicas, new TreeMap<>(Map.of("accounts", atThree)));
 
             assertEquals(atThree, registry.table().catalogue().get("accounts"));
-            assertEquals(replicas != 3, registry.objectionTo(member(14)).contains("before N was changed"));
-            assertEquals("", registry.objectionTo(member(15)));
+            assertEquals(
+                    replicas != 3,
+                    Objection.toText(registry.objectionTo(member(14))).contains("before N was changed"));
+            assertEquals(Optional.empty(), registry.objectionTo(member(15)));
             assertTrue(set(registry, atThree.withRecords(), List.of(member(15)), new ArrayList<>()));
         }
     }
@@ -132,10 +136,10 @@ class BucketConvergenceTest {
         assertFalse(set(registry, BucketProperties.defaults("more", 3), List.of(member(13)), effects));
         assertTrue(((ControlEffect.BucketSet) effects.getLast()).error().startsWith("1024 buckets have properties"));
         assertTrue(set(registry, BucketProperties.defaults("b7", 3), List.of(member(13)), effects));
-        assertEquals("", registry.objectionTo(member(13)));
+        assertEquals(Optional.empty(), registry.objectionTo(member(13)));
 
         assertTrue(set(registry, BucketProperties.defaults("more", 3), List.of(member(14)), effects));
-        assertTrue(registry.objectionTo(member(13)).contains("can't hold as many buckets"));
+        assertTrue(Objection.toText(registry.objectionTo(member(13))).contains("can't hold as many buckets"));
     }
 
     @Test
@@ -234,10 +238,11 @@ class BucketConvergenceTest {
         assertTrue(set(registry, tagged, List.of(member(14)), effects));
         assertEquals(
                 14, MessageCodec.encode(registry.table().differences(null, 0)).array()[0]);
-        assertTrue(registry.objectionTo(member(13)).contains("indexes over arrays, which the bucket carts has"));
+        assertTrue(Objection.toText(registry.objectionTo(member(13)))
+                .contains("indexes over arrays, which the bucket carts has"));
 
         assertTrue(set(registry, plain, List.of(member(13)), effects));
-        assertEquals("", registry.objectionTo(member(13)));
+        assertEquals(Optional.empty(), registry.objectionTo(member(13)));
     }
 
     private static Message.Exchange exchange(MemberRecord from) {

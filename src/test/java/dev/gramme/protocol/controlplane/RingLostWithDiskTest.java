@@ -26,6 +26,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -91,7 +92,7 @@ class RingLostWithDiskTest {
     void a_wiped_first_node_marks_its_loss_before_it_uses_the_ring_of_the_grown_cluster() {
         RingAgreement wiped = firstOfAll();
         long before = wiped.topology().epoch();
-        assertEquals("", wiped.merge(new RingSnapshot(three, null, List.of()), 0, N2));
+        assertEquals(Optional.empty(), wiped.merge(new RingSnapshot(three, null, List.of()), 0, N2));
         ControlEffect.PersistTopology keep = topologyToPersist(wiped);
         assertTrue(keep.incompleteBefore() > before);
         assertEquals(alone, wiped.topology().settled(), "the new ring is not used before the disk marks the loss");

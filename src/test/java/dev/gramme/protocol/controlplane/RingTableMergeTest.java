@@ -10,6 +10,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
 import dev.gramme.model.ring.claim.Claim;
+import dev.gramme.model.text.Objection;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.controlplane.transition.PersistedTopology;
 import dev.gramme.protocol.controlplane.transition.PersistedTopologyCodec;
@@ -18,6 +19,7 @@ import dev.gramme.protocol.message.RingSnapshot;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -95,12 +97,15 @@ class RingTableMergeTest {
     void two_first_rings_that_differ_are_never_merged() {
         Ring other = Claim.first(64, 3, List.of(new RingMember(N1, "", 100), new RingMember(N5, "", 100)));
         assertContains(
-                agreement.merge(new RingSnapshot(other, null, List.of()), 0, N5),
+                Objection.toText(agreement.merge(new RingSnapshot(other, null, List.of()), 0, N5)),
                 "of the same version 1",
                 "make them the same",
                 "empty data directory");
         Ring shape = Claim.first(32, 3, first.members().values());
-        assertContains(agreement.merge(new RingSnapshot(shape, null, List.of()), 0, N5), "Q = 32", "another cluster");
+        assertContains(
+                Objection.toText(agreement.merge(new RingSnapshot(shape, null, List.of()), 0, N5)),
+                "Q = 32",
+                "another cluster");
         assertEquals(first, agreement.topology().settled());
     }
 
@@ -110,12 +115,12 @@ class RingTableMergeTest {
         Ring one = Claim.first(64, 3, others);
         Ring later = new Ring(7, 3, one.members(), one.owners());
         for (Ring other : List.of(one, later)) {
-            String objection = agreement.merge(new RingSnapshot(other, null, List.of()), 0, N5);
+            String objection = Objection.toText(agreement.merge(new RingSnapshot(other, null, List.of()), 0, N5));
             assertContains(objection, "no member in common", "another cluster of the same name");
             assertEquals(first, agreement.topology().settled());
         }
         Ring grown = Claim.change(first, with(first, N5));
-        assertEquals("", agreement.merge(new RingSnapshot(grown, null, List.of()), 0, N5));
+        assertEquals(Optional.empty(), agreement.merge(new RingSnapshot(grown, null, List.of()), 0, N5));
         persist(agreement);
         assertEquals(grown, agreement.topology().settled());
     }
@@ -125,12 +130,15 @@ class RingTableMergeTest {
         List<RingMember> some = List.of(new RingMember(N1, "", 100), new RingMember(N5, "", 100));
         Ring foreign = Claim.first(64, 3, some);
         Ring later = Claim.change(foreign, with(foreign, N2));
-        String objection = agreement.merge(new RingSnapshot(later, null, List.of()), foreign.lineageIfFirst(), N5);
+        String objection = Objection.toText(
+                agreement.merge(new RingSnapshot(later, null, List.of()), foreign.lineageIfFirst(), N5));
         assertContains(objection, "descends from another first ring", "another cluster of the same name");
         persist(agreement);
         assertEquals(first, agreement.topology().settled());
         Ring grown = Claim.change(first, with(first, N5));
-        assertEquals("", agreement.merge(new RingSnapshot(grown, null, List.of()), first.lineageIfFirst(), N5));
+        assertEquals(
+                Optional.empty(),
+                agreement.merge(new RingSnapshot(grown, null, List.of()), first.lineageIfFirst(), N5));
         persist(agreement);
         assertEquals(grown, agreement.topology().settled());
     }
@@ -169,7 +177,8 @@ class RingTableMergeTest {
         RingAgreement later = agreement(new PersistedTopology(
                 new RingSnapshot(grown, null, List.of()), null, new BitSet(), new TreeMap<>(), 0, false));
         assertEquals(0, later.lineage());
-        assertEquals("", later.merge(new RingSnapshot(grown, null, List.of()), first.lineageIfFirst(), N5));
+        assertEquals(
+                Optional.empty(), later.merge(new RingSnapshot(grown, null, List.of()), first.lineageIfFirst(), N5));
         assertEquals(first.lineageIfFirst(), later.lineage());
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gramme.model.bucket.Index;
 import dev.gramme.model.bucket.Indexes;
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.text.Objection;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
@@ -29,7 +30,8 @@ class ArrayEntriesTest {
     }
 
     private static String objection(String... fields) {
-        return Indexes.of(List.of(Index.of("tag", List.of(fields)))).objection(false);
+        return Objection.toText(
+                Indexes.of(List.of(Index.of("tag", List.of(fields)))).objection(false));
     }
 
     @ParameterizedTest

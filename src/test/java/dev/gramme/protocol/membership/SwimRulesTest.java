@@ -11,6 +11,7 @@ import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.Rumour;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -279,7 +280,7 @@ class SwimRulesTest {
 
     @Test
     void impossible_records_are_not_accepted() {
-        assertEquals("", CompatibilityCheck.objection(MembershipTableTest.record("a", 1, 5)));
+        assertEquals(Optional.empty(), CompatibilityCheck.objection(MembershipTableTest.record("a", 1, 5)));
         for (String address : List.of("", "nohost", "host:", "host:99999", "host:0", "a b:1", ":1", "::1:7", "[::1]")) {
             assertFalse(CompatibilityCheck.isAddress(address), address);
         }
@@ -301,7 +302,7 @@ class SwimRulesTest {
             hear(B, 1, new Rumour.Accused(me, far, true, B), new Rumour.Accused(A, far, true, B));
             hear(B, 1, new Rumour.Alive(MembershipTableTest.record("me", 7, far)));
             assertEquals(
-                    "",
+                    Optional.empty(),
                     CompatibilityCheck.objection(swim.localRecord()),
                     "it could say nothing any more that others believe");
             assertEquals(10, swim.localRecord().incarnation());

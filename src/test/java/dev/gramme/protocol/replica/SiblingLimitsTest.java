@@ -3,6 +3,7 @@ package dev.gramme.protocol.replica;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gramme.model.text.Objection;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
@@ -10,6 +11,7 @@ import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Puts that would make the state of a key too large are refused. */
@@ -47,11 +49,12 @@ class SiblingLimitsTest {
     @Test
     void last_write_wins_has_no_limit() {
         ConflictPolicy policy = ConflictPolicy.LAST_WRITE_WINS;
-        assertEquals("", SiblingLimits.objection(siblings(500, 1), CausalContext.EMPTY, content(1), policy));
+        assertEquals(
+                Optional.empty(), SiblingLimits.objection(siblings(500, 1), CausalContext.EMPTY, content(1), policy));
     }
 
     private static String objection(VersionSet before, CausalContext seen, int bytes) {
-        return SiblingLimits.objection(before, seen, content(bytes), ConflictPolicy.SIBLINGS);
+        return Objection.toText(SiblingLimits.objection(before, seen, content(bytes), ConflictPolicy.SIBLINGS));
     }
 
     private static VersionSet siblings(int count, int bytes) {

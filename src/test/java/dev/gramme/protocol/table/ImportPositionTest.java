@@ -2,6 +2,7 @@ package dev.gramme.protocol.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gramme.model.text.Objection;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
@@ -35,7 +36,7 @@ class ImportPositionTest {
                     .toList();
             ImportPosition.Export export = new ImportPosition.Export(
                     from + "-" + to, "t", Instant.ofEpochSecond(from), Instant.ofEpochSecond(to), records.size());
-            String objection = position.objectionTo(export);
+            String objection = Objection.toText(position.objectionTo(export));
             if (objection.isEmpty() || objection.contains(ignoredObjection)) {
                 int start = (int) position.at(export).recordsDone();
                 int end = random.nextBoolean() ? records.size() : random.nextInt(start, records.size() + 1);

@@ -15,6 +15,7 @@ import dev.gramme.sim.Tampering;
 import dev.gramme.sim.faults.pods.SimStatefulSet;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Mutants of nodes that follow the size of a StatefulSet. */
@@ -36,7 +37,8 @@ final class PodMutants {
             boolean isLeaving = cause instanceof ControlEvent.PodObserved(PodObservation own)
                     && own.isTerminating()
                     && SimStatefulSet.PODS.isSurplus(self, own.size().pods());
-            Effect stop = new ControlEffect.Followed(new FollowDecision(RingStep.NONE, true, "", List.of()));
+            Effect stop =
+                    new ControlEffect.Followed(new FollowDecision(RingStep.NONE, true, Optional.empty(), List.of()));
             return isLeaving ? Stream.concat(effects.stream(), Stream.of(stop)).toList() : effects;
         }
     }

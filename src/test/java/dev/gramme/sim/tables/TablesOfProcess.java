@@ -9,6 +9,7 @@ import dev.gramme.model.request.ListOutcome;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.table.TableBuckets;
+import dev.gramme.model.text.Objection;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.catalogue.TableAgreement;
 import dev.gramme.protocol.controlplane.ControlEvent;
@@ -19,6 +20,7 @@ import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
 import dev.gramme.sim.engine.Timeline;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
@@ -43,10 +45,10 @@ public class TablesOfProcess implements TableAgreement.Node, LocalClient {
     }
 
     @Override
-    public void draft(BucketProperties bucket, BiConsumer<BucketProperties, String> then) {
+    public void draft(BucketProperties bucket, BiConsumer<BucketProperties, Optional<Objection>> then) {
         process.changeBuckets(
                 request -> new ControlEvent.DraftBucket(request, bucket),
-                set -> then.accept(set.properties(), set.error()));
+                set -> then.accept(set.properties(), Objection.fromText(set.error())));
     }
 
     @Override

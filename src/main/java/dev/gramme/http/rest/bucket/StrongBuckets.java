@@ -11,6 +11,7 @@ import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.request.Reservation;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.text.Objection;
 import dev.gramme.protocol.catalogue.BucketTable;
 import dev.gramme.protocol.controlplane.admin.KeyComparison;
 import dev.gramme.runtime.beans.AccessKeys;
@@ -20,6 +21,7 @@ import dev.gramme.runtime.beans.RequestCoordinator;
 import io.smallrye.mutiny.Uni;
 import jakarta.inject.Singleton;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
@@ -107,9 +109,9 @@ public final class StrongBuckets {
             return Uni.createFrom().voidItem();
         }
         // A change that is going to be refused must not end the stream.
-        String objection = BucketTable.objection(wanted, named, buckets.replicas());
-        if (!objection.isEmpty()) {
-            throw new IllegalArgumentException(objection);
+        Optional<Objection> objection = BucketTable.objection(wanted, named, buckets.replicas());
+        if (objection.isPresent()) {
+            throw new IllegalArgumentException(objection.get().reason());
         }
         Uni<BucketProperties> ended = present.stream() == null
                 ? Uni.createFrom().item(present)

@@ -6,6 +6,7 @@ import dev.gramme.http.ProblemKind;
 import dev.gramme.http.Reply;
 import dev.gramme.http.RequestRunner;
 import dev.gramme.http.rest.RequestOptionsParser;
+import dev.gramme.model.text.Objection;
 import dev.gramme.protocol.backup.snapshot.SnapshotStep;
 import dev.gramme.runtime.beans.Backups;
 import io.smallrye.mutiny.Uni;
@@ -59,7 +60,9 @@ public class BackupControlResource {
             }
             return backups.snapshot(Long.parseUnsignedLong(id, 16), step)
                     .map(reply -> Reply.json(
-                            200, new SnapshotState(reply.obstacle(), reply.ringVersion(), reply.majority())));
+                            200,
+                            new SnapshotState(
+                                    Objection.toText(reply.obstacle()), reply.ringVersion(), reply.majority())));
         });
     }
 

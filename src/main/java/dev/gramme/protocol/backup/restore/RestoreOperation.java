@@ -10,6 +10,7 @@ import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.request.Terms;
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.text.Objection;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.PurgeFence;
@@ -34,6 +35,7 @@ import dev.gramme.protocol.strong.RestoredVersions;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -126,10 +128,13 @@ public final class RestoreOperation {
         if (!replica.isWritable()) {
             return new RestoreOutcome(Failure.STORAGE_FULL, "the disk of this node takes no writes now");
         }
-        String objection = Admission.objectionToLists(cluster);
+        Optional<Objection> objection = Admission.objectionToLists(cluster);
         for (Message.KeyState each : records) {
-            if (!objection.isEmpty() && DocumentState.hasLists(each.state())) {
-                return new RestoreOutcome(Failure.UNAVAILABLE, "the backup has appended elements, and " + objection);
+            if (objection.isPresent() && DocumentState.hasLists(each.state())) {
+                return new RestoreOutcome(
+                        Failure.UNAVAILABLE,
+                        "the backup has appended elements, and "
+                                + objection.get().reason());
             }
             if (each.state().register() != null && cluster.policy(each.key()) != ConflictPolicy.STRONG) {
                 String detail = "the bucket " + each.key().bucket() + " is strong in the backup, but not at this node";

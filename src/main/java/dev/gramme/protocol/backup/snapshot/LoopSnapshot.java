@@ -3,6 +3,7 @@ package dev.gramme.protocol.backup.snapshot;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Topology;
+import dev.gramme.model.text.Objection;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.BackupPage;
 import dev.gramme.protocol.core.EventContext;
@@ -14,6 +15,7 @@ import dev.gramme.protocol.message.KeyDigest;
 import dev.gramme.protocol.replica.ReplicaStore;
 import dev.gramme.protocol.transaction.Sweep;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -59,7 +61,7 @@ public final class LoopSnapshot {
     private SavedStates saved = new SavedStates();
     private long id;
     /** Why there is no snapshot; empty while there is one. */
-    private String failure = "it has no snapshot";
+    private Optional<Objection> failure = Objection.of("it has no snapshot");
 
     /** The version of this node's view of the ring when the snapshot began. */
     private long epoch;
@@ -89,13 +91,13 @@ public final class LoopSnapshot {
      */
     public SnapshotReply step(long snapshot, SnapshotStep step, long allowedBytes, EventContext event) {
         Topology topology = event.cluster().view().topology();
-        String obstacle;
+        Optional<Objection> obstacle;
         if (state != State.NONE && snapshot != id) {
-            obstacle = "another consistent backup is running";
+            obstacle = Objection.of("another consistent backup is running");
         } else if (step == SnapshotStep.HOLD) {
             obstacle = obstacle(topology);
         } else if (snapshot != id && step != SnapshotStep.WATCH) {
-            obstacle = "the snapshot was lost in a restart";
+            obstacle = Objection.of("the snapshot was lost in a restart");
         } else {
             if (snapshot != id) {
                 watch(snapshot, allowedBytes, topology);
@@ -111,14 +113,14 @@ public final class LoopSnapshot {
     }
 
     /** Returns why no snapshot can begin now, such as a decided transaction that is still writing; empty if one can. */
-    private String obstacle(Topology topology) {
+    private Optional<Objection> obstacle(Topology topology) {
         if (topology.target() != null) {
-            return SnapshotReply.RING_CHANGES;
+            return Objection.of(SnapshotReply.RING_CHANGES);
         }
         if (isRebuilding(topology)) {
-            return LOST_DATA;
+            return Objection.of(LOST_DATA);
         }
-        return sweep.mayKnowDecision() ? SnapshotReply.BUSY : "";
+        return sweep.mayKnowDecision() ? Objection.of(SnapshotReply.BUSY) : Optional.empty();
     }
 
     private void watch(long snapshot, long allowedBytes, Topology topology) {
@@ -210,7 +212,7 @@ public final class LoopSnapshot {
     private void giveUp(String why) {
         if (state != State.NONE) {
             state = State.NONE;
-            failure = why;
+            failure = Objection.of(why);
             saved = new SavedStates();
         }
     }

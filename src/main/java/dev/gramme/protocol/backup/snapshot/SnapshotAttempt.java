@@ -1,9 +1,11 @@
 package dev.gramme.protocol.backup.snapshot;
 
+import dev.gramme.model.text.Objection;
 import dev.gramme.protocol.core.Backoff;
 import dev.gramme.protocol.message.Message;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -53,7 +55,7 @@ public final class SnapshotAttempt {
     }
 
     /** Returns why there is no snapshot; empty if the {@link #participants} have one. */
-    public String take(Members members) {
+    public Optional<Objection> take(Members members) {
         drain(members);
         step(members, SnapshotStep.WATCH);
         step(members, SnapshotStep.CUT);
@@ -62,18 +64,17 @@ public final class SnapshotAttempt {
         members.ask(all, SnapshotStep.KEEP);
         // Successful replies differ only if the members use different rings.
         if (confirmed.stream().distinct().count() > 1) {
-            return SnapshotReply.RING_CHANGES;
+            return Objection.of(SnapshotReply.RING_CHANGES);
         }
         confirmed.forEach(reply -> majority = reply.majority());
-        return hasMajorities(owners) ? "" : describeObstacles();
+        return hasMajorities(owners) ? Optional.empty() : Objection.of(describeObstacles());
     }
 
     /** Holds back new transactions, and waits a moment for the running ones to end. */
     private void drain(Members members) {
         long endMillis = members.nowMillis() + DRAIN_MILLIS;
         Backoff pauses = new Backoff(20, 200);
-        while (members.ask(all, SnapshotStep.HOLD).values().stream()
-                        .anyMatch(reply -> reply.obstacle().equals(SnapshotReply.BUSY))
+        while (members.ask(all, SnapshotStep.HOLD).values().stream().anyMatch(SnapshotReply::isBusy)
                 && members.nowMillis() < endMillis) {
             members.pause(pauses.nextMillis());
         }
@@ -86,7 +87,7 @@ public final class SnapshotAttempt {
             if (reply.isOk()) {
                 succeeded.put(member, reply);
             } else {
-                obstacles.put(member, reply.obstacle());
+                obstacles.put(member, reply.obstacle().orElseThrow().reason());
             }
         });
         participants = new TreeSet<>(succeeded.keySet());
@@ -110,11 +111,11 @@ public final class SnapshotAttempt {
      *
      * @param contributors for each partition, the owners that the backup has read
      */
-    public String verify(Members members, List<List<String>> contributors) {
+    public Optional<Objection> verify(Members members, List<List<String>> contributors) {
         int read = participants.size();
         return step(members, SnapshotStep.KEEP).size() == read && hasMajorities(contributors)
-                ? ""
-                : describeObstacles();
+                ? Optional.empty()
+                : Objection.of(describeObstacles());
     }
 
     private boolean hasMajorities(List<List<String>> ofPartitions) {

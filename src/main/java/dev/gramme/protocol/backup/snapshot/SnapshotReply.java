@@ -1,6 +1,8 @@
 package dev.gramme.protocol.backup.snapshot;
 
+import dev.gramme.model.text.Objection;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The answer to one {@link SnapshotStep} by which a consistent backup takes a snapshot of the strong keys. Each of a
@@ -11,12 +13,12 @@ import java.util.List;
  * @param ringVersion of the ring that is in force at the answering node
  * @param majority how many replicas of a partition are a majority in that ring
  */
-public record SnapshotReply(String obstacle, long ringVersion, int majority) {
+public record SnapshotReply(Optional<Objection> obstacle, long ringVersion, int majority) {
     static final String BUSY = "transactions were still committing";
     static final String RING_CHANGES = "the ring is changing";
 
     public static SnapshotReply failed(String obstacle) {
-        return new SnapshotReply(obstacle, 0, 0);
+        return new SnapshotReply(Objection.of(obstacle), 0, 0);
     }
 
     /**
@@ -35,6 +37,11 @@ public record SnapshotReply(String obstacle, long ringVersion, int majority) {
             return failed(RING_CHANGES);
         }
         return step == SnapshotStep.HOLD && isCoordinating ? failed(BUSY) : loops.getFirst();
+    }
+
+    /** The released API reports this only by its text. */
+    boolean isBusy() {
+        return obstacle.equals(Objection.of(BUSY));
     }
 
     public boolean isOk() {

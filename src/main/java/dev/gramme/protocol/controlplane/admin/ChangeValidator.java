@@ -6,11 +6,13 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
 import dev.gramme.model.ring.Topology;
+import dev.gramme.model.text.Objection;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.message.MemberRecord;
 import dev.gramme.protocol.message.StagedChange;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -20,8 +22,7 @@ import java.util.regex.Pattern;
  * Checks whether a {@link StagedChange}, such as a join or a leave that an operator requests for the next ring, is
  * possible. It judges by the ring in use (the <em>settled</em> one), by which nodes are up, and by the {@code records}
  * that the nodes gossip about themselves. {@link ClusterAdmin} asks when an operator stages the change, and
- * {@link RingPlanner} again for each plan. The answer is an <em>objection</em>: a text that says what is in the way and
- * what to do, or an empty one if nothing is.
+ * {@link RingPlanner} again for each plan.
  */
 final class ChangeValidator {
     private static final Pattern ZONE = Pattern.compile("[^\\p{Cntrl}\\s]{0,64}");
@@ -47,71 +48,72 @@ final class ChangeValidator {
     }
 
     /** @param others the changes staged for other nodes */
-    String objection(StagedChange change, Collection<StagedChange> others) {
+    Optional<Objection> objection(StagedChange change, Collection<StagedChange> others) {
         NodeId node = change.node();
         boolean isMember = topology.settled().members().containsKey(node);
         return switch (change.kind()) {
-            case NONE -> "";
-            case JOIN -> isMember ? node + " is in the ring already" : objectionToJoin(node);
-            case LEAVE -> !isMember ? notInRing(node) : objectionToLeave(change, others);
+            case NONE -> Optional.empty();
+            case JOIN -> isMember ? Objection.of(node + " is in the ring already") : objectionToJoin(node);
+            case LEAVE -> !isMember ? Objection.of(notInRing(node)) : objectionToLeave(change, others);
             case REMOVE ->
                 !isMember && !topology.members().contains(node)
-                        ? notInRing(node)
+                        ? Objection.of(notInRing(node))
                         : objectionToRemove(node, "let it leave with `gramme cluster leave " + node + "`");
-            case REPLACE -> !isMember ? notInRing(node) : objectionToReplace(change, others);
-            case WEIGHT -> !isMember ? notInRing(node) : objectionToWeight(node, change.weight());
-            case ZONE -> !isMember ? notInRing(node) : objectionToZone(change.zone(), others);
+            case REPLACE -> !isMember ? Objection.of(notInRing(node)) : objectionToReplace(change, others);
+            case WEIGHT -> !isMember ? Objection.of(notInRing(node)) : objectionToWeight(node, change.weight());
+            case ZONE -> !isMember ? Objection.of(notInRing(node)) : objectionToZone(change.zone(), others);
             case REPLICAS -> objectionToReplicas(change.replicas(), others);
         };
     }
 
     /** Why the node can't join; empty if it can. */
-    String objectionToJoin(NodeId node) {
+    Optional<Objection> objectionToJoin(NodeId node) {
         MemberRecord record = records.get(node);
         if (record == null) {
-            return node + " is not known here: start it with `--seeds` naming a member of this cluster, and ask again";
+            return Objection.of(node
+                    + " is not known here: start it with `--seeds` naming a member of this cluster, and ask again");
         }
         if (!isUp(node)) {
-            return node + " is down: start it first";
+            return Objection.of(node + " is down: start it first");
         }
         if (!ZONE.matcher(record.zone()).matches()) {
-            return "the zone of " + node + " is '" + record.zone()
-                    + "': start it with one of at most 64 characters without spaces";
+            return Objection.of("the zone of " + node + " is '" + record.zone()
+                    + "': start it with one of at most 64 characters without spaces");
         }
         if (record.storedBytes() > 0 && !topology.members().contains(node)) {
             // It may hold the only copies of writes. A joining node sets them aside, or drops them after a cancel.
-            return node + " still holds data from before: it hands that to the owners first. Ask again when its status"
-                    + " says that it stores nothing, or start it with an empty data directory";
+            return Objection.of(
+                    node + " still holds data from before: it hands that to the owners first. Ask again when its status"
+                            + " says that it stores nothing, or start it with an empty data directory");
         }
         return objectionToWeight(node, record.weight());
     }
 
-    private static String objectionToWeight(NodeId node, int weight) {
+    private static Optional<Objection> objectionToWeight(NodeId node, int weight) {
         return weight >= 1 && weight <= RingMember.MAX_WEIGHT
-                ? ""
-                : "the weight of " + node + " must be 1 to " + RingMember.MAX_WEIGHT + " (" + RingMember.DEFAULT_WEIGHT
-                        + " is the default), not " + weight;
+                ? Optional.empty()
+                : Objection.of("the weight of " + node + " must be 1 to " + RingMember.MAX_WEIGHT + " ("
+                        + RingMember.DEFAULT_WEIGHT + " is the default), not " + weight);
     }
 
-    private String objectionToZone(String zone, Collection<StagedChange> others) {
+    private Optional<Objection> objectionToZone(String zone, Collection<StagedChange> others) {
         if (zone.isEmpty()
                 || zone.equals(RingMember.UNKNOWN_ZONE)
                 || !ZONE.matcher(zone).matches()) {
-            return "'" + zone + "' is not a zone: use a name of 1 to 64 characters without spaces";
+            return Objection.of("'" + zone + "' is not a zone: use a name of 1 to 64 characters without spaces");
         }
         return objectionToOlderNodes("changing a zone", others);
     }
 
-    private String objectionToReplicas(int replicas, Collection<StagedChange> others) {
+    private Optional<Objection> objectionToReplicas(int replicas, Collection<StagedChange> others) {
         if (replicas < 1 || replicas > Ring.MAX_REPLICAS) {
-            return "N must be 1 to " + Ring.MAX_REPLICAS + ", not " + replicas;
+            return Objection.of("N must be 1 to " + Ring.MAX_REPLICAS + ", not " + replicas);
         }
-        String older = objectionToOlderNodes("changing N", others);
-        return older.isEmpty() ? ChosenQuorums.objection(buckets, replicas) : older;
+        return objectionToOlderNodes("changing N", others).or(() -> ChosenQuorums.objection(buckets, replicas));
     }
 
     /** All members that are not being removed must understand the change, and so must the other running nodes. */
-    private String objectionToOlderNodes(String feature, Collection<StagedChange> others) {
+    private Optional<Objection> objectionToOlderNodes(String feature, Collection<StagedChange> others) {
         SortedSet<NodeId> nodes = new TreeSet<>(topology.settled().memberIds());
         others.stream()
                 .filter(other -> other.kind() == StagedChange.Kind.REMOVE || other.kind() == StagedChange.Kind.REPLACE)
@@ -120,47 +122,49 @@ final class ChangeValidator {
         for (NodeId node : nodes) {
             MemberRecord record = records.get(node);
             if (record == null) {
-                return node + " has been down since this node started, and may run a version that does not support "
-                        + feature + ": start it with the new version first, or remove it";
+                return Objection.of(
+                        node + " has been down since this node started, and may run a version that does not support "
+                                + feature + ": start it with the new version first, or remove it");
             }
-            String objection = MemberRecord.objectionTo(feature, Formats.PLACEMENT, List.of(record));
-            if (!objection.isEmpty()) {
+            Optional<Objection> objection = MemberRecord.objectionTo(feature, Formats.PLACEMENT, List.of(record));
+            if (objection.isPresent()) {
                 return objection;
             }
         }
-        return "";
+        return Optional.empty();
     }
 
-    private String objectionToReplace(StagedChange change, Collection<StagedChange> others) {
+    private Optional<Objection> objectionToReplace(StagedChange change, Collection<StagedChange> others) {
         NodeId old = change.node();
         NodeId successor = change.successor();
         if (successor == null) {
-            return "no successor for " + old + " was named: name a running node that is not in the ring";
+            return Objection.of("no successor for " + old + " was named: name a running node that is not in the ring");
         }
         if (topology.settled().members().containsKey(successor)) {
-            return successor + " is in the ring already and can't take the place of " + old
-                    + ": start a new node for it, or `gramme cluster remove --force " + old + "`";
+            return Objection.of(successor + " is in the ring already and can't take the place of " + old
+                    + ": start a new node for it, or `gramme cluster remove --force " + old + "`");
         }
         if (others.stream().anyMatch(other -> successor.equals(other.successor()))) {
-            return successor + " is to replace another member already: start one new node for each";
+            return Objection.of(successor + " is to replace another member already: start one new node for each");
         }
-        String gone = objectionToRemove(old, "let " + successor + " join and " + old + " leave in one plan");
-        return gone.isEmpty() ? objectionToJoin(successor) : gone;
+        return objectionToRemove(old, "let " + successor + " join and " + old + " leave in one plan")
+                .or(() -> objectionToJoin(successor));
     }
 
-    private String objectionToRemove(NodeId node, String instead) {
+    private Optional<Objection> objectionToRemove(NodeId node, String instead) {
         Liveness status = liveness.get(node);
         return status == null || status.state() == Liveness.State.DOWN
-                ? ""
-                : node + " is alive (" + status.state() + "), and only members that are down can be removed by force: "
-                        + instead + ", or stop it first";
+                ? Optional.empty()
+                : Objection.of(node + " is alive (" + status.state()
+                        + "), and only members that are down can be removed by force: " + instead
+                        + ", or stop it first");
     }
 
     /**
      * Refuses to let a member leave if fewer than N would remain. Only dead members may reduce the ring further. A node
      * that is staged to join but can't join now does not count.
      */
-    private String objectionToLeave(StagedChange change, Collection<StagedChange> others) {
+    private Optional<Objection> objectionToLeave(StagedChange change, Collection<StagedChange> others) {
         SortedSet<NodeId> left = new TreeSet<>(topology.settled().memberIds());
         left.remove(change.node());
         int replicas = topology.settled().replicas();
@@ -177,9 +181,11 @@ final class ChangeValidator {
             }
         }
         return left.size() >= replicas
-                ? ""
-                : change.node() + " can't leave: " + left.size() + " members would be left, fewer than N = " + replicas
-                        + "; let another node join first, or in the same plan, or lower N with `gramme cluster replicas`";
+                ? Optional.empty()
+                : Objection.of(
+                        change.node() + " can't leave: " + left.size() + " members would be left, fewer than N = "
+                                + replicas
+                                + "; let another node join first, or in the same plan, or lower N with `gramme cluster replicas`");
     }
 
     boolean isUp(NodeId node) {

@@ -4,8 +4,10 @@ import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.BucketProperty;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.ring.Ring;
+import dev.gramme.model.text.Objection;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Checks a planned change of N against the buckets' quorums. A bucket's R and W normally adapt to N, but those that a
@@ -18,12 +20,12 @@ final class ChosenQuorums {
     private ChosenQuorums() {}
 
     /** Returns why the buckets rule out this N; empty if they do not. */
-    static String objection(Catalogue buckets, int replicas) {
+    static Optional<Objection> objection(Catalogue buckets, int replicas) {
         List<String> tooHigh = above(buckets, replicas);
         return tooHigh.isEmpty()
-                ? ""
-                : "N = " + replicas + " is less than the quorums of " + inWords(tooHigh)
-                        + ": lower them first, or reset them with `gramme bucket set BUCKET --r 0 --w 0`";
+                ? Optional.empty()
+                : Objection.of("N = " + replicas + " is less than the quorums of " + inWords(tooHigh)
+                        + ": lower them first, or reset them with `gramme bucket set BUCKET --r 0 --w 0`");
     }
 
     static List<String> warnings(Catalogue buckets, Ring before, Ring after) {

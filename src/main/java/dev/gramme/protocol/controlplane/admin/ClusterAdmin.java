@@ -6,6 +6,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Phase;
 import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Ring;
+import dev.gramme.model.text.Objection;
 import dev.gramme.model.text.Units;
 import dev.gramme.protocol.controlplane.transition.RingTransition;
 import dev.gramme.protocol.controlplane.transition.StagedChanges;
@@ -13,6 +14,7 @@ import dev.gramme.protocol.message.MemberRecord;
 import dev.gramme.protocol.message.StagedChange;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -106,9 +108,9 @@ public final class ClusterAdmin {
         StagedChange change = stage.on(transition.settled().version());
         List<StagedChange> others = new ArrayList<>(staged.wanted());
         others.removeIf(other -> other.node().equals(stage.node()));
-        String objection = validator().objection(change, others);
-        if (!objection.isEmpty()) {
-            return ClusterCommandOutcome.refused(objection);
+        Optional<Objection> objection = validator().objection(change, others);
+        if (objection.isPresent()) {
+            return ClusterCommandOutcome.refused(objection.get().reason());
         }
         staged.stage(change);
         return ClusterCommandOutcome.DONE;
@@ -221,10 +223,11 @@ public final class ClusterAdmin {
         }
         for (StagedChange change : follow.changes()) {
             // The planner would leave such a node out, and data would move twice.
-            String objection =
-                    change.kind() == StagedChange.Kind.JOIN ? validator().objectionToJoin(change.node()) : "";
-            if (!objection.isEmpty()) {
-                return ClusterCommandOutcome.refused(objection);
+            Optional<Objection> objection = change.kind() == StagedChange.Kind.JOIN
+                    ? validator().objectionToJoin(change.node())
+                    : Optional.empty();
+            if (objection.isPresent()) {
+                return ClusterCommandOutcome.refused(objection.get().reason());
             }
         }
         ClusterCommandOutcome answer = planner().plan(follow.changes());

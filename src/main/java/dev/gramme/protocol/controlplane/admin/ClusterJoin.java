@@ -2,6 +2,7 @@ package dev.gramme.protocol.controlplane.admin;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
+import dev.gramme.model.text.Objection;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.controlplane.ControlEffect;
 import dev.gramme.protocol.controlplane.RingAgreement;
@@ -9,6 +10,7 @@ import dev.gramme.protocol.membership.CompatibilityCheck;
 import dev.gramme.protocol.membership.Discovery;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -51,9 +53,10 @@ public final class ClusterJoin {
 
     /** @param asked the number of the operator's request, which the answer repeats */
     public void begin(long asked, ClusterCommand.Join join, long storedBytes, Discovery discovery, Now now) {
-        String objection = objection(join, storedBytes);
-        if (!objection.isEmpty()) {
-            answers.add(new ControlEffect.Administered(asked, ClusterCommandOutcome.refused(objection)));
+        Optional<Objection> objection = objection(join, storedBytes);
+        if (objection.isPresent()) {
+            answers.add(new ControlEffect.Administered(
+                    asked, ClusterCommandOutcome.refused(objection.get().reason())));
             return;
         }
         isRunning = true;
@@ -66,30 +69,30 @@ public final class ClusterJoin {
         discovery.setJoining(true, now.nanos());
     }
 
-    private String objection(ClusterCommand.Join join, long storedBytes) {
+    private Optional<Objection> objection(ClusterCommand.Join join, long storedBytes) {
         if (isRunning) {
-            return "this node is already about to join through the seeds " + seeds + ": wait for that";
+            return Objection.of("this node is already about to join through the seeds " + seeds + ": wait for that");
         }
         if (join.seeds().isEmpty()) {
-            return "no seed was named: name the bridge address (host:port) of at least one member";
+            return Objection.of("no seed was named: name the bridge address (host:port) of at least one member");
         }
         for (String seed : join.seeds()) {
             if (!CompatibilityCheck.isAddress(seed)) {
-                return "'" + seed + "' is not the address of a bridge: write host:port";
+                return Objection.of("'" + seed + "' is not the address of a bridge: write host:port");
             }
         }
         Topology topology = ring.topology();
         SortedSet<NodeId> others = new TreeSet<>(topology.members());
         others.remove(self);
         if (!others.isEmpty()) {
-            return "this node is in a ring with " + others + " already: let it leave that cluster first";
+            return Objection.of("this node is in a ring with " + others + " already: let it leave that cluster first");
         }
         if (storedBytes > 0) {
-            return "this node stores about " + storedBytes
+            return Objection.of("this node stores about " + storedBytes
                     + " bytes of its own, which would be lost: join with an empty data directory, and import them"
-                    + " afterwards";
+                    + " afterwards");
         }
-        return "";
+        return Optional.empty();
     }
 
     /**

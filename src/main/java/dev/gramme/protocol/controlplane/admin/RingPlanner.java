@@ -5,12 +5,14 @@ import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingDiff;
 import dev.gramme.model.ring.RingMember;
+import dev.gramme.model.text.Objection;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.message.MemberRecord;
 import dev.gramme.protocol.message.StagedChange;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -50,7 +52,8 @@ final class RingPlanner {
      *
      * @param refusal why there can be no plan; empty if there can be
      */
-    private record Draft(String refusal, List<StagedChange> changes, PlannedMembers members, List<String> warnings) {}
+    private record Draft(
+            Optional<Objection> refusal, List<StagedChange> changes, PlannedMembers members, List<String> warnings) {}
 
     /**
      * The claim that {@link #plan} needs; null if none.
@@ -66,8 +69,8 @@ final class RingPlanner {
     /** @param staged in order of node */
     ClusterCommandOutcome plan(List<StagedChange> staged) {
         Draft draft = draft(staged);
-        if (!draft.refusal().isEmpty()) {
-            return ClusterCommandOutcome.refused(draft.refusal());
+        if (draft.refusal().isPresent()) {
+            return ClusterCommandOutcome.refused(draft.refusal().get().reason());
         }
         Ring after = draft.members().ring(claimCache);
         if (after.replicas() == settled.replicas()
@@ -108,16 +111,16 @@ final class RingPlanner {
             }
             List<StagedChange> others = new ArrayList<>(staged);
             others.remove(change);
-            String objection = changeValidator.objection(change, others);
+            Optional<Objection> objection = changeValidator.objection(change, others);
             if (objection.isEmpty()) {
                 changes.add(change);
             } else if (change.kind() == StagedChange.Kind.JOIN
                     || (change.kind() != StagedChange.Kind.REPLICAS
                             && !settled.members().containsKey(change.node()))) {
-                warnings.add("left out: " + objection);
+                warnings.add("left out: " + objection.get().reason());
             } else {
-                String refusal = objection + ". To forget all staged changes: `gramme cluster cancel`";
-                return new Draft(refusal, changes, new PlannedMembers(settled), warnings);
+                String refusal = objection.get().reason() + ". To forget all staged changes: `gramme cluster cancel`";
+                return new Draft(Objection.of(refusal), changes, new PlannedMembers(settled), warnings);
             }
         }
         PlannedMembers members = new PlannedMembers(settled);
@@ -125,18 +128,21 @@ final class RingPlanner {
         return new Draft(objectionToMembers(changes, members, warnings), changes, members, warnings);
     }
 
-    private String objectionToMembers(List<StagedChange> changes, PlannedMembers members, List<String> warnings) {
+    private Optional<Objection> objectionToMembers(
+            List<StagedChange> changes, PlannedMembers members, List<String> warnings) {
         if (changes.isEmpty()) {
-            return "nothing is staged" + (warnings.isEmpty() ? "" : " that is possible now (" + warnings.get(0) + ")")
-                    + ": stage a change first, with `gramme cluster join`, `leave`, `replace`, `remove`, `weight`,"
-                    + " `zone` or `replicas`";
+            return Objection.of(
+                    "nothing is staged" + (warnings.isEmpty() ? "" : " that is possible now (" + warnings.get(0) + ")")
+                            + ": stage a change first, with `gramme cluster join`, `leave`, `replace`, `remove`, `weight`,"
+                            + " `zone` or `replicas`");
         }
         if (members.byId().isEmpty()) {
-            return "no member would be left";
+            return Objection.of("no member would be left");
         }
         return members.byId().size() <= Ring.MAX_MEMBERS
-                ? ""
-                : members.byId().size() + " members would be in the ring, which may have " + Ring.MAX_MEMBERS;
+                ? Optional.empty()
+                : Objection.of(
+                        members.byId().size() + " members would be in the ring, which may have " + Ring.MAX_MEMBERS);
     }
 
     /** Plans the transition in progress without the {@code dead} members: the others no longer wait for them. */
@@ -145,9 +151,9 @@ final class RingPlanner {
         List<StagedChange> changes =
                 staged.stream().filter(c -> dead.contains(c.node())).toList();
         for (StagedChange change : changes) {
-            String objection = changeValidator.objection(change, List.of());
-            if (!objection.isEmpty()) {
-                return ClusterCommandOutcome.refused(objection);
+            Optional<Objection> objection = changeValidator.objection(change, List.of());
+            if (objection.isPresent()) {
+                return ClusterCommandOutcome.refused(objection.get().reason());
             }
         }
         if (target == null) {

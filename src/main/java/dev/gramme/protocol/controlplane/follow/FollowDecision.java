@@ -1,7 +1,9 @@
 package dev.gramme.protocol.controlplane.follow;
 
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.text.Objection;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Tells a node that runs as a Kubernetes pod what to do next. With {@code --follow}, the ring follows the <em>size</em>
@@ -20,7 +22,8 @@ import java.util.List;
  * @param stalledLeaves the surplus pods that are down but still in the ring. They can't hand off their data, and
  *     Kubernetes does not start them again, so an operator must act
  */
-public record FollowDecision(RingStep ring, boolean mayStop, String stopObstacle, List<NodeId> stalledLeaves) {
+public record FollowDecision(
+        RingStep ring, boolean mayStop, Optional<Objection> stopObstacle, List<NodeId> stalledLeaves) {
     /** Nothing to do, and the node keeps running. */
-    public static final FollowDecision NONE = new FollowDecision(RingStep.NONE, false, "", List.of());
+    public static final FollowDecision NONE = new FollowDecision(RingStep.NONE, false, Optional.empty(), List.of());
 }

@@ -3,6 +3,7 @@ package dev.gramme.protocol.controlplane.follow;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
+import dev.gramme.model.text.Objection;
 import dev.gramme.protocol.controlplane.admin.ClusterCommand;
 import dev.gramme.protocol.message.MemberRecord;
 import dev.gramme.protocol.message.PodStatus;
@@ -76,9 +77,9 @@ final class ResizeRules {
         }
         List<RingMember> members = new ArrayList<>();
         for (NodeId pod : situation.pods().wanted(situation.size())) {
-            String obstacle = obstacle(pod, situation);
-            if (!obstacle.isEmpty()) {
-                return new RingStep.Blocked(obstacle);
+            Optional<Objection> obstacle = obstacle(pod, situation);
+            if (obstacle.isPresent()) {
+                return new RingStep.Blocked(obstacle.get().reason());
             }
             MemberRecord record =
                     Objects.requireNonNull(situation.cluster().records().get(pod));
@@ -97,9 +98,9 @@ final class ResizeRules {
         needed.addAll(situation.pods().wanted(situation.size()));
         SortedMap<NodeId, Long> freeBytes = new TreeMap<>();
         for (NodeId node : needed) {
-            String obstacle = obstacle(node, situation);
-            if (!obstacle.isEmpty()) {
-                return new RingStep.Blocked(obstacle);
+            Optional<Objection> obstacle = obstacle(node, situation);
+            if (obstacle.isPresent()) {
+                return new RingStep.Blocked(obstacle.get().reason());
             }
             freeBytes.put(
                     node, Objects.requireNonNull(situation.answers().get(node)).freeBytes());
@@ -168,22 +169,24 @@ final class ResizeRules {
     }
 
     /** Why a node can't take part in a change now; empty if it can. */
-    private static String obstacle(NodeId node, Situation situation) {
+    private static Optional<Objection> obstacle(NodeId node, Situation situation) {
         PodStatus answer = situation.answers().get(node);
         if (!situation.cluster().isPresent(node, answer)) {
-            return node + " is not running, or can't be reached";
+            return Objection.of(node + " is not running, or can't be reached");
         }
         if (answer == null) {
-            return node + " runs an older version. Upgrade it";
+            return Objection.of(node + " runs an older version. Upgrade it");
         }
         if (situation.pods().contains(node) && answer.size() != situation.size()) {
-            return node + " reads "
+            return Objection.of(node + " reads "
                     + (answer.size() == PodStatus.UNKNOWN_SIZE ? "no size" : "the size " + answer.size())
-                    + " instead of " + situation.size() + ". Check its --follow";
+                    + " instead of " + situation.size() + ". Check its --follow");
         }
         if (situation.topology().settled().members().containsKey(node)) {
-            return answer.isComplete() ? "" : node + " is rebuilding its data";
+            return answer.isComplete() ? Optional.empty() : Objection.of(node + " is rebuilding its data");
         }
-        return answer.stage() == PodStatus.Stage.RUNNING ? "" : node + " is about to restart";
+        return answer.stage() == PodStatus.Stage.RUNNING
+                ? Optional.empty()
+                : Objection.of(node + " is about to restart");
     }
 }

@@ -1,9 +1,11 @@
 package dev.gramme.protocol.controlplane.follow;
 
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.text.Objection;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.PodStatus;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -141,7 +143,7 @@ public final class SizeFollower {
             timers.absent(absent, nowNanos);
         }
         Situation situation = situation(cluster, nowNanos);
-        String stopObstacle = own.isTerminating() ? StopRules.obstacle(situation) : "";
+        Optional<Objection> stopObstacle = own.isTerminating() ? StopRules.obstacle(situation) : Optional.empty();
         boolean mayStop = own.isTerminating() && stopObstacle.isEmpty();
         if (mayStop) {
             stage = PodStatus.Stage.STOPPING;

@@ -2,9 +2,11 @@ package dev.gramme.protocol.controlplane.follow;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
+import dev.gramme.model.text.Objection;
 import dev.gramme.protocol.message.MemberRecord;
 import dev.gramme.protocol.message.PodStatus;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -22,21 +24,20 @@ final class StopRules {
     private StopRules() {}
 
     /** Returns what the node waits for; empty if it may stop. */
-    static String obstacle(Situation situation) {
+    static Optional<Objection> obstacle(Situation situation) {
         if (isWholeSetStopping(situation)) {
-            return "";
+            return Optional.empty();
         }
         if (situation.pods().isSurplus(situation.self(), situation.size())) {
             return obstacleToLeaving(situation);
         }
         if (mayBeSurplus(situation) && !situation.elapsed().isOutOfPatience()) {
-            return "it is not yet certain whether it restarts or leaves";
+            return Objection.of("it is not yet certain whether it restarts or leaves");
         }
         return otherOwners(situation).stream()
                 .map(owner -> obstacleToRestart(owner, situation))
-                .filter(obstacle -> !obstacle.isEmpty())
-                .findFirst()
-                .orElse("");
+                .flatMap(Optional::stream)
+                .findFirst();
     }
 
     /**
@@ -54,24 +55,26 @@ final class StopRules {
         return situation.size() == 0 || (situation.own().size().isDenied() && !isAnyRunning && isCertainEnough);
     }
 
-    private static String obstacleToLeaving(Situation situation) {
+    private static Optional<Objection> obstacleToLeaving(Situation situation) {
         if (situation.topology().members().contains(situation.self())
                 || !situation.own().isEmpty()) {
-            return "it has yet to hand off its data";
+            return Objection.of("it has yet to hand off its data");
         }
         if (!situation.elapsed().isSizeStable()) {
-            return "the size has only just changed, and a join may be in flight";
+            return Objection.of("the size has only just changed, and a join may be in flight");
         }
         if (!situation.cluster().hasRing()) {
-            return situation.doesAnyNodeKnowARing() ? "it does not know yet whether it is a member" : "";
+            return situation.doesAnyNodeKnowARing()
+                    ? Objection.of("it does not know yet whether it is a member")
+                    : Optional.empty();
         }
         for (NodeId member : situation.topology().requiredMembers()) {
             if (!hasSameRing(member, situation)
                     && !situation.elapsed().longAbsent().contains(member)) {
-                return member + " has not confirmed that it has left";
+                return Objection.of(member + " has not confirmed that it has left");
             }
         }
-        return "";
+        return Optional.empty();
     }
 
     /**
@@ -116,25 +119,25 @@ final class StopRules {
     }
 
     /** Returns why this pod must wait for another owner before it restarts; empty if it need not. */
-    private static String obstacleToRestart(NodeId owner, Situation situation) {
+    private static Optional<Objection> obstacleToRestart(NodeId owner, Situation situation) {
         PodStatus answer = situation.answers().get(owner);
         if (!situation.cluster().isPresent(owner, answer)) {
             // The wait is limited, because the rollout may be what cures that owner.
             return situation.elapsed().longAbsent().contains(owner)
-                    ? ""
-                    : owner + ", another owner of its partitions, is down";
+                    ? Optional.empty()
+                    : Objection.of(owner + ", another owner of its partitions, is down");
         }
         if (answer == null) {
-            return "";
+            return Optional.empty();
         }
         // A rebuild needs all other owners, so it may itself be waiting for the absent one.
         if (!answer.isComplete()
                 && situation.elapsed().longAbsent().isEmpty()
                 && situation.topology().settled().members().containsKey(owner)) {
-            return owner + ", another owner of its partitions, is rebuilding its data";
+            return Objection.of(owner + ", another owner of its partitions, is rebuilding its data");
         }
         boolean goesFirst =
                 answer.stage() == PodStatus.Stage.WAITING && PodSet.ORDER.compare(owner, situation.self()) > 0;
-        return goesFirst ? owner + " restarts first" : "";
+        return goesFirst ? Objection.of(owner + " restarts first") : Optional.empty();
     }
 }

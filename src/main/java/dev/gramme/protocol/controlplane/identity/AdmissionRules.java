@@ -4,11 +4,13 @@ import dev.gramme.model.ring.ClusterIdentity;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Topology;
+import dev.gramme.model.text.Objection;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.message.MemberRecord;
 import dev.gramme.protocol.message.Provenance;
 import dev.gramme.protocol.message.Provenance.Fact;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -27,44 +29,44 @@ record AdmissionRules(NodeId self, Topology topology, ClusterIdentity identity, 
     record Witness(NodeId node, long ringVersion, boolean isBacked) {}
 
     /** Returns why the sender is refused, in words that suit both sides; empty if it is accepted. */
-    String objection(MemberRecord sender, Provenance theirs, Supplier<List<Witness>> witnesses) {
+    Optional<Objection> objection(MemberRecord sender, Provenance theirs, Supplier<List<Witness>> witnesses) {
         if (topology.settled().version() == 0 || theirs.ringVersion() == 0 || hasFoundedByMistake(theirs)) {
-            return "";
+            return Optional.empty();
         }
-        String objection = objectionToIdentity(sender, theirs);
+        Optional<Objection> objection = objectionToIdentity(sender, theirs);
         if (objection.isEmpty() && isUnknownChange(theirs) && !isWitnessed(theirs.ringVersion(), witnesses.get())) {
-            return sender.id() + " has ring " + theirs.ringVersion() + ", a change that " + self
+            return Objection.of(sender.id() + " has ring " + theirs.ringVersion() + ", a change that " + self
                     + " took no part in and that the other members of its ring "
-                    + topology.settled().version() + " do not confirm";
+                    + topology.settled().version() + " do not confirm");
         }
         return objection;
     }
 
     /** Returns what shows, without any witness, that the directory is not of this cluster; empty if nothing does. */
-    String objectionToIdentity(MemberRecord sender, Provenance theirs) {
+    Optional<Objection> objectionToIdentity(MemberRecord sender, Provenance theirs) {
         NodeId node = sender.id();
         boolean isListed = topology.members().contains(node);
         // Such a founder may be a member that has lost its disk. It refuses this node unless it gives up its cluster.
         boolean mayYield =
                 theirs.has(Fact.LONE_FOUNDER) && isListed && topology.settled().version() > 1;
         if (sender.wireFormat() < Formats.CLUSTER_IDS || mayYield) {
-            return "";
+            return Optional.empty();
         }
         if (identity.id() != 0 && theirs.clusterId() != 0 && identity.id() != theirs.clusterId()) {
-            return node + " belongs to another cluster (id " + ClusterIdentity.text(theirs.clusterId()) + ") than "
-                    + self + " (id " + ClusterIdentity.text(identity.id()) + ")";
+            return Objection.of(node + " belongs to another cluster (id " + ClusterIdentity.text(theirs.clusterId())
+                    + ") than " + self + " (id " + ClusterIdentity.text(identity.id()) + ")");
         }
         // Every member took part in choosing the id, and has carried it through all ring changes since.
         if (identity.id() != 0
                 && theirs.clusterId() == 0
                 && theirs.has(Fact.PREDATES_IDS)
                 && (!identity.predatesIds() || isUnknownChange(theirs) || (theirs.has(Fact.MEMBER) && !isListed))) {
-            return node + " has a directory without a cluster id, which does not fit the history of " + self + " (id "
-                    + ClusterIdentity.text(identity.id()) + ")";
+            return Objection.of(node + " has a directory without a cluster id, which does not fit the history of "
+                    + self + " (id " + ClusterIdentity.text(identity.id()) + ")");
         }
         return identity.contradicts(theirs.ringVersion(), theirs.ringHash())
-                ? node + " and " + self + " have used different rings of version " + theirs.ringVersion()
-                : "";
+                ? Objection.of(node + " and " + self + " have used different rings of version " + theirs.ringVersion())
+                : Optional.empty();
     }
 
     /**

@@ -1,9 +1,11 @@
 package dev.gramme.protocol.controlplane.identity;
 
 import dev.gramme.model.ring.Ring;
+import dev.gramme.model.text.Objection;
 import dev.gramme.protocol.membership.MemberWarnings;
 import dev.gramme.protocol.message.MemberRecord;
 import dev.gramme.protocol.message.Provenance;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -21,17 +23,22 @@ final class Callers {
      * @param objection of either side; empty if there is none
      * @param sinceNanos when the objections began
      */
-    record Caller(MemberRecord record, Provenance provenance, String objection, long sinceNanos, long heardNanos) {
+    record Caller(
+            MemberRecord record,
+            Provenance provenance,
+            Optional<Objection> objection,
+            long sinceNanos,
+            long heardNanos) {
 
         boolean isInDispute() {
-            return !objection.isEmpty() && heardNanos - sinceNanos >= DISPUTE_NANOS;
+            return objection.isPresent() && heardNanos - sinceNanos >= DISPUTE_NANOS;
         }
     }
 
     /** By run id, because two clusters may use the same node ids. */
     private final SortedMap<Long, Caller> byRun = new TreeMap<>();
 
-    void heard(MemberRecord record, Provenance provenance, String objection, long nowNanos) {
+    void heard(MemberRecord record, Provenance provenance, Optional<Objection> objection, long nowNanos) {
         Caller before = byRun.get(record.runId());
         if (before == null) {
             byRun.values().removeIf(earlier -> earlier.record().bridge().equals(record.bridge()));

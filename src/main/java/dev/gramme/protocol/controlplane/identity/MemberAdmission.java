@@ -2,6 +2,7 @@ package dev.gramme.protocol.controlplane.identity;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
+import dev.gramme.model.text.Objection;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.compat.OlderProvenance;
 import dev.gramme.protocol.controlplane.RingAgreement;
@@ -16,6 +17,7 @@ import dev.gramme.protocol.message.Provenance.Fact;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -88,9 +90,9 @@ public final class MemberAdmission {
             return !hasRing || (isAdmitted && !isInDispute(sender.runId())) ? Step.MERGE : Step.ANSWER;
         }
         boolean hasJudged = isOlder || theirs.judgedRun() == swim.localRecord().runId();
-        String ours = objectionTo(sender, theirs);
+        Optional<Objection> ours = objectionTo(sender, theirs);
         boolean isDecided = hasJudged || !hasRing;
-        String objection = ours.isEmpty() && hasJudged ? theirs.objection() : ours;
+        Optional<Objection> objection = ours.isEmpty() && hasJudged ? Objection.fromText(theirs.objection()) : ours;
         if (!isDecided && objection.isEmpty() && callers.of(sender.runId()) instanceof Caller before) {
             // The message was meant for this node's previous process, so it ends no dispute.
             objection = before.objection();
@@ -105,11 +107,11 @@ public final class MemberAdmission {
         return isOlder || exchange.answersToFollow() == 0 ? Step.IGNORE : Step.ANSWER_LAST;
     }
 
-    private String objectionTo(MemberRecord sender, Provenance theirs) {
+    private Optional<Objection> objectionTo(MemberRecord sender, Provenance theirs) {
         AdmissionRules rules = new AdmissionRules(
                 self, ring.newestTopology(), ring.identity(), storedBytes.getAsLong() == 0, ring.isFirstRun());
         return isJoining.getAsBoolean()
-                ? ""
+                ? Optional.empty()
                 : rules.objection(sender, theirs, () -> {
                     List<Witness> witnesses = new ArrayList<>(List.of(witness(sender, theirs)));
                     admitted()
@@ -149,7 +151,9 @@ public final class MemberAdmission {
                         clusterId.announced(), settled.version(), settled.hash(), facts(settled, to.id()), 0, "");
         Caller caller = callers.of(to.runId());
         if (caller != null) {
-            return own.judging(to.runId(), caller.objection().isEmpty() ? "" : objectionTo(to, caller.provenance()));
+            return own.judging(
+                    to.runId(),
+                    caller.objection().isEmpty() ? "" : Objection.toText(objectionTo(to, caller.provenance())));
         }
         return swim.senderKind(to.id(), to.runId()) == SenderKind.MEMBER ? own.judging(to.runId(), "") : own;
     }
@@ -200,7 +204,8 @@ public final class MemberAdmission {
         SortedMap<NodeId, String> reasons = new TreeMap<>();
         callers.all()
                 .filter(Caller::isInDispute)
-                .forEach(caller -> reasons.put(caller.record().id(), caller.objection()));
+                .forEach(caller -> reasons.put(
+                        caller.record().id(), caller.objection().orElseThrow().reason()));
         Ring settled = ring.newestTopology().settled();
         return new Disputes(
                 reasons, reasons.keySet().stream().anyMatch(settled.memberIds()::contains) && !hasMajority(settled));

@@ -4,9 +4,11 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Phase;
 import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Ring;
+import dev.gramme.model.text.Objection;
 import dev.gramme.protocol.message.MemberRecord;
 import dev.gramme.protocol.message.RingSnapshot;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -106,17 +108,17 @@ public final class RingAdoption {
             return new Verdict.Ignore();
         }
         bootstrap.ringReceived();
-        String shapeObjection = RingGossip.shapeObjection(theirs, mine);
-        if (!shapeObjection.isEmpty()) {
-            return new Verdict.Refuse("its ring " + shapeObjection + ": it belongs to another cluster");
+        Optional<Objection> shapeObjection = RingGossip.shapeObjection(theirs, mine);
+        if (shapeObjection.isPresent()) {
+            return new Verdict.Refuse("its ring " + shapeObjection.get().reason() + ": it belongs to another cluster");
         }
         // A wiped founder that restarts with another N derives another lineage, although the cluster is the same.
         if (lineage != theirLineage && wipedFirstNode.isRefoundedWithLaterReplicas(mine, theirs, theirLineage)) {
             lineage = theirLineage;
         }
-        String lineageObjection = RingGossip.lineageObjection(theirs, mine, lineage, theirLineage);
-        if (!lineageObjection.isEmpty()) {
-            return new Verdict.Refuse(lineageObjection);
+        Optional<Objection> lineageObjection = RingGossip.lineageObjection(theirs, mine, lineage, theirLineage);
+        if (lineageObjection.isPresent()) {
+            return new Verdict.Refuse(lineageObjection.get().reason());
         }
         Verdict verdict = judgeRingOfSameCluster(other, from, records);
         boolean isAccepted = !(verdict instanceof Verdict.Ignore || verdict instanceof Verdict.Refuse);

@@ -3,12 +3,14 @@ package dev.gramme.protocol.controlplane.transition;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Ring;
+import dev.gramme.model.text.Objection;
 import dev.gramme.protocol.message.MemberRecord;
 import dev.gramme.protocol.message.RingSnapshot;
 import dev.gramme.protocol.message.StagedChange;
 import dev.gramme.protocol.message.TransitionProgress;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -73,11 +75,11 @@ public final class RingGossip {
     }
 
     /** How the two rings differ in what is fixed for the life of a cluster; empty if they do not. */
-    public static String shapeObjection(Ring other, Ring mine) {
+    public static Optional<Objection> shapeObjection(Ring other, Ring mine) {
         return other.partitions() == mine.partitions()
-                ? ""
-                : "has Q = " + other.partitions() + ", this node Q = " + mine.partitions()
-                        + ", which is fixed for a cluster's life";
+                ? Optional.empty()
+                : Objection.of("has Q = " + other.partitions() + ", this node Q = " + mine.partitions()
+                        + ", which is fixed for a cluster's life");
     }
 
     /**
@@ -102,25 +104,25 @@ public final class RingGossip {
      * @param lineage of this node's ring; 0 if it is not known
      * @param theirLineage of the other ring; 0 if it is not known
      */
-    public static String lineageObjection(Ring other, Ring mine, long lineage, long theirLineage) {
+    public static Optional<Objection> lineageObjection(Ring other, Ring mine, long lineage, long theirLineage) {
         Set<NodeId> theirs = other.memberIds();
         Set<NodeId> ours = mine.memberIds();
         if (ours.isEmpty() || theirs.isEmpty()) {
-            return "";
+            return Optional.empty();
         }
         // Two first rings with a common member are not told apart by lineage: their lists of members probably just
         // differ, which RingAdoption reports with a more helpful text.
         boolean first = other.version() == 1 && mine.version() == 1;
         boolean isOtherLineage = !first && lineage != 0 && theirLineage != 0 && lineage != theirLineage;
         if (!isOtherLineage && !Collections.disjoint(theirs, ours)) {
-            return "";
+            return Optional.empty();
         }
-        return "its ring " + other.version() + " of " + theirs
+        return Objection.of("its ring " + other.version() + " of " + theirs
                 + (isOtherLineage ? " descends from another first ring than" : " has no member in common with")
                 + " this node's ring " + mine.version() + " of " + ours
                 + ": it belongs to another cluster of the same name and key,"
                 + " and this node adopts nothing of it. Correct the seeds, or give the clusters different names;"
-                + " a node that was away while all others were replaced must begin with an empty data directory";
+                + " a node that was away while all others were replaced must begin with an empty data directory");
     }
 
     /**

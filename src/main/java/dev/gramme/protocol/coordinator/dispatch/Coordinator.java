@@ -9,6 +9,7 @@ import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.Renewal;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.text.Objection;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Now;
 import dev.gramme.model.version.PurgeFence;
@@ -39,6 +40,7 @@ import dev.gramme.protocol.core.LocalReplica;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ShardMessage;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -203,14 +205,15 @@ public final class Coordinator {
      */
     public void renew(long client, Renewal renewal, EventContext event) {
         PutRequest request = PutRequest.of(new ReplyTarget.Client(client), renewal, event);
-        String objection = event.cluster().view().objectionTo("renewing an expiry", Formats.RENEWALS);
+        Optional<Objection> objection = event.cluster().view().objectionTo("renewing an expiry", Formats.RENEWALS);
         if (event.cluster().policy(renewal.key()) == ConflictPolicy.STRONG) {
             request.answer(
                     new PutOutcome.Failed(Failure.UNAVAILABLE, "the bucket has just become strong: try again"), event);
         } else if (objection.isEmpty() || !renewal.movesExpiry()) {
             coordinateHere(request, event);
         } else {
-            request.answer(new PutOutcome.Failed(Failure.UNAVAILABLE, objection), event);
+            request.answer(
+                    new PutOutcome.Failed(Failure.UNAVAILABLE, objection.get().reason()), event);
         }
     }
 

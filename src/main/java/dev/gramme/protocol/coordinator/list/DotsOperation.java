@@ -6,6 +6,7 @@ import dev.gramme.model.request.ListCommand;
 import dev.gramme.model.request.ListOutcome;
 import dev.gramme.model.request.Quorum;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.text.Objection;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.codec.Formats;
@@ -18,6 +19,7 @@ import dev.gramme.protocol.message.ListReply;
 import dev.gramme.protocol.message.ListRequest;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -53,9 +55,9 @@ public final class DotsOperation extends Operation {
 
     public static void start(long client, ListCommand.Dots command, EventContext event, CoordinatorContext context) {
         GetOutcome.Failed refusal = Admission.refusal(/* needed= */ 1, Quorum.SLOPPY, event, context);
-        String objection = event.cluster().view().objectionTo("a background delete", Formats.LAST_DOTS);
-        if (refusal == null && !objection.isEmpty()) {
-            refusal = new GetOutcome.Failed(Failure.UNAVAILABLE, objection);
+        Optional<Objection> objection = event.cluster().view().objectionTo("a background delete", Formats.LAST_DOTS);
+        if (refusal == null && objection.isPresent()) {
+            refusal = new GetOutcome.Failed(Failure.UNAVAILABLE, objection.get().reason());
         }
         if (refusal != null) {
             event.out().listDone(client, new ListOutcome.Failed(refusal.failure(), refusal.detail()));

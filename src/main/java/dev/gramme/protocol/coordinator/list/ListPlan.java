@@ -6,6 +6,7 @@ import dev.gramme.model.request.ListCommand;
 import dev.gramme.model.request.Quorum;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.text.Objection;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.coordinator.Admission;
@@ -15,6 +16,7 @@ import dev.gramme.protocol.coordinator.ReplicaSelector;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The owners that a {@link ListOperation} may ask and the number of pages that it needs, or the reason why it can't
@@ -58,8 +60,8 @@ sealed interface ListPlan {
             return new Admitted(command, needed, candidates);
         }
         if (candidates.size() < owners.size()) {
-            String objection = cluster.view().objectionTo("a listing", Formats.LISTINGS);
-            return new Refused(new GetOutcome.Failed(Failure.UNAVAILABLE, objection));
+            Optional<Objection> objection = cluster.view().objectionTo("a listing", Formats.LISTINGS);
+            return new Refused(new GetOutcome.Failed(Failure.UNAVAILABLE, Objection.toText(objection)));
         }
         return new Refused(Admission.tooFewReplicas(needed, quorum, candidates.size(), event));
     }

@@ -15,6 +15,7 @@ import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
 import dev.gramme.model.ring.claim.Claim;
+import dev.gramme.model.text.Objection;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.codec.Formats;
@@ -33,6 +34,7 @@ import dev.gramme.protocol.message.StagedChange;
 import dev.gramme.protocol.message.TransitionProgress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -572,13 +574,18 @@ class ClusterAdminTest {
     void an_older_node_is_kept_out_while_a_change_of_n_is_pending() {
         MemberRecord older = records.get(N2);
         upgradeAll();
-        assertEquals("", CompatibilityCheck.objectionToReplicas(3, older, agreement.table(), true));
-        assertContains(CompatibilityCheck.objectionToReplicas(2, older, agreement.table(), true), "it has N = 2");
+        assertEquals(Optional.empty(), CompatibilityCheck.objectionToReplicas(3, older, agreement.table(), true));
+        assertContains(
+                Objection.toText(CompatibilityCheck.objectionToReplicas(2, older, agreement.table(), true)),
+                "it has N = 2");
 
         ask(ClusterCommand.Stage.replicas(4));
 
-        assertContains(CompatibilityCheck.objectionToReplicas(3, older, agreement.table(), true), "Upgrade that node");
-        assertEquals("", CompatibilityCheck.objectionToReplicas(2, records.get(N2), agreement.table(), true));
+        assertContains(
+                Objection.toText(CompatibilityCheck.objectionToReplicas(3, older, agreement.table(), true)),
+                "Upgrade that node");
+        assertEquals(
+                Optional.empty(), CompatibilityCheck.objectionToReplicas(2, records.get(N2), agreement.table(), true));
     }
 
     @Test
@@ -586,9 +593,9 @@ class ClusterAdminTest {
         Ring original = Claim.first(64, 1, first.members().values());
         RingSnapshot raised =
                 new RingSnapshot(Claim.change(original, 3, first.members().values()), null, List.of());
-        assertContains(agreement.merge(raised, original.lineageIfFirst() + 1, N2), "another cluster");
+        assertContains(Objection.toText(agreement.merge(raised, original.lineageIfFirst() + 1, N2)), "another cluster");
 
-        assertEquals("", agreement.merge(raised, original.lineageIfFirst(), N2));
+        assertEquals(Optional.empty(), agreement.merge(raised, original.lineageIfFirst(), N2));
 
         ControlEffect.PersistTopology saved = requireTopologyToPersist(agreement);
         assertEquals(raised, saved.topology().table());

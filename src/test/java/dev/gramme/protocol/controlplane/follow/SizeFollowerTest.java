@@ -8,6 +8,7 @@ import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.model.ring.claim.Claim;
+import dev.gramme.model.text.Objection;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.message.MemberRecord;
 import dev.gramme.protocol.message.Message;
@@ -170,7 +171,7 @@ class SizeFollowerTest implements SizeFollower.Out {
         start(1, 3);
         answers(0, 3, Stage.RUNNING, false);
         isTerminating = true;
-        assertThat(after(1_000).stopObstacle()).contains("rebuilding");
+        assertThat(Objection.toText(after(1_000).stopObstacle())).contains("rebuilding");
         size = WantedSize.of(0);
         assertThat(after(1).mayStop()).isTrue();
     }
@@ -183,7 +184,7 @@ class SizeFollowerTest implements SizeFollower.Out {
         PodStatus waiting = new PodStatus(3, Stage.WAITING, true, true, 0);
         follower.received(PODS.pod(2), new Message.PodPoll(7, false, waiting), cluster(), nowNanos, this);
         answerAll();
-        assertThat(decision.stopObstacle()).isEqualTo("g-2 restarts first");
+        assertThat(Objection.toText(decision.stopObstacle())).isEqualTo("g-2 restarts first");
     }
 
     @Test

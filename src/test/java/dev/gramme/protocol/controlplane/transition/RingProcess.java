@@ -6,6 +6,7 @@ import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Topologies;
 import dev.gramme.model.ring.Topology;
+import dev.gramme.model.text.Objection;
 import dev.gramme.protocol.controlplane.ControlEffect;
 import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.protocol.controlplane.RingAgreement;
@@ -141,7 +142,7 @@ public final class RingProcess {
                 records.put(node, record);
             }
         });
-        world.checks.merged(this, agreement.merge(table, lineage, from.id));
+        world.checks.merged(this, Objection.toText(agreement.merge(table, lineage, from.id)));
         agreement.membersChanged(records);
         agreement.memberAnswered();
         afterEvent();
