@@ -1,6 +1,7 @@
 package dev.gramme.sim;
 
 import dev.gramme.model.request.Action;
+import dev.gramme.model.request.ByteBudget;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.ListCommand;
@@ -30,7 +31,6 @@ import dev.gramme.protocol.controlplane.admin.ClusterCommandOutcome;
 import dev.gramme.protocol.controlplane.admin.ClusterSnapshot;
 import dev.gramme.protocol.controlplane.identity.HeldMessages;
 import dev.gramme.protocol.core.BackgroundWork;
-import dev.gramme.protocol.core.ByteBudget;
 import dev.gramme.protocol.core.Effect;
 import dev.gramme.protocol.core.Event;
 import dev.gramme.protocol.core.IncompletePartitions;

@@ -1,6 +1,7 @@
 package dev.gramme.sim;
 
 import dev.gramme.model.access.StoredAccessKeys;
+import dev.gramme.model.request.ByteBudget;
 import dev.gramme.model.ring.FullName;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
@@ -11,7 +12,6 @@ import dev.gramme.protocol.antientropy.ExchangeLimits;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.controlplane.ControlPlane;
 import dev.gramme.protocol.controlplane.ControlSettings;
-import dev.gramme.protocol.core.ByteBudget;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.dataplane.DataPlaneSettings;

@@ -1,8 +1,8 @@
 package dev.gramme.protocol.changes;
 
+import dev.gramme.model.request.ByteBudget;
 import dev.gramme.model.request.Reservation;
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.protocol.core.ByteBudget;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.message.Shard;
 import dev.gramme.protocol.message.ShardMessage;

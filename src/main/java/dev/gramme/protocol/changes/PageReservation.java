@@ -1,6 +1,6 @@
 package dev.gramme.protocol.changes;
 
-import dev.gramme.protocol.core.ByteBudget;
+import dev.gramme.model.request.ByteBudget;
 
 /**
  * Reserves memory for the next page of one shard, before its size is known. The size of a page is bounded, but the number

@@ -1,7 +1,7 @@
 package dev.gramme.protocol.strong;
 
+import dev.gramme.model.request.ByteBudget;
 import dev.gramme.model.ring.Key;
-import dev.gramme.protocol.core.ByteBudget;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;

@@ -1,6 +1,7 @@
 package dev.gramme.protocol.transaction;
 
 import dev.gramme.model.request.Action;
+import dev.gramme.model.request.ByteBudget;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.Terms;
@@ -9,7 +10,6 @@ import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.Register;
 import dev.gramme.protocol.codec.Formats;
-import dev.gramme.protocol.core.ByteBudget;
 import dev.gramme.protocol.core.FanOut;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,9 @@
 package dev.gramme.protocol.transaction;
 
+import dev.gramme.model.request.ByteBudget;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
-import dev.gramme.protocol.core.ByteBudget;
 import dev.gramme.protocol.message.TransactionMessage;
 import dev.gramme.protocol.message.TransactionMessage.LockedKey;
 import java.util.ArrayList;

@@ -1,12 +1,12 @@
 package dev.gramme.protocol.transaction;
 
+import dev.gramme.model.request.ByteBudget;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Dot;
 import dev.gramme.protocol.core.Backoff;
-import dev.gramme.protocol.core.ByteBudget;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.message.TransactionMessage.LockedKey;

@@ -1,5 +1,6 @@
 package dev.gramme.protocol.transaction;
 
+import dev.gramme.model.request.ByteBudget;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
@@ -7,7 +8,6 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Register;
 import dev.gramme.protocol.core.Backoff;
-import dev.gramme.protocol.core.ByteBudget;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.strong.Decision;
 import java.util.HashSet;

@@ -1,8 +1,8 @@
 package dev.gramme.protocol.dataplane;
 
+import dev.gramme.model.request.ByteBudget;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.antientropy.ExchangeLimits;
-import dev.gramme.protocol.core.ByteBudget;
 import dev.gramme.protocol.hints.HintLimits;
 import dev.gramme.protocol.tombstone.PurgeLimits;
 

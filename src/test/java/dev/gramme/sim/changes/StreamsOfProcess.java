@@ -1,6 +1,7 @@
 package dev.gramme.sim.changes;
 
 import dev.gramme.model.bucket.Catalogue;
+import dev.gramme.model.request.ByteBudget;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.ListCommand;
@@ -11,7 +12,6 @@ import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.changes.ChangeStreams;
-import dev.gramme.protocol.core.ByteBudget;
 import dev.gramme.protocol.core.LocalClient;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.sim.NodeProcess;

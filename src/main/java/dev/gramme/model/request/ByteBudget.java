@@ -1,4 +1,4 @@
-package dev.gramme.protocol.core;
+package dev.gramme.model.request;
 
 import java.util.ArrayDeque;
 import java.util.Queue;

@@ -1,4 +1,4 @@
-package dev.gramme.protocol.core;
+package dev.gramme.model.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
