@@ -44,7 +44,7 @@ final class FakeBackupNode implements AutoCloseable {
     /** How many pages it answers together; 0 if it runs an older program, which answers only single ones. */
     volatile int pagesTogether;
     /** Up to which fence it has purged tombstones. */
-    volatile PurgeFence purgedFence;
+    volatile PurgeFence purgedFence = PurgeFence.NONE;
     /** Whether it refuses to give states. */
     volatile boolean isIncomplete;
     /** If set, it refuses the next request for states, and runs this. */
