@@ -59,7 +59,8 @@ final class ReadAttempts {
     /** Whether R replies can't be expected from the replicas asked so far. The reply of a suspect is not expected. */
     boolean isAnotherNeeded(ClusterView view) {
         int expected = tracker.replies();
-        for (ReadAttempt attempt : all) {
+        for (int i = 0; i < all.size(); i++) {
+            ReadAttempt attempt = all.get(i);
             expected += attempt.isWaiting() && view.isReadable(attempt.node) ? 1 : 0;
         }
         return expected < tracker.needed();
@@ -190,7 +191,8 @@ final class ReadAttempts {
     /** The fence of the oldest answer in the merged state, or {@code own}, if that is older. */
     PurgeFence oldestFence(PurgeFence own) {
         PurgeFence oldest = own;
-        for (ReadAttempt attempt : all) {
+        for (int i = 0; i < all.size(); i++) {
+            ReadAttempt attempt = all.get(i);
             oldest = attempt.isMerged() ? PurgeFence.min(oldest, attempt.fence) : oldest;
         }
         return oldest;
