@@ -154,10 +154,7 @@ final class MessageFormats {
         return when(strictRing != 0, Formats.STRICT_RINGS);
     }
 
-    /**
-     * @param fences a fence (the number of a purge of tombstones), or several combined with a bitwise or. Only fences
-     *     of 0 can be left out
-     */
+    /** Only a fence from before any purge can be left out. */
     private static int ofFence(PurgeFence fence) {
         return when(!fence.isNone(), Formats.FENCES);
     }
