@@ -201,7 +201,9 @@ keep() {
 mkdir "$work/classes" "$work/sources"
 root=$(git -C "$here" rev-parse --show-toplevel)
 added=$(git -C "$here" log --diff-filter=A --format=%h -1 -- killed.zip)
-for file in project/released/{Listing,Release}.java cli/backup/{Archives,BackupListing}.java \
+parent=tools
+if [ -z "$(git -C "$root" ls-tree "${added:-HEAD}" src/test/java/dev/gramme/tools)" ]; then parent=cli; fi
+for file in project/released/{Listing,Release}.java "$parent"/backup/{Archives,BackupListing}.java \
   protocol/codec/MessageListing.java; do
   path=src/test/java/dev/gramme/$file
   copy=$work/sources/${file##*/}
@@ -275,14 +277,14 @@ for i in $(seq 16); do put 1 "plain/between-backups-$i" "a change" >/dev/null; d
 printf %s 'a key for fixtures, not a secret' | base64 >"$work/backup.key"
 chmod 600 "$work/backup.key"
 gramme backup --to "$work/encrypted" --consistent --encryption-key-file "$work/backup.key" --url "$(url 1)"
-keep encrypted "$work/encrypted" dev.gramme.cli.backup.BackupListing "$work/backup.key"
+keep encrypted "$work/encrypted" "dev.gramme.$parent.backup.BackupListing" "$work/backup.key"
 start_transactions 4
 gramme backup --to "$work/backup" --url "$(url 1)"
 stop_transactions 4
 ls "$work/backup"/*/*.changes
 curl -s "$(url 1)/q/openapi" >"$here/openapi.yaml"
 curl -s "$(url 1)/q/metrics" | grep '^gramme_' | grep -v '_bucket{.*le="[0-9]' | sort >"$here/metrics.txt"
-keep backup "$work/backup" dev.gramme.cli.backup.BackupListing
+keep backup "$work/backup" "dev.gramme.$parent.backup.BackupListing"
 grep -q ' | locked ' "$here/backup.txt"
 
 # After another clean shutdown, and when the files are compacted, all that follows is in the log only, with hints for the

@@ -36,8 +36,10 @@ final class ArchitectureRules {
     /** Packages that act. They may use the pure packages and {@code runtime}, which connects them. */
     private static final List<String> OUTER = List.of("storage", "transport", "http", "cli");
 
-    /** Packages that outer packages share. */
+    /** Packages that serve the outer ones. */
     private static final List<String> SHARED = List.of("tls", "rate", "api", "client", "tools");
+
+    private static final List<String> PLANES = List.of("protocol.controlplane", "protocol.dataplane");
 
     private static final List<String> FRONT_ENDS = List.of("http.rest", "http.dynamodb", "http.console", "http.health");
 
@@ -85,6 +87,12 @@ final class ArchitectureRules {
         rules.add(stateMachineUses("changes", "outbox"));
         rules.add(stateMachineUses("table", "catalogue", "deletion"));
         rules.add(stateMachineUses("strong", "coordinator", "replica"));
+        rules.add(hasNoDependency("protocol.controlplane..", "protocol.dataplane.."));
+        PLANES.forEach(plane -> rules.add(hasNoDependency("protocol.backup..", plane + "..")));
+        rules.add(usesOnly("tools", List.of("model", "protocol", "api", "client", "tls", "runtime")));
+        rules.add(declaresNoFlags("tools"));
+        rules.add(usesNoneOfItsSubpackages("tools"));
+        rules.add(usesNoneOfItsSubpackages("http.rest"));
         PURE.forEach(name -> rules.addAll(List.of(decidesOnly(name), needsNoLock(name))));
         JSON_READERS.forEach(name -> rules.add(decidesOnly(name)));
         rules.add(usesOnly("tls", List.of()));
@@ -96,15 +104,8 @@ final class ArchitectureRules {
         Stream.of(
                         PURE,
                         OUTER,
-                        List.of(
-                                "runtime",
-                                "api",
-                                "protocol.coordinator",
-                                "protocol.controlplane",
-                                "protocol.dataplane",
-                                "protocol.backup",
-                                "tools",
-                                "http.rest"))
+                        PLANES,
+                        List.of("runtime", "api", "protocol.coordinator", "protocol.backup", "tools", "http.rest"))
                 .flatMap(List::stream)
                 .forEach(name -> rules.add(hasNoCyclesWithin(name)));
         rules.add(isNotUsedByItsSubpackages("runtime"));
@@ -143,6 +144,16 @@ final class ArchitectureRules {
                 .dependOnClassesThat()
                 .resideInAPackage(in(packageName))
                 .because("what front ends share belongs in 'http'");
+    }
+
+    ArchRule declaresNoFlags(String packageName) {
+        return noClasses()
+                .that()
+                .resideInAPackage(in(packageName))
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("picocli..")
+                .because("flags belong in 'cli'");
     }
 
     /** A pure package only computes. It uses no framework, file, socket, thread, lock or clock. */

@@ -121,6 +121,11 @@ class ArchitectureTest {
     }
 
     @Test
+    void a_package_with_flags_is_found() {
+        assertTrue(program.declaresNoFlags("cli").evaluate(PROGRAM).hasViolation());
+    }
+
+    @Test
     void a_package_without_a_null_marked_package_info_is_found() {
         assertBroken(fixture.everyPackageIsNullMarked(), "package dev.gramme.project.fixture.http.rest");
     }

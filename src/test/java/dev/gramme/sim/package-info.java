@@ -31,7 +31,7 @@
  *
  * <pre>
  *  14.203118 n1 -&gt; n3 ReplicaPut[...]      n1 sends a message to n3
- *  14.206540 n1 PutDone[...]                n1 answers a client
+ *  14.206540 n1 Answer[...]                 n1 answers a client
  *  15.000000 *** n3 crashes                 the simulator injects a fault
  * </pre>
  *

@@ -16,7 +16,7 @@
  *       a page with that fence at that moment. From then on, the node counts as holding the partition, so a missed
  *       purge sets the copy aside.
  *   <li>The receiver reads every state before it installs the copy, and removes those for which a merge does more than
- *       store them ({@code node.PlainStates}). They arrive with the comparison.
+ *       store them ({@code dataplane.PlainStates}). They arrive with the comparison.
  *   <li>Indexes get the entries of the copied values from a pass, once the partition is complete.
  * </ul>
  */
