@@ -115,7 +115,7 @@ final class LocalBackups implements Backups {
     }
 
     @Override
-    public Uni<RestoreOutcome> restore(RestoreOptions options, List<Message.KeyState> records) {
+    public Uni<RestoreOutcome> restore(RestoreOptions options, List<Message.KeyState> keyStates) {
         long waiting = storage.hints().counts().values().stream()
                 .mapToLong(Long::longValue)
                 .sum();
@@ -127,7 +127,7 @@ final class LocalBackups implements Backups {
                                     + MAX_WAITING_HINTS + " are left"));
         }
         Map<DataLoop, List<Message.KeyState>> byLoop = new LinkedHashMap<>();
-        for (Message.KeyState each : records) {
+        for (Message.KeyState each : keyStates) {
             // The position of a sorted record on the ring depends on Q, and the backup may be of a cluster with another
             // Q.
             Key key = each.key().isRecord()

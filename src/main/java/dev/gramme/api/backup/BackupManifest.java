@@ -66,8 +66,8 @@ public record BackupManifest(
             long stamp,
             List<String> from,
             @Nullable Changes changes) {
-        /** The number of records that the backup has of the partition. */
-        public long recordsInAll() {
+        /** The number of keys that the backup has of the partition. */
+        public long keysInAll() {
             return changes == null ? records : records - changes.replaced + changes.records;
         }
 

@@ -174,7 +174,7 @@ public final class BackupCommand extends ClientCommand {
         output.print(
                 new BackupResult(
                         manifest.name(),
-                        manifest.records(),
+                        manifest.keyCount(),
                         manifest.bytes(),
                         outcome.newFiles(),
                         outcome.newBytes(),
@@ -182,7 +182,7 @@ public final class BackupCommand extends ClientCommand {
                         Boolean.TRUE.equals(manifest.content().duringTransactions()),
                         consistent,
                         removed),
-                "backup " + manifest.name() + ": " + Units.count(manifest.records(), "record") + ", "
+                "backup " + manifest.name() + ": " + Units.count(manifest.keyCount(), "record") + ", "
                         + Units.bytes(manifest.bytes()) + "; new: "
                         + Units.count(outcome.newFiles(), "file") + ", " + Units.bytes(outcome.newBytes())
                         + (consistent ? "; consistent" : "")
@@ -198,7 +198,7 @@ public final class BackupCommand extends ClientCommand {
                         manifest.content().began(),
                         manifest.content().ended(),
                         manifest.content().scope(),
-                        manifest.records(),
+                        manifest.keyCount(),
                         manifest.bytes(),
                         manifest.isComplete(),
                         manifest.content().consistent()));

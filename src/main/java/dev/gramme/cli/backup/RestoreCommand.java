@@ -131,7 +131,7 @@ public final class RestoreCommand extends ClientCommand {
         if (verifyOnly) {
             output.print(
                     RestoreRun.result(manifest, contents, /* cluster= */ null, /* kept= */ null),
-                    "backup " + manifest.name() + " is undamaged: " + Units.count(manifest.records(), "record") + ", "
+                    "backup " + manifest.name() + " is undamaged: " + Units.count(manifest.keyCount(), "record") + ", "
                             + Units.bytes(manifest.bytes()) + "\n");
             return ExitStatus.OK;
         }
@@ -156,7 +156,7 @@ public final class RestoreCommand extends ClientCommand {
         }
         output.print(
                 outcome.result(),
-                "restored " + (scope.part().isEmpty() ? Units.count(manifest.records(), "record") : scope.part())
+                "restored " + (scope.part().isEmpty() ? Units.count(manifest.keyCount(), "record") : scope.part())
                         + " of backup " + manifest.name() + (scope.newName() == null ? "" : " as " + scope.newName())
                         + " into cluster " + outcome.result().cluster() + "\n" + KeptKeys.describe(keptKeys, "backup"));
     }

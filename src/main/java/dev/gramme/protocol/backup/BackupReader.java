@@ -62,7 +62,7 @@ public final class BackupReader {
 
     private static final int FIRST_HINTS = 32;
     /** The cost of a record in addition to its state, as the size of a state with the same cost. */
-    private static final int RECORD_COST_BYTES = 128;
+    private static final int KEY_COST_BYTES = 128;
 
     private record HintPage(List<Hints.Hint> hints, boolean all) {}
 
@@ -130,8 +130,8 @@ public final class BackupReader {
 
     /** Pages of digests count as well, because their states were read. Trees do not, because they are in memory. */
     private static long bytesRead(BackupReply answer) {
-        return answer.page().records().stream()
-                .mapToLong(record -> RECORD_COST_BYTES + StateCodec.sizeHint(record.state()))
+        return answer.page().keyStates().stream()
+                .mapToLong(keyState -> KEY_COST_BYTES + StateCodec.sizeHint(keyState.state()))
                 .sum();
     }
 
@@ -264,9 +264,9 @@ public final class BackupReader {
                 }
             }
         }
-        List<Message.KeyState> records = new ArrayList<>(states.size());
-        states.forEach((key, state) -> records.add(new Message.KeyState(key, StateDigest.of(state), state)));
-        return new BackupPage(true, records, complete);
+        List<Message.KeyState> keyStates = new ArrayList<>(states.size());
+        states.forEach((key, state) -> keyStates.add(new Message.KeyState(key, StateDigest.of(state), state)));
+        return new BackupPage(true, keyStates, complete);
     }
 
     /**

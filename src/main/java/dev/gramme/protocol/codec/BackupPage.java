@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A page of a backup: keys of one partition in order, each with its <i>state</i> (its siblings and their causal
- * context) or only with the <i>digest</i>, a hash, of that. Such an entry is called a record here. Nodes return such
+ * context) or only with the <i>digest</i>, a hash, of that. Nodes return such
  * pages, backups store them in files, and a restore sends them back.
  *
- * <p>A page is encoded as its format (1 byte), a flag whether there are states, the number of records, each record
- * (bucket, name, and state or digest), a flag false if more records follow on the next page or, for hints, if some are
+ * <p>A page is encoded as its format (1 byte), a flag whether there are states, the number of keys, each key
+ * (bucket, name, and state or digest), a flag false if more keys follow on the next page or, for hints, if some are
  * missing, and the CRC32C of all that (4 bytes). {@link StateCodec} encodes the states, without the digests of replaced
  * values.
  *
@@ -34,11 +34,11 @@ import org.jspecify.annotations.Nullable;
  *   <li>A document has appended list elements, or a register has a transaction's lock or unpublished changes.
  * </ol>
  *
- * @param states whether the records have states; otherwise they have only digests
- * @param records in the order of keys, without duplicates
- * @param complete false if more records follow on the next page or, for hints, if some are missing
+ * @param states whether the keys have states; otherwise they have only digests
+ * @param keyStates in the order of keys, without duplicates
+ * @param complete false if more keys follow on the next page or, for hints, if some are missing
  */
-public record BackupPage(boolean states, List<Message.KeyState> records, boolean complete) {
+public record BackupPage(boolean states, List<Message.KeyState> keyStates, boolean complete) {
     /** The newest format. */
     public static final int FORMAT = 4;
 
@@ -48,27 +48,27 @@ public record BackupPage(boolean states, List<Message.KeyState> records, boolean
 
     private static final int CHECKSUM_BYTES = 4;
 
-    /** Far more than a node puts on a page. Decoded, a tiny record takes some hundred bytes. */
-    private static final int MAX_RECORDS = 65_536;
+    /** Far more than a node puts on a page. Decoded, a tiny key takes some hundred bytes. */
+    private static final int MAX_KEYS = 65_536;
     /** An empty bucket and name, and an empty state. */
-    private static final int MIN_RECORD_BYTES = 5;
+    private static final int MIN_KEY_STATE_BYTES = 5;
 
     private static final int ESTIMATED_OVERHEAD_BYTES = 32;
 
     public BackupPage {
-        records = List.copyOf(records);
+        keyStates = List.copyOf(keyStates);
     }
 
     public byte[] encode() {
         int size = ESTIMATED_OVERHEAD_BYTES;
-        for (Message.KeyState each : records) {
+        for (Message.KeyState each : keyStates) {
             size += ESTIMATED_OVERHEAD_BYTES
                     + each.key().sizeBytes()
                     + (states ? StateCodec.sizeHint(each.state()) : 0);
         }
         ByteWriter out = new ByteWriter(size);
-        out.u8(format()).flag(states).count(records.size());
-        for (Message.KeyState each : records) {
+        out.u8(format()).flag(states).count(keyStates.size());
+        for (Message.KeyState each : keyStates) {
             FieldCodec.writeKey(out, each.key());
             if (states) {
                 StateCodec.write(out, each.state().withoutValueDigests());
@@ -84,7 +84,7 @@ public record BackupPage(boolean states, List<Message.KeyState> records, boolean
     /** Returns the oldest format that can express the states. */
     private int format() {
         int format = FORMAT_WITHOUT_DOTS;
-        for (Message.KeyState each : records) {
+        for (Message.KeyState each : keyStates) {
             if (DocumentState.hasLists(each.state())
                     || Register.of(each.state()).lock() != null
                     || !Register.of(each.state()).changes().isEmpty()) {
@@ -105,7 +105,7 @@ public record BackupPage(boolean states, List<Message.KeyState> records, boolean
     /**
      * Decodes a page from untrusted bytes.
      *
-     * @throws MalformedException that says what is wrong, and with which record, counted from 1
+     * @throws MalformedException that says what is wrong, and with which key, counted from 1
      */
     public static BackupPage decode(byte[] bytes) {
         int length = bytes.length - CHECKSUM_BYTES;
@@ -123,25 +123,25 @@ public record BackupPage(boolean states, List<Message.KeyState> records, boolean
                     "a page of format " + format + "; this version supports formats up to " + FORMAT);
         }
         boolean states = in.flag("states");
-        int size = in.items("records", MIN_RECORD_BYTES);
-        if (size > MAX_RECORDS) {
-            throw new MalformedException("a page of " + size + " records; at most " + MAX_RECORDS + " are allowed");
+        int size = in.items("records", MIN_KEY_STATE_BYTES);
+        if (size > MAX_KEYS) {
+            throw new MalformedException("a page of " + size + " records; at most " + MAX_KEYS + " are allowed");
         }
-        List<Message.KeyState> records = new ArrayList<>(size);
+        List<Message.KeyState> keyStates = new ArrayList<>(size);
         for (int i = 0; i < size; i++) {
             try {
-                records.add(readRecord(
-                        in, states, i == 0 ? null : records.get(i - 1).key()));
+                keyStates.add(readKeyState(
+                        in, states, i == 0 ? null : keyStates.get(i - 1).key()));
             } catch (MalformedException e) {
                 throw new MalformedException("record " + (i + 1) + " of " + size + ": " + e.getMessage());
             }
         }
         boolean complete = in.flag("complete");
         in.end("a page");
-        return new BackupPage(states, records, complete);
+        return new BackupPage(states, keyStates, complete);
     }
 
-    private static Message.KeyState readRecord(ByteReader in, boolean states, @Nullable Key before) {
+    private static Message.KeyState readKeyState(ByteReader in, boolean states, @Nullable Key before) {
         Key key = FieldCodec.readKeyAfter(in, before);
         if (!states) {
             return new Message.KeyState(key, in.int64("digest"), VersionSet.EMPTY);

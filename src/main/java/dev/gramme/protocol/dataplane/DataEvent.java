@@ -77,7 +77,7 @@ public sealed interface DataEvent extends Event {
     /**
      * Bring these states to all owners of their keys. The keys belong to partitions of this loop. The answer is a {@link RestoreOutcome}.
      */
-    record Restore(long request, RestoreOptions options, List<Message.KeyState> records) implements ClientRequest {}
+    record Restore(long request, RestoreOptions options, List<Message.KeyState> keyStates) implements ClientRequest {}
 
     /** A message arrived. */
     record Received(NodeId from, Message message) implements DataEvent {}

@@ -203,7 +203,7 @@ public final class DataPlane {
                         asked.request(), parts.snapshot.step(asked.id(), asked.step(), asked.maxBytes(), context)));
             case DataEvent.Restore restore ->
                 parts.restoreOperation.restore(
-                        restore.records(),
+                        restore.keyStates(),
                         restore.options(),
                         context,
                         outcome -> out.add(new DataEffect.Answer(restore.request(), outcome)));

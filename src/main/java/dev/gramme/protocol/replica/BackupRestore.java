@@ -39,15 +39,15 @@ public final class BackupRestore {
     }
 
     /** Whether this node joins the ring and does not know yet how old the data that it accepts may be. */
-    public boolean isWaitingForFences(List<Message.KeyState> records, ClusterState clusterState) {
+    public boolean isWaitingForFences(List<Message.KeyState> keyStates, ClusterState clusterState) {
         // Such a node has HIGHEST as its minimum, the only one that refuses even this fence.
-        return firstOutdatedPartition(records, PurgeFence.of(PurgeFence.HIGHEST.value() - 1), clusterState) >= 0;
+        return firstOutdatedPartition(keyStates, PurgeFence.of(PurgeFence.HIGHEST.value() - 1), clusterState) >= 0;
     }
 
     /** Returns the first partition for which this node accepts nothing as old as {@code fence}; -1 if there is none. */
-    public int firstOutdatedPartition(List<Message.KeyState> records, PurgeFence fence, ClusterState clusterState) {
+    public int firstOutdatedPartition(List<Message.KeyState> keyStates, PurgeFence fence, ClusterState clusterState) {
         PurgeFences purgeFences = clusterState.purgeFences();
-        for (Message.KeyState entry : records) {
+        for (Message.KeyState entry : keyStates) {
             int partition = clusterState.partitionOf(entry.key());
             boolean own = clusterState.owns(self, partition);
             PurgeFence restored = purgeFences.fenceOfRestored(partition, fence);
@@ -67,9 +67,9 @@ public final class BackupRestore {
      * @throws StoreBrokenException if a partition's store is needed and can't be read; then nothing was done
      */
     public Set<WriteId> restore(
-            List<Message.KeyState> records, PurgeFence fence, ClusterState clusterState, Now now, Effects out) {
+            List<Message.KeyState> keyStates, PurgeFence fence, ClusterState clusterState, Now now, Effects out) {
         PartitionWriter.Batch batch = writer.new Batch();
-        for (Message.KeyState entry : records) {
+        for (Message.KeyState entry : keyStates) {
             Key key = entry.key();
             batch.observe(entry.state(), now);
             int partition = clusterState.partitionOf(key);

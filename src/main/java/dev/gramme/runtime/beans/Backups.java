@@ -29,7 +29,7 @@ public interface Backups {
      * Restores states, or if the options say so, only checks that an earlier restore has stored them. They are restored
      * once they are durable and on their way to all owners.
      */
-    Uni<RestoreOutcome> restore(RestoreOptions options, List<Message.KeyState> records);
+    Uni<RestoreOutcome> restore(RestoreOptions options, List<Message.KeyState> keyStates);
 
     /**
      * By partition, the fence of the latest purge that this node has agreed to, by promising to keep no older hint.

@@ -50,7 +50,7 @@ final class BackupFile {
      *
      * @param plainBytes the size of its pages before compression
      */
-    record Facts(String name, long records, long plainBytes, long bytes, String sha256, LeafTotals leaves) {
+    record Facts(String name, long keyCount, long plainBytes, long bytes, String sha256, LeafTotals leaves) {
         long root() {
             return leaves.root();
         }
@@ -58,7 +58,7 @@ final class BackupFile {
         /** Returns the manifest's entry for a file of a whole partition. */
         BackupManifest.File entry(int partition) {
             return new BackupManifest.File(
-                    partition, name, records, bytes, sha256, Long.toHexString(root()), 0, List.of(), null);
+                    partition, name, keyCount, bytes, sha256, Long.toHexString(root()), 0, List.of(), null);
         }
     }
 
@@ -132,7 +132,7 @@ final class BackupFile {
      */
     static Facts read(Archive archive, String name, int partition, int partitions, Pages pages) throws IOException {
         LeafTotals leaves = new LeafTotals();
-        long records = 0;
+        long keyCount = 0;
         long plainBytes = 0;
         try (ArchiveReader in = archive.open(Manifest.DATA + name)) {
             BitSet replaced = readHeader(in);
@@ -143,7 +143,7 @@ final class BackupFile {
                 if (!page.states()) {
                     throw new MalformedException("a page lacks the states of its records");
                 }
-                for (Message.KeyState each : page.records()) {
+                for (Message.KeyState each : page.keyStates()) {
                     if (each.key().token().partition(partitions) != partition) {
                         throw new MalformedException(each.key() + " does not belong to partition " + partition);
                     }
@@ -153,7 +153,7 @@ final class BackupFile {
                     }
                     leaves.add(each, partitions);
                 }
-                records += page.records().size();
+                keyCount += page.keyStates().size();
                 plainBytes += bytes.length;
                 pages.page(page, bytes);
                 complete = page.complete();
@@ -162,7 +162,7 @@ final class BackupFile {
                 throw new MalformedException("there is more data after the last page");
             }
             Archive.Stored stored = in.finish();
-            return new Facts(name, records, plainBytes, stored.bytes(), stored.sha256(), leaves);
+            return new Facts(name, keyCount, plainBytes, stored.bytes(), stored.sha256(), leaves);
         } catch (MalformedException e) {
             throw damaged(archive, name, e);
         }

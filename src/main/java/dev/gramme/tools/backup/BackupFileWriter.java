@@ -28,7 +28,7 @@ final class BackupFileWriter implements Closeable {
     private final LeafTotals leaves = new LeafTotals();
     private List<Message.KeyState> page = new ArrayList<>();
     private long pageBytes;
-    private long records;
+    private long keyCount;
     private long plainBytes;
 
     /**
@@ -42,15 +42,15 @@ final class BackupFileWriter implements Closeable {
         out.write(BackupFile.header(replaced));
     }
 
-    void add(Message.KeyState record) throws IOException {
-        long bytes = StateCodec.sizeHint(record.state());
+    void add(Message.KeyState keyState) throws IOException {
+        long bytes = StateCodec.sizeHint(keyState.state());
         if (!page.isEmpty() && pageBytes + bytes > PAGE_BYTES) {
             writePage(false);
         }
-        page.add(record);
-        pageBytes += bytes + record.key().sizeBytes();
-        records++;
-        leaves.add(record, partitions);
+        page.add(keyState);
+        pageBytes += bytes + keyState.key().sizeBytes();
+        keyCount++;
+        leaves.add(keyState, partitions);
     }
 
     private void writePage(boolean last) throws IOException {
@@ -63,13 +63,13 @@ final class BackupFileWriter implements Closeable {
     }
 
     boolean isEmpty() {
-        return records == 0;
+        return keyCount == 0;
     }
 
     BackupFile.Facts finish() throws IOException {
         writePage(true);
         Archive.Stored stored = out.commit();
-        return new BackupFile.Facts(name, records, plainBytes, stored.bytes(), stored.sha256(), leaves);
+        return new BackupFile.Facts(name, keyCount, plainBytes, stored.bytes(), stored.sha256(), leaves);
     }
 
     /** Deletes the file if it was not finished. */

@@ -263,7 +263,7 @@ public final class BackupRun {
                 overview.partitions(),
                 overview.replicas(),
                 overview.ringVersion(),
-                files.stream().mapToLong(BackupManifest.File::recordsInAll).sum(),
+                files.stream().mapToLong(BackupManifest.File::keysInAll).sum(),
                 files.stream().mapToLong(BackupManifest.File::bytesInAll).sum(),
                 overview.buckets(),
                 List.copyOf(unanswered),

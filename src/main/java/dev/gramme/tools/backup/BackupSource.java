@@ -268,7 +268,7 @@ final class BackupSource {
         BackupPage page = page(partition, fetch(PageRequest.of(partition, "hints")));
         return snapshot == null
                 ? page
-                : new BackupPage(true, SnapshotAttempt.withoutStrongKeys(page.records()), page.complete());
+                : new BackupPage(true, SnapshotAttempt.withoutStrongKeys(page.keyStates()), page.complete());
     }
 
     /** Returns the combined fences of the partition's pages that were read since {@link #beginAttempt}. */
@@ -286,7 +286,7 @@ final class BackupSource {
         /** The request for the first page. Those for later pages are derived from it. */
         private final PageRequest first;
 
-        private List<Message.KeyState> records = List.of();
+        private List<Message.KeyState> keyStates = List.of();
         private int taken;
         /** The position of the next page: empty for the first one, and null after the last one. */
         private @Nullable String next = "";
@@ -300,16 +300,16 @@ final class BackupSource {
 
         /** Returns the next record, or null after the last one. */
         Message.@Nullable KeyState next() throws UnavailableException {
-            while (taken == records.size()) {
+            while (taken == keyStates.size()) {
                 if (next == null) {
                     return null;
                 }
                 PageClient.Answer answer = fetch(first.next(next));
                 BackupPage page = page(first.partition(), answer);
                 // A node without a snapshot must not contribute strong keys to a consistent backup.
-                records = snapshot == null || hasSnapshot()
-                        ? page.records()
-                        : SnapshotAttempt.withoutStrongKeys(page.records());
+                keyStates = snapshot == null || hasSnapshot()
+                        ? page.keyStates()
+                        : SnapshotAttempt.withoutStrongKeys(page.keyStates());
                 taken = 0;
                 next = answer.headers().firstValue("Gramme-Next").orElse(null);
                 if ((next == null) != page.complete()) {
@@ -317,12 +317,12 @@ final class BackupSource {
                             id() + " sent a page of " + first.path() + " that contradicts its headers");
                 }
             }
-            Message.KeyState record = records.get(taken++);
-            if (last != null && last.compareTo(record.key()) >= 0) {
+            Message.KeyState keyState = keyStates.get(taken++);
+            if (last != null && last.compareTo(keyState.key()) >= 0) {
                 throw new UnavailableException(id() + " sent the records of " + first.path() + " out of order");
             }
-            last = record.key();
-            return record;
+            last = keyState.key();
+            return keyState;
         }
 
         BackupSource source() {

@@ -16,23 +16,23 @@ final class LeafTotals {
     static final int ENCODED_BYTES = HASH_BYTES + MerkleTree.LEAVES * Integer.BYTES;
 
     private final MerkleTree tree;
-    private final int[] records;
+    private final int[] keyCounts;
 
     LeafTotals() {
         this(new MerkleTree(), new int[MerkleTree.LEAVES]);
     }
 
-    private LeafTotals(MerkleTree tree, int[] records) {
+    private LeafTotals(MerkleTree tree, int[] keyCounts) {
         this.tree = tree;
-        this.records = records;
+        this.keyCounts = keyCounts;
     }
 
     /** @param partitions Q */
-    void add(Message.KeyState record, int partitions) {
+    void add(Message.KeyState keyState, int partitions) {
         // The token is the key's position on the ring, and the digest a hash of its versions.
-        int leaf = MerkleTree.leafOf(record.key().token(), partitions);
-        tree.add(leaf, MerkleTree.entryHash(record.key().token(), record.digest()));
-        records[leaf]++;
+        int leaf = MerkleTree.leafOf(keyState.key().token(), partitions);
+        tree.add(leaf, MerkleTree.entryHash(keyState.key().token(), keyState.digest()));
+        keyCounts[leaf]++;
     }
 
     long root() {
@@ -49,8 +49,8 @@ final class LeafTotals {
     }
 
     /** How many records there are in {@code leaves}. */
-    long recordsIn(BitSet leaves) {
-        return leaves.stream().mapToLong(leaf -> records[leaf]).sum();
+    long keysIn(BitSet leaves) {
+        return leaves.stream().mapToLong(leaf -> keyCounts[leaf]).sum();
     }
 
     /** The root of the tree with {@code replaced} taken from {@code newer}. */
@@ -67,7 +67,7 @@ final class LeafTotals {
         for (int leaf = 0; leaf < MerkleTree.LEAVES; leaf++) {
             out.putLong(tree.leaf(leaf));
         }
-        for (int count : records) {
+        for (int count : keyCounts) {
             out.putInt(count);
         }
         return out.flip();
@@ -79,8 +79,8 @@ final class LeafTotals {
         }
         long[] leaves = new long[MerkleTree.LEAVES];
         in.asLongBuffer().get(leaves);
-        int[] records = new int[MerkleTree.LEAVES];
-        in.position(HASH_BYTES).asIntBuffer().get(records);
-        return new LeafTotals(new MerkleTree(leaves), records);
+        int[] keyCounts = new int[MerkleTree.LEAVES];
+        in.position(HASH_BYTES).asIntBuffer().get(keyCounts);
+        return new LeafTotals(new MerkleTree(leaves), keyCounts);
     }
 }

@@ -160,7 +160,7 @@ public record Manifest(String name, BackupManifest content) {
                                 >= Instant.parse(content.began()).toEpochMilli());
     }
 
-    public long records() {
+    public long keyCount() {
         return content.records();
     }
 

@@ -21,11 +21,11 @@ import java.util.TreeMap;
  */
 final class OwnersMerge {
     /** The next record of one owner. */
-    private record Head(Message.KeyState record, BackupSource.Cursor cursor) {}
+    private record Head(Message.KeyState keyState, BackupSource.Cursor cursor) {}
 
     private final List<BackupSource.Cursor> cursors;
     private final PriorityQueue<Head> heads =
-            new PriorityQueue<>(Comparator.comparing(head -> head.record().key()));
+            new PriorityQueue<>(Comparator.comparing(head -> head.keyState().key()));
     private BackupSource lastAsked;
 
     /** @param leaves the leaves of the partition's Merkle tree whose records are wanted; empty for all */
@@ -48,17 +48,17 @@ final class OwnersMerge {
         while (!heads.isEmpty() || !hints.isEmpty()) {
             Key key = heads.isEmpty()
                     ? hints.firstKey()
-                    : heads.element().record().key();
+                    : heads.element().keyState().key();
             if (hints.lowerKey(key) != null) {
                 // A key that exists only in a hint comes first.
                 key = hints.firstKey();
             }
             VersionSet state = hints.remove(key);
-            while (!heads.isEmpty() && heads.element().record().key().equals(key)) {
+            while (!heads.isEmpty() && heads.element().keyState().key().equals(key)) {
                 Head head = heads.remove();
                 state = state == null
-                        ? head.record().state()
-                        : state.mergeAndRemember(head.record().state());
+                        ? head.keyState().state()
+                        : state.mergeAndRemember(head.keyState().state());
                 advance(head.cursor());
             }
             writer.add(new Message.KeyState(key, StateDigest.of(Objects.requireNonNull(state)), state));
@@ -67,9 +67,9 @@ final class OwnersMerge {
 
     private void advance(BackupSource.Cursor cursor) throws UnavailableException {
         lastAsked = cursor.source();
-        Message.KeyState record = cursor.next();
-        if (record != null) {
-            heads.add(new Head(record, cursor));
+        Message.KeyState keyState = cursor.next();
+        if (keyState != null) {
+            heads.add(new Head(keyState, cursor));
         }
     }
 }

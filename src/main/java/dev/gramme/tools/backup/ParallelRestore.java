@@ -43,12 +43,12 @@ final class ParallelRestore {
      */
     private final Function<BackupManifest.File, RestoreOptions> options;
 
-    private final LongAdder records = new LongAdder();
+    private final LongAdder keyCount = new LongAdder();
     private final LongAdder bytes = new LongAdder();
     private final long startNanos = System.nanoTime();
     private final AtomicReference<@Nullable String> failure = new AtomicReference<>();
     /** The records in the files that an interrupted run has sent already. */
-    private long recordsBefore;
+    private long keysBefore;
 
     /** @param progress null to send all files, and to save no progress */
     ParallelRestore(
@@ -95,7 +95,7 @@ final class ParallelRestore {
         Queue<BackupManifest.File> waiting = new ConcurrentLinkedQueue<>();
         for (BackupManifest.File file : manifest.files()) {
             if (isDone(file)) {
-                recordsBefore += file.recordsInAll();
+                keysBefore += file.keysInAll();
             } else {
                 waiting.add(file);
             }
@@ -134,11 +134,11 @@ final class ParallelRestore {
      * Sends the records of a page that the plan keeps. If it changes none, the bytes {@code read} are sent as they are.
      */
     private void route(BackupManifest.File file, BackupPage page, byte[] read) throws IOException {
-        List<Message.KeyState> routed = plan.route(page.records(), manifest.partitions());
+        List<Message.KeyState> routed = plan.route(page.keyStates(), manifest.partitions());
         if (!routed.isEmpty()) {
-            send(file, routed.equals(page.records()) ? read : new BackupPage(true, routed, true).encode());
+            send(file, routed.equals(page.keyStates()) ? read : new BackupPage(true, routed, true).encode());
         }
-        records.add(page.records().size());
+        keyCount.add(page.keyStates().size());
         bytes.add(read.length);
     }
 
@@ -167,15 +167,15 @@ final class ParallelRestore {
     /** Returns, for example, {@code 42%  43820 of 104334 records  12.3 MiB/s  about 6 s left}. */
     String progress() {
         double seconds = Math.max(0.001, (System.nanoTime() - startNanos) / 1e9);
-        long sent = records.sum();
-        long done = recordsBefore + sent;
+        long sent = keyCount.sum();
+        long done = keysBefore + sent;
         return String.format(
                 Locale.ROOT,
                 "%3.0f%%  %d of %d records  %s/s%s",
-                manifest.records() == 0 ? 100 : Math.min(100, Math.floor(100.0 * done / manifest.records())),
+                manifest.keyCount() == 0 ? 100 : Math.min(100, Math.floor(100.0 * done / manifest.keyCount())),
                 done,
-                manifest.records(),
+                manifest.keyCount(),
                 Units.bytes((long) (bytes.sum() / seconds)),
-                Units.timeLeft(seconds, sent, manifest.records() - done));
+                Units.timeLeft(seconds, sent, manifest.keyCount() - done));
     }
 }

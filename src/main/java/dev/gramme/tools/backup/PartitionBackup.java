@@ -291,7 +291,8 @@ final class PartitionBackup {
             if (node.mayHaveHints()) {
                 try {
                     BackupPage page = node.hints(partition);
-                    page.records().forEach(hint -> hints.merge(hint.key(), hint.state(), VersionSet::mergeAndRemember));
+                    page.keyStates()
+                            .forEach(hint -> hints.merge(hint.key(), hint.state(), VersionSet::mergeAndRemember));
                     if (!page.complete()) {
                         hintsMissing = true;
                         warnings.add("partition " + partition + ": " + node.id()

@@ -78,8 +78,8 @@ record PartitionChanges(BackupManifest.File before, LeafTotals leavesBefore, Bit
     BackupManifest.Changes written(BackupFile.Facts facts) {
         return new BackupManifest.Changes(
                 facts.name(),
-                facts.records(),
-                leavesBefore.recordsIn(leaves),
+                facts.keyCount(),
+                leavesBefore.keysIn(leaves),
                 facts.bytes(),
                 facts.sha256(),
                 Long.toHexString(leavesBefore.rootWith(leaves, facts.leaves())));

@@ -109,7 +109,7 @@ final class PreviousBackup {
         summarised.put(partition, whole.name());
         ByteWriter out = new ByteWriter(LeafTotals.ENCODED_BYTES)
                 .bytes(Bytes.utf8(whole.name()))
-                .varint(whole.records())
+                .varint(whole.keyCount())
                 .varint(whole.plainBytes())
                 .varint(whole.bytes())
                 .bytes(Bytes.utf8(whole.sha256()))

@@ -80,7 +80,7 @@ public final class Pruning {
                 manifest.isComplete(),
                 manifest.isOfAllMembers(),
                 manifest.content().consistent(),
-                manifest.records() == 0);
+                manifest.keyCount() == 0);
     }
 
     /**

@@ -41,7 +41,7 @@ public final class QuarantineMerge {
     private final List<QuarantinedFile> files = new ArrayList<>();
     private final SortedSet<String> partlyUnreadable = new TreeSet<>();
     private final SortedMap<String, String> refused = new TreeMap<>();
-    private long records;
+    private long keyCount;
 
     public QuarantineMerge(RestoreTarget target, RestoreRun.Settings settings, KeptKeys kept) {
         this.target = target;
@@ -142,7 +142,7 @@ public final class QuarantineMerge {
         if (isCheck) {
             kept.add(answer.keptKeys());
         } else {
-            records += page.size();
+            keyCount += page.size();
         }
     }
 
@@ -151,7 +151,7 @@ public final class QuarantineMerge {
                 + " are unreadable, and were left out. Another owner's file or a backup may have them"));
         List<String> names = files.stream().map(file -> file.path().toString()).toList();
         RestoreResult.Kept keptKeys = kept.finish();
-        return new MergeResult(target.cluster(), records, names, List.copyOf(partlyUnreadable), refused, keptKeys);
+        return new MergeResult(target.cluster(), keyCount, names, List.copyOf(partlyUnreadable), refused, keptKeys);
     }
 
     private static void warn(String warning) {

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * deleted value from coming back.
  */
 public final class RestoreRun {
-    /** {@link #hasEarlierRecords} gives up after this many keys that the cluster does not know. */
+    /** {@link #hasEarlierKeys} gives up after this many keys that the cluster does not know. */
     private static final int MAX_UNKNOWN = 3;
 
     /**
@@ -158,7 +158,7 @@ public final class RestoreRun {
         String destination = target.cluster() + (plan.detours().isEmpty() ? "" : plan.detours());
         RestoreProgress progress =
                 new RestoreProgress(backup.workDirectory(), manifest, destination, target.ringVersion());
-        if (progress.files() > 0 && !hasEarlierRecords(progress)) {
+        if (progress.files() > 0 && !hasEarlierKeys(progress)) {
             // The progress belongs to a different cluster with the same name.
             progress.forget();
         }
@@ -236,7 +236,7 @@ public final class RestoreRun {
      * Whether the cluster has what the interrupted restore sent, judging by one key from each of a few files. Only keys
      * with live values are probed, because tombstones and expired values may have been purged since.
      */
-    private boolean hasEarlierRecords(RestoreProgress progress) throws IOException {
+    private boolean hasEarlierKeys(RestoreProgress progress) throws IOException {
         long nowMillis = System.currentTimeMillis();
         int unknown = 0;
         for (BackupManifest.File file : manifest.files()) {
@@ -260,12 +260,12 @@ public final class RestoreRun {
         List<Key> found = new ArrayList<>();
         backup.read(
                 file,
-                (page, bytes) -> plan.route(page.records(), manifest.partitions()).stream()
-                        .filter(record -> BackupContents.isOfClient(record.key()))
-                        .filter(record ->
-                                !record.state().unexpired(nowMillis).values().isEmpty())
+                (page, bytes) -> plan.route(page.keyStates(), manifest.partitions()).stream()
+                        .filter(keyState -> BackupContents.isOfClient(keyState.key()))
+                        .filter(keyState ->
+                                !keyState.state().unexpired(nowMillis).values().isEmpty())
                         .limit(found.isEmpty() ? 1 : 0)
-                        .forEach(record -> found.add(record.key())));
+                        .forEach(keyState -> found.add(keyState.key())));
         return found.isEmpty() ? null : found.getFirst();
     }
 
@@ -273,7 +273,7 @@ public final class RestoreRun {
             Manifest manifest, BackupContents contents, @Nullable String cluster, RestoreResult.@Nullable Kept kept) {
         return new RestoreResult(
                 manifest.name(),
-                manifest.records(),
+                manifest.keyCount(),
                 manifest.bytes(),
                 cluster,
                 manifest.isDuring(contents.transactions()),

@@ -162,7 +162,7 @@ public final class RestoreTarget implements RestorePlan.Target {
     }
 
     /**
-     * A deleted table leaves a bucket that still has sort keys enabled ({@code records}), but no table definition. The
+     * A deleted table leaves a bucket that still has sort keys enabled ({@code keyStates}), but no table definition. The
      * result is empty if the bucket's properties can't be read.
      */
     @Override

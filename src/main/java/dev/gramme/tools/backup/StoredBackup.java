@@ -130,19 +130,20 @@ public final class StoredBackup {
         if (contents.transactions().hasUnfinished()) {
             readAll(
                     "partitions searched for unfinished transactions",
-                    record -> contents.transactions().compare(record, manifest.isOfAllMembers()));
+                    keyState -> contents.transactions().compare(keyState, manifest.isOfAllMembers()));
         }
         return contents;
     }
 
-    /** @param records is called by one thread at a time */
-    private void readAll(String progress, Consumer<Message.KeyState> records) throws IOException, InterruptedException {
+    /** @param keyStates is called by one thread at a time */
+    private void readAll(String progress, Consumer<Message.KeyState> keyStates)
+            throws IOException, InterruptedException {
         Workers.forEach(
                 manifest.files(),
                 progress,
                 file -> read(file, (page, bytes) -> {
                     synchronized (this) {
-                        page.records().forEach(records);
+                        page.keyStates().forEach(keyStates);
                     }
                 }));
     }
@@ -176,13 +177,13 @@ public final class StoredBackup {
         double filesRead = 0;
         for (BackupManifest.File file : manifest.files()) {
             read(file, (page, bytes) -> {
-                for (Message.KeyState record : page.records()) {
-                    if (record.key().bucket().equals(bucket)) {
-                        List<Version> siblings = DocumentState.resolve(record.state(), policy, now)
+                for (Message.KeyState keyState : page.keyStates()) {
+                    if (keyState.key().bucket().equals(bucket)) {
+                        List<Version> siblings = DocumentState.resolve(keyState.state(), policy, now)
                                 .unexpired(now)
                                 .values();
                         if (!siblings.isEmpty()) {
-                            values.key(record.key(), siblings);
+                            values.key(keyState.key(), siblings);
                         }
                     }
                 }
@@ -213,11 +214,11 @@ public final class StoredBackup {
         }
     }
 
-    private LeafTotals read(int partition, String name, long records, String sha256, BackupFile.Pages pages)
+    private LeafTotals read(int partition, String name, long keyCount, String sha256, BackupFile.Pages pages)
             throws IOException {
         String path = archive.location().describe(Manifest.DATA + name);
         BackupFile.Facts facts = BackupFile.read(archive, name, partition, manifest.partitions(), pages);
-        if (!facts.sha256().equals(sha256) || facts.records() != records) {
+        if (!facts.sha256().equals(sha256) || facts.keyCount() != keyCount) {
             throw new IOException(path + " is damaged: it does not match the manifest of backup " + manifest.name()
                     + " (its SHA-256 is " + facts.sha256() + ")");
         }
@@ -226,10 +227,10 @@ public final class StoredBackup {
 
     /** Passes a page on to {@code pages}, without its records in the {@code replaced} leaves of the Merkle tree. */
     private void without(BitSet replaced, BackupPage page, byte[] bytes, BackupFile.Pages pages) throws IOException {
-        List<Message.KeyState> kept = page.records().stream()
+        List<Message.KeyState> kept = page.keyStates().stream()
                 .filter(each -> !replaced.get(MerkleTree.leafOf(each.key().token(), manifest.partitions())))
                 .toList();
-        if (kept.size() == page.records().size()) {
+        if (kept.size() == page.keyStates().size()) {
             pages.page(page, bytes);
         } else {
             BackupPage rest = new BackupPage(/* states= */ true, kept, page.complete());

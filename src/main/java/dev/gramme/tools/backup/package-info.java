@@ -5,13 +5,13 @@
  *
  * <pre>
  * manifests/NAME.json       one for each backup, written last (Manifest)
- * data/p0042-ID.gb          all records of a partition (BackupFile)
- * data/p0042-ID.changes     the records that have changed since such a file
+ * data/p0042-ID.gb          all states of a partition (BackupFile)
+ * data/p0042-ID.changes     the states that have changed since such a file
  * summaries/p0042           the Merkle tree of the partition's last whole file (PreviousBackup)
  * reading-NAME-ID           marks a backup that is being read (ReaderMark)</pre>
  *
- * <p>Data files never change, so several manifests can list the same file. Nodes send and receive records in
- * <em>pages</em> ({@link dev.gramme.protocol.codec.BackupPage}). A record here is a key with its whole state, including
+ * <p>Data files never change, so several manifests can list the same file. Nodes send and receive states in
+ * <em>pages</em> ({@link dev.gramme.protocol.codec.BackupPage}). Each key comes with its whole state, including
  * siblings and tombstones, so a restore is a merge and can be repeated safely.
  *
  * <p>A backup goes from {@code BackupCommand} through {@link BackupRun} and {@link ParallelBackup} to one
@@ -21,8 +21,8 @@
  *
  * <p><b>A restore must not bring back deleted values.</b> That could happen once the cluster has purged the tombstone
  * of a value that the backup still has. So each partition in a manifest has a <em>fence</em> ({@code stamp} in JSON): a
- * number that places its records in the order of the purges ({@link dev.gramme.protocol.core.PurgeFences}). Nodes
- * refuse records whose fence is too old.
+ * number that places its states in the order of the purges ({@link dev.gramme.protocol.core.PurgeFences}). Nodes
+ * refuse states whose fence is too old.
  */
 @NullMarked
 package dev.gramme.tools.backup;

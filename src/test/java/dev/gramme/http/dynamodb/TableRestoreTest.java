@@ -61,7 +61,7 @@ class TableRestoreTest {
             BackupRequest request = new BackupRequest(partition, BackupSection.STATES, null);
             BackupPage page = await(source.node().backups().read(request)).page();
             assertThat(page.complete()).isTrue();
-            records.addAll(BackupPage.decode(page.encode()).records());
+            records.addAll(BackupPage.decode(page.encode()).keyStates());
         }
         records.forEach(contents::add);
         records.forEach(record -> contents.transactions().compare(record, true));

@@ -118,7 +118,7 @@ class BackupAndRestoreTest {
             MerkleTree tree = new MerkleTree();
             five.backUp(owner, partition, BackupSection.DIGESTS, null)
                     .page()
-                    .records()
+                    .keyStates()
                     .forEach(record -> tree.add(
                             MerkleTree.leafOf(record.key().token(), five.ring.partitions()),
                             MerkleTree.entryHash(record.key().token(), record.digest())));
@@ -153,7 +153,7 @@ class BackupAndRestoreTest {
         three.pass(100);
         assertEquals(keys, three.hints(away));
         BackupReply hints = three.backUp(writer, 0, BackupSection.HINTS, null);
-        assertEquals(List.of(), hints.page().records());
+        assertEquals(List.of(), hints.page().keyStates());
         assertTrue(hints.page().complete());
     }
 
@@ -167,19 +167,19 @@ class BackupAndRestoreTest {
         five.put(fallback, key, CausalContext.EMPTY, "only hinted");
         BackupReply hints = five.backUp(fallback, partition, BackupSection.HINTS, null);
         assertTrue(hints.page().complete());
-        assertEquals(key, hints.page().records().getFirst().key());
+        assertEquals(key, hints.page().keyStates().getFirst().key());
         assertEquals(
                 ReplicaStatus.NOT_OWNER,
                 five.backUp(fallback, partition, BackupSection.STATES, null).status());
         five.heal();
         five.pass(LONG_ENOUGH_MILLIS);
         BackupReply owned = five.backUp(owners.getFirst(), partition, BackupSection.STATES, null);
-        assertEquals(hints.page().records(), owned.page().records());
+        assertEquals(hints.page().keyStates(), owned.page().keyStates());
         BackupReply digests = five.backUp(owners.getFirst(), partition, BackupSection.DIGESTS, null);
         assertEquals(
-                owned.page().records().getFirst().digest(),
-                digests.page().records().getFirst().digest());
-        assertTrue(digests.page().records().getFirst().state().isEmpty());
+                owned.page().keyStates().getFirst().digest(),
+                digests.page().keyStates().getFirst().digest());
+        assertTrue(digests.page().keyStates().getFirst().state().isEmpty());
         five.disks.get(owners.getFirst()).broken = true;
         assertEquals(
                 ReplicaStatus.STORAGE_BROKEN,
@@ -203,10 +203,10 @@ class BackupAndRestoreTest {
         List<Key> given = new ArrayList<>();
         BackupReply page = five.backUp(owner, 0, BackupSection.STATES, null);
         assertFalse(page.page().complete());
-        page.page().records().forEach(each -> given.add(each.key()));
+        page.page().keyStates().forEach(each -> given.add(each.key()));
         while (!page.page().complete()) {
             page = five.backUp(owner, 0, BackupSection.STATES, given.getLast());
-            page.page().records().forEach(each -> given.add(each.key()));
+            page.page().keyStates().forEach(each -> given.add(each.key()));
         }
         written.sort(null);
         assertEquals(written, given);
@@ -240,9 +240,9 @@ class BackupAndRestoreTest {
         while (!isComplete) {
             Key after = given.isEmpty() ? null : given.getLast();
             BackupReply page = five.backUp(owner, new BackupRequest(0, BackupSection.STATES, ranges, after));
-            page.page().records().forEach(each -> given.add(each.key()));
+            page.page().keyStates().forEach(each -> given.add(each.key()));
             isComplete = page.page().complete();
-            assertTrue(isComplete || !page.page().records().isEmpty());
+            assertTrue(isComplete || !page.page().keyStates().isEmpty());
         }
         assertEquals(wanted, given);
     }

@@ -30,7 +30,7 @@ class BackupPageTest {
     @Test
     void a_page_of_digests_contains_no_states() {
         List<Message.KeyState> digests = new ArrayList<>();
-        for (Message.KeyState each : page(true).records()) {
+        for (Message.KeyState each : page(true).keyStates()) {
             digests.add(new Message.KeyState(each.key(), each.digest(), VersionSet.EMPTY));
         }
         BackupPage page = new BackupPage(false, digests, false);
@@ -51,7 +51,7 @@ class BackupPageTest {
 
     @Test
     void errors_name_the_number_of_the_record() {
-        List<Message.KeyState> records = new ArrayList<>(page(true).records());
+        List<Message.KeyState> records = new ArrayList<>(page(true).keyStates());
         records.add(records.get(1));
         byte[] unordered = new BackupPage(true, records, true).encode();
         String told = assertThrows(MalformedException.class, () -> BackupPage.decode(unordered))

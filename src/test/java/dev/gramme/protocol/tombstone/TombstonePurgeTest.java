@@ -276,14 +276,14 @@ class TombstonePurgeTest {
         assertForgotten();
 
         for (NodeId taker : nodes.ids) {
-            long refused = nodes.restore(taker, backup.fence(), backup.page().records());
+            long refused = nodes.restore(taker, backup.fence(), backup.page().keyStates());
             assertTrue(nodes.restores.get(refused).outdated(), "at " + taker);
         }
         nodes.pass(1_000);
         assertForgotten();
 
         long taken =
-                nodes.restore(owners.get(0), PurgeFence.HIGHEST, backup.page().records());
+                nodes.restore(owners.get(0), PurgeFence.HIGHEST, backup.page().keyStates());
         nodes.pass(1_000);
         assertTrue(nodes.restores.get(taken).isRestored());
         assertEquals(
@@ -299,7 +299,7 @@ class TombstonePurgeTest {
         assertTrue(!backup.fence().isNone());
 
         long taken =
-                nodes.restore(nodes.nonOwner(KEY), backup.fence(), backup.page().records());
+                nodes.restore(nodes.nonOwner(KEY), backup.fence(), backup.page().keyStates());
         nodes.pass(1_000);
 
         assertTrue(nodes.restores.get(taken).isRestored());

@@ -59,7 +59,7 @@ public final class SimBackup {
         void add(BackupReply answer) {
             fences = fences.with(new PageFences(answer.fence(), answer.purgedFence(), answer.dated()));
             answer.page()
-                    .records()
+                    .keyStates()
                     .forEach(record -> states.merge(record.key(), record.state(), VersionSet::mergeAndRemember));
         }
 
@@ -126,7 +126,12 @@ public final class SimBackup {
             }
             backup.add(answer);
             if (!page.complete() && section == BackupSection.STATES) {
-                ask(source, partition, backup, section, page.records().getLast().key());
+                ask(
+                        source,
+                        partition,
+                        backup,
+                        section,
+                        page.keyStates().getLast().key());
             } else {
                 backup.isComplete &= page.complete();
             }

@@ -26,7 +26,9 @@ final class RestoreMutants {
         public Event event(NodeId self, Event event) {
             return event instanceof DataEvent.Restore restore
                     ? new DataEvent.Restore(
-                            restore.request(), new RestoreOptions(PurgeFence.HIGHEST, false, false), restore.records())
+                            restore.request(),
+                            new RestoreOptions(PurgeFence.HIGHEST, false, false),
+                            restore.keyStates())
                     : event;
         }
     }

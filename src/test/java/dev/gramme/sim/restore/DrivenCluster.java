@@ -132,7 +132,7 @@ final class DrivenCluster {
         }
         SortedMap<Key, VersionSet> states = new TreeMap<>();
         replies.stream()
-                .flatMap(reply -> reply.page().records().stream())
+                .flatMap(reply -> reply.page().keyStates().stream())
                 .forEach(record -> states.merge(record.key(), record.state(), VersionSet::mergeAndRemember));
         return states.entrySet().stream()
                 .map(each -> new Message.KeyState(each.getKey(), 0, each.getValue()))

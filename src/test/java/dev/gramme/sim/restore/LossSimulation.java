@@ -187,7 +187,7 @@ final class LossSimulation {
             BackupReply backup = askOnce((node, answer) -> node.backUp(partition, BackupSection.STATES, null, answer));
             expect(
                     backup.status() != ReplicaStatus.OK
-                            || backup.page().records().stream()
+                            || backup.page().keyStates().stream()
                                     .anyMatch(state -> state.key().equals(value)),
                     "a backup omits a lost key");
             PutCommand claim = put(name, "taken").withMode(Terms.replacing(null));

@@ -170,7 +170,7 @@ final class SnapshotSimulation implements SnapshotAttempt.Members {
             if (reply.isEmpty() || reply.get().status() != ReplicaStatus.OK) {
                 return false;
             }
-            records.addAll(reply.get().page().records());
+            records.addAll(reply.get().page().keyStates());
             isComplete = reply.get().page().complete();
         }
         (isParticipant || flaw == Flaw.TAKES_STRONG_KEYS_FROM_ALL

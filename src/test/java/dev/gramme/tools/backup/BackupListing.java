@@ -37,7 +37,7 @@ public final class BackupListing {
         Manifest manifest = Manifest.read(archive, Manifest.names(archive).getLast());
         List<String> lines = new ArrayList<>();
         lines.add("backup of " + manifest.cluster() + ": " + manifest.partitions() + " partitions, "
-                + manifest.records() + " records, " + manifest.bytes() + " bytes");
+                + manifest.keyCount() + " records, " + manifest.bytes() + " bytes");
         manifest.content().buckets().forEach(bucket -> lines.add("bucket " + fields(bucket)));
         for (BackupManifest.File file : manifest.files()) {
 
@@ -49,7 +49,7 @@ public final class BackupListing {
             new StoredBackup(archive, manifest)
                     .read(
                             file,
-                            (page, bytes) -> page.records()
+                            (page, bytes) -> page.keyStates()
                                     .forEach(each -> lines.add(Listing.record(each.key(), each.state()))));
         }
         return lines;
@@ -62,7 +62,9 @@ public final class BackupListing {
         Map<Key, VersionSet> states = new TreeMap<>();
         for (BackupManifest.File file : manifest.files()) {
             new StoredBackup(Archives.in(directory), manifest)
-                    .read(file, (page, bytes) -> page.records().forEach(each -> states.put(each.key(), each.state())));
+                    .read(
+                            file,
+                            (page, bytes) -> page.keyStates().forEach(each -> states.put(each.key(), each.state())));
         }
         return states;
     }

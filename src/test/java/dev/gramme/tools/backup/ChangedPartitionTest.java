@@ -79,7 +79,7 @@ class ChangedPartitionTest {
                     .read(
                             file,
                             (page, bytes) -> BackupPage.decode(bytes)
-                                    .records()
+                                    .keyStates()
                                     .forEach(each -> assertThat(content.put(each.key(), each.state()))
                                             .isNull()));
         }
@@ -95,7 +95,7 @@ class ChangedPartitionTest {
         node.forget("key-8");
         assertThat(backUp()).isBetween(1L, whole / 50);
         assertThat(content()).isEqualTo(node.states);
-        assertThat(last().records()).isEqualTo(KEYS);
+        assertThat(last().keyCount()).isEqualTo(KEYS);
         assertThat(last().files().getFirst().changes()).isNotNull();
 
         assertThat(backUp()).isZero();

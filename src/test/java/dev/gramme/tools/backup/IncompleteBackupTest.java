@@ -42,7 +42,7 @@ class IncompleteBackupTest {
                     Archives.in(directory),
                     Manifest.names(Archives.in(directory)).getLast());
             assertThat(manifest.content().unanswered()).containsExactly("n2");
-            assertThat(manifest.records()).isEqualTo(100);
+            assertThat(manifest.keyCount()).isEqualTo(100);
         }
     }
 

@@ -118,9 +118,7 @@ class LongBackupTest {
     }
 
     private long records() {
-        return backup.files().stream()
-                .mapToLong(BackupManifest.File::recordsInAll)
-                .sum();
+        return backup.files().stream().mapToLong(BackupManifest.File::keysInAll).sum();
     }
 
     private BitSet read(List<BackupSource> sources) throws IOException, InterruptedException {

@@ -37,7 +37,7 @@ class ReleasedRestoreTest {
         List<Message.KeyState> records = new ArrayList<>();
         for (BackupManifest.File file : manifest.files()) {
             new StoredBackup(Archives.in(directory), manifest)
-                    .read(file, (page, bytes) -> records.addAll(page.records()));
+                    .read(file, (page, bytes) -> records.addAll(page.keyStates()));
         }
         BackupContents contents = new BackupContents(
                 RestoreTarget.properties(manifest.content().buckets()).values());

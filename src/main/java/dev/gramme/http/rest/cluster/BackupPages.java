@@ -182,7 +182,7 @@ final class BackupPages {
         if (!answer.page().complete() && part != BackupSection.HINTS) {
             reply.header(
                     BackupResource.NEXT,
-                    cursor(answer.page().records().getLast().key()));
+                    cursor(answer.page().keyStates().getLast().key()));
         }
         return reply;
     }

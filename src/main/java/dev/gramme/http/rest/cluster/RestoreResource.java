@@ -40,7 +40,7 @@ import java.util.regex.Pattern;
 
 /**
  * Takes the pages of a backup from {@code gramme restore}, one for each request. A page holds some keys of one
- * partition, each with its stored versions; the page calls these its {@code records}. If any of them is invalid, none
+ * partition, each with its stored versions; the page calls these its {@code keyStates}. If any of them is invalid, none
  * is restored.
  *
  * <p>The cluster eventually purges tombstones. A page from before a purge could bring deleted values back, because
@@ -60,7 +60,7 @@ public class RestoreResource {
     /** A single node may allow larger values. A page may then hold one such value and this much more. */
     private static final int REST_BYTES = 4 << 20;
     /** The memory of a decoded record, without its key and values. */
-    private static final long RECORD_BYTES = 500;
+    private static final long KEY_STATE_BYTES = 500;
 
     /** 18 digits fit into a long, and no fence gets that high. */
     private static final Pattern FENCE = Pattern.compile("[0-9]{1,18}");
@@ -95,8 +95,8 @@ public class RestoreResource {
                     .invoke(body -> BodyMemory.of(http).require(body.size()))
                     .map(this::checked)
                     .invoke(page -> BodyMemory.of(http)
-                            .require(RECORD_BYTES * page.records().size()))
-                    .chain(page -> backups.restore(options, page.records()).map(outcome -> reply(outcome, page)));
+                            .require(KEY_STATE_BYTES * page.keyStates().size()))
+                    .chain(page -> backups.restore(options, page.keyStates()).map(outcome -> reply(outcome, page)));
         });
     }
 
@@ -144,12 +144,12 @@ public class RestoreResource {
             throw invalid("the page holds digests only, and no values to restore");
         }
         int number = 0;
-        for (Message.KeyState each : page.records()) {
+        for (Message.KeyState each : page.keyStates()) {
             number++;
             // Hidden buckets hold the store's own data, such as indexes. The rules for clients' keys do not apply to
             // them, and the node decides which of their keys it restores.
             if (!Entries.isHidden(each.key().bucket())) {
-                check(each.key(), "record " + number + " of " + page.records().size() + ": ");
+                check(each.key(), "record " + number + " of " + page.keyStates().size() + ": ");
             }
         }
         return page;
@@ -188,7 +188,7 @@ public class RestoreResource {
         return Reply.json(
                 200,
                 new RestoredPage(
-                        page.records().size(),
+                        page.keyStates().size(),
                         outcome.kept().stream().map(RestoreResource::json).toList()));
     }
 

@@ -41,11 +41,11 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>Only decided records and their keys are kept in memory: those of the transactions that were in flight. A parameter
- * {@code record} of type {@code KeyState} is any key of the backup with its stored versions.
+ * {@code keyState} of type {@code KeyState} is any key of the backup with its stored versions.
  */
 public final class BackedUpTransactions {
     /** The version that a decided transaction gives to one of its keys. */
-    private record Write(Key record, Version version) {}
+    private record Write(Key recordKey, Version version) {}
 
     private final SortedMap<Key, List<Write>> writes = new TreeMap<>();
     /** The backup's states of the keys in {@link #writes}. */
@@ -57,28 +57,28 @@ public final class BackedUpTransactions {
     private long lastCommitMillis;
 
     /** Returns null unless this is a well-formed transaction record. */
-    private static TransactionRecord.@Nullable Stored decode(Message.KeyState record) {
-        Version value = record.key().bucket().equals(Catalogue.TRANSACTIONS)
-                ? record.state().latestValue()
+    private static TransactionRecord.@Nullable Stored decode(Message.KeyState keyState) {
+        Version value = keyState.key().bucket().equals(Catalogue.TRANSACTIONS)
+                ? keyState.state().latestValue()
                 : null;
         try {
-            return value == null ? null : TransactionRecord.Stored.decode(record.key(), value);
+            return value == null ? null : TransactionRecord.Stored.decode(keyState.key(), value);
         } catch (MalformedException | IllegalArgumentException notWrittenByGramme) {
             return null;
         }
     }
 
     /** Whether this is the record of an ended transaction that may still be retried. Nodes restore no others. */
-    public static boolean answersRetries(Message.KeyState record, long wallMillis) {
-        TransactionRecord.Stored stored = decode(record);
+    public static boolean answersRetries(Message.KeyState keyState, long wallMillis) {
+        TransactionRecord.Stored stored = decode(keyState);
         return stored != null
-                && record.state().siblings().size() == 1
+                && keyState.state().siblings().size() == 1
                 && stored.record().equals(stored.record().ended())
-                && Decision.versionOf(record.state()).content().expiresMillis() > wallMillis;
+                && Decision.versionOf(keyState.state()).content().expiresMillis() > wallMillis;
     }
 
-    void add(Message.KeyState record) {
-        TransactionRecord.Stored stored = decode(record);
+    void add(Message.KeyState keyState) {
+        TransactionRecord.Stored stored = decode(keyState);
         if (stored == null) {
             return;
         }
@@ -92,7 +92,7 @@ public final class BackedUpTransactions {
             if (content != null) {
                 Dot dot = release.action().lock();
                 writes.computeIfAbsent(release.key(), key -> new ArrayList<>())
-                        .add(new Write(record.key(), new Version(dot, timeOf(dot, stored), content)));
+                        .add(new Write(keyState.key(), new Version(dot, timeOf(dot, stored), content)));
             }
         }
     }
@@ -133,12 +133,12 @@ public final class BackedUpTransactions {
      *     sign too: had the transaction not committed, it would have been aborted before that write, and the backup
      *     would show the abort
      */
-    public void compare(Message.KeyState record, boolean isOfAllMembers) {
-        for (Write write : writes.getOrDefault(record.key(), List.of())) {
-            states.put(record.key(), record.state());
-            Version found = Decision.versionOf(record.state());
+    public void compare(Message.KeyState keyState, boolean isOfAllMembers) {
+        for (Write write : writes.getOrDefault(keyState.key(), List.of())) {
+            states.put(keyState.key(), keyState.state());
+            Version found = Decision.versionOf(keyState.state());
             if (found.dot().equals(write.version.dot()) || (isOfAllMembers && !precedes(found, write.version))) {
-                committed.add(write.record);
+                committed.add(write.recordKey);
             }
         }
     }
@@ -148,17 +148,17 @@ public final class BackedUpTransactions {
     }
 
     /** Returns the state to restore for a transaction record; empty if it is left out. */
-    Optional<Message.KeyState> ended(Message.KeyState record) {
-        TransactionRecord.Stored stored = decode(record);
+    Optional<Message.KeyState> ended(Message.KeyState keyState) {
+        TransactionRecord.Stored stored = decode(keyState);
         if (stored == null) {
             return Optional.empty();
         }
-        if (!committed.contains(record.key())) {
-            return stored.record().state() == TransactionRecord.State.ENDED ? Optional.of(record) : Optional.empty();
+        if (!committed.contains(keyState.key())) {
+            return stored.record().state() == TransactionRecord.State.ENDED ? Optional.of(keyState) : Optional.empty();
         }
         Content ended =
                 stored.record().ended().encode(stored.rememberedMillis(), HybridLogicalClock.millis(stored.time()));
-        return Optional.of(with(record.key(), record.state(), new Version(stored.version(), stored.time(), ended)));
+        return Optional.of(with(keyState.key(), keyState.state(), new Version(stored.version(), stored.time(), ended)));
     }
 
     /** Returns the keys that lack the write of a committed transaction, with that write. */
@@ -167,7 +167,7 @@ public final class BackedUpTransactions {
         writes.forEach((key, all) -> {
             VersionSet state = states.getOrDefault(key, VersionSet.EMPTY);
             all.stream()
-                    .filter(write -> committed.contains(write.record))
+                    .filter(write -> committed.contains(write.recordKey))
                     .map(Write::version)
                     .max(Comparator.comparingLong(Version::time))
                     .filter(version -> precedes(Decision.versionOf(state), version))

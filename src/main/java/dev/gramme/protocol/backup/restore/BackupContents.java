@@ -45,19 +45,19 @@ public final class BackupContents {
         return !Entries.isHidden(key.bucket()) && !key.equals(BackgroundDeletes.RECORDS);
     }
 
-    public void add(Message.KeyState record) {
-        String bucket = record.key().bucket();
-        if (!isOfClient(record.key())) {
-            transactions.add(record);
+    public void add(Message.KeyState keyState) {
+        String bucket = keyState.key().bucket();
+        if (!isOfClient(keyState.key())) {
+            transactions.add(keyState);
             return;
         }
         names.add(bucket);
-        if (record.key().isRecord()) {
+        if (keyState.key().isRecord()) {
             withRecords.add(bucket);
         }
-        if (!record.state().values().isEmpty()) {
+        if (!keyState.state().values().isEmpty()) {
             // Only the keys of strong buckets have a register, which holds their Paxos state.
-            (record.state().register() == null ? withPlainValues : withStrongValues).add(bucket);
+            (keyState.state().register() == null ? withPlainValues : withStrongValues).add(bucket);
         }
     }
 

@@ -35,19 +35,19 @@ public record KeptValue(Key key, Reason reason) {
      * @return empty if readers see the backup's values, even with further siblings, or if neither has a value
      */
     public static Optional<KeptValue> of(
-            Message.KeyState record, VersionSet found, ConflictPolicy policy, long wallMillis) {
-        if (record.state().siblings().equals(found.siblings())) {
+            Message.KeyState keyState, VersionSet found, ConflictPolicy policy, long wallMillis) {
+        if (keyState.state().siblings().equals(found.siblings())) {
             return Optional.empty();
         }
-        List<Bytes> backedUp = values(record.state(), policy, wallMillis);
+        List<Bytes> backedUp = values(keyState.state(), policy, wallMillis);
         List<Bytes> shown = values(found, policy, wallMillis);
         if (backedUp.isEmpty() ? shown.isEmpty() : shown.containsAll(backedUp)) {
             return Optional.empty();
         }
-        if (policy == ConflictPolicy.STRONG && !found.isEmpty() && writtenTime(found) < writtenTime(record.state())) {
-            return Optional.of(new KeptValue(record.key(), Reason.OLDER));
+        if (policy == ConflictPolicy.STRONG && !found.isEmpty() && writtenTime(found) < writtenTime(keyState.state())) {
+            return Optional.of(new KeptValue(keyState.key(), Reason.OLDER));
         }
-        return Optional.of(new KeptValue(record.key(), shown.isEmpty() ? Reason.DELETED : Reason.NEWER));
+        return Optional.of(new KeptValue(keyState.key(), shown.isEmpty() ? Reason.DELETED : Reason.NEWER));
     }
 
     private static long writtenTime(VersionSet state) {

@@ -83,7 +83,7 @@ public final class RestoreOperation {
         }
     }
 
-    private record Waiting(Page page, Message.KeyState record) {}
+    private record Waiting(Page page, Message.KeyState keyState) {}
 
     private final Replica replica;
     private final BackupRestore backupRestore;
@@ -105,31 +105,31 @@ public final class RestoreOperation {
             RestoreOptions options,
             EventContext context,
             Consumer<RestoreOutcome> client) {
-        List<Message.KeyState> records = sent.stream()
+        List<Message.KeyState> keyStates = sent.stream()
                 .filter(each -> BackupContents.isOfClient(each.key()))
                 .toList();
         Page page = new Page(options, client);
         if (page.options.isCheck()) {
-            records.stream().filter(RestoreOperation::isWritten).forEach(each -> enqueue(page, each));
+            keyStates.stream().filter(RestoreOperation::isWritten).forEach(each -> enqueue(page, each));
             page.partEnded(RestoreOutcome.RESTORED);
         } else {
-            RestoreOutcome refusal = refusal(records, page.options.fence(), context);
+            RestoreOutcome refusal = refusal(keyStates, page.options.fence(), context);
             if (refusal == null) {
                 storeTransactions(page, sent, context);
             }
-            page.partEnded(refusal == null ? store(page, records, context) : refusal);
+            page.partEnded(refusal == null ? store(page, keyStates, context) : refusal);
         }
         tick(context);
     }
 
     /** Returns why the page can't be stored now; null if it can. */
-    private @Nullable RestoreOutcome refusal(List<Message.KeyState> records, PurgeFence fence, EventContext context) {
+    private @Nullable RestoreOutcome refusal(List<Message.KeyState> keyStates, PurgeFence fence, EventContext context) {
         ClusterState cluster = context.cluster();
         if (!replica.isWritable()) {
             return new RestoreOutcome(Failure.STORAGE_FULL, "the disk of this node takes no writes now");
         }
         Optional<Objection> objection = Admission.objectionToLists(cluster);
-        for (Message.KeyState each : records) {
+        for (Message.KeyState each : keyStates) {
             if (objection.isPresent() && DocumentState.hasLists(each.state())) {
                 return new RestoreOutcome(
                         Failure.UNAVAILABLE,
@@ -141,10 +141,10 @@ public final class RestoreOperation {
                 return new RestoreOutcome(Failure.UNAVAILABLE, detail);
             }
         }
-        if (backupRestore.isWaitingForFences(records, cluster)) {
+        if (backupRestore.isWaitingForFences(keyStates, cluster)) {
             return new RestoreOutcome(Failure.UNAVAILABLE, "this node does not know yet which tombstones were purged");
         }
-        int outdated = backupRestore.firstOutdatedPartition(records, fence, cluster);
+        int outdated = backupRestore.firstOutdatedPartition(keyStates, fence, cluster);
         if (outdated < 0) {
             return null;
         }
@@ -155,9 +155,9 @@ public final class RestoreOperation {
     }
 
     /** Begins the writes of a page, each as one of its open parts. RESTORED means only that they have begun. */
-    private RestoreOutcome store(Page page, List<Message.KeyState> records, EventContext context) {
+    private RestoreOutcome store(Page page, List<Message.KeyState> keyStates, EventContext context) {
         List<Message.KeyState> merged = new ArrayList<>();
-        for (Message.KeyState each : records) {
+        for (Message.KeyState each : keyStates) {
             if (!hasProposer(each.key(), context.cluster())) {
                 merged.add(each);
             } else if (isWritten(each)) {
@@ -181,12 +181,12 @@ public final class RestoreOperation {
      * Queues the hidden keys that hold the outcomes of transactions, if a client's retry may still ask for them. Does
      * nothing if a member is too old for transactions.
      */
-    private void storeTransactions(Page page, List<Message.KeyState> records, EventContext context) {
+    private void storeTransactions(Page page, List<Message.KeyState> keyStates, EventContext context) {
         if (context.cluster()
                 .view()
                 .objectionTo("a transaction", Formats.TRANSACTIONS)
                 .isEmpty()) {
-            records.stream()
+            keyStates.stream()
                     .filter(each -> BackedUpTransactions.answersRetries(
                             each, context.now().confirmedMillis()))
                     .forEach(each -> enqueue(page, each));
@@ -197,8 +197,8 @@ public final class RestoreOperation {
      * Whether a client has ever written the key. Consensus on a strong key stores its promises even if there is no
      * value, under a placeholder version that is not worth restoring.
      */
-    private static boolean isWritten(Message.KeyState record) {
-        return record.state().siblings().stream()
+    private static boolean isWritten(Message.KeyState keyState) {
+        return keyState.state().siblings().stream()
                 .anyMatch(version -> !version.dot().equals(Register.NEVER_WRITTEN));
     }
 
@@ -216,9 +216,9 @@ public final class RestoreOperation {
         };
     }
 
-    private void enqueue(Page page, Message.KeyState record) {
+    private void enqueue(Page page, Message.KeyState keyState) {
         page.openParts++;
-        waiting.add(new Waiting(page, record));
+        waiting.add(new Waiting(page, keyState));
     }
 
     /** Whether keys wait for a {@link #tick}. */
@@ -236,19 +236,21 @@ public final class RestoreOperation {
             Waiting next = waiting.remove();
             if (!next.page.isAnswered) {
                 room--;
-                begin(next.page, next.record, context);
+                begin(next.page, next.keyState, context);
             }
         }
     }
 
-    private void begin(Page page, Message.KeyState record, EventContext context) {
-        Key key = record.key();
+    private void begin(Page page, Message.KeyState keyState, EventContext context) {
+        Key key = keyState.key();
         PurgeFence fence = context.cluster()
                 .purgeFences()
                 .fenceOfRestored(context.cluster().partitionOf(key), page.options.fence());
         Action.Restore restore = new Action.Restore(
-                record.state(), BackupContents.isOfClient(key) ? fence : PurgeFence.HIGHEST, page.options.isForeign());
-        int sizeBytes = StateCodec.sizeHint(record.state());
+                keyState.state(),
+                BackupContents.isOfClient(key) ? fence : PurgeFence.HIGHEST,
+                page.options.isForeign());
+        int sizeBytes = StateCodec.sizeHint(keyState.state());
         Consumer<RestoreOutcome> ended = outcome -> {
             inFlight--;
             bytesInFlight -= sizeBytes;
@@ -258,7 +260,7 @@ public final class RestoreOperation {
         bytesInFlight += sizeBytes;
         if (page.options.isCheck()) {
             coordinator.get(
-                    read -> ended.accept(checked(record, restore, read, context)),
+                    read -> ended.accept(checked(keyState, restore, read, context)),
                     new GetCommand(key, RequestOptions.DEFAULT),
                     context);
         } else {
@@ -281,8 +283,8 @@ public final class RestoreOperation {
 
     /** A read must find the backup's values, or something that has replaced them. */
     private static RestoreOutcome checked(
-            Message.KeyState record, Action.Restore restore, GetOutcome outcome, EventContext began) {
-        Key key = record.key();
+            Message.KeyState keyState, Action.Restore restore, GetOutcome outcome, EventContext began) {
+        Key key = keyState.key();
         if (outcome instanceof GetOutcome.Failed failed) {
             // Such a key can't be read until the loss is accepted, but a majority has acknowledged its restore.
             boolean isWithheld =
@@ -303,7 +305,7 @@ public final class RestoreOperation {
                 ? new RestoreOutcome(
                         Failure.CONDITION_FAILED,
                         "a read of " + key + " finds neither the backup's value nor a later one")
-                : RestoreOutcome.restored(KeptValue.of(record, found, cluster.policy(key), now).stream()
+                : RestoreOutcome.restored(KeptValue.of(keyState, found, cluster.policy(key), now).stream()
                         .toList());
     }
 }

@@ -207,8 +207,8 @@ public final class RestorePlan {
      */
     public List<Message.KeyState> route(List<Message.KeyState> page, int partitions) {
         return page.stream()
-                .filter(record -> !completions.containsKey(record.key()))
-                .flatMap(record -> route(record, partitions).stream())
+                .filter(keyState -> !completions.containsKey(keyState.key()))
+                .flatMap(keyState -> route(keyState, partitions).stream())
                 .sorted(Comparator.comparing(Message.KeyState::key))
                 .toList();
     }
@@ -221,24 +221,24 @@ public final class RestorePlan {
      */
     public List<Message.KeyState> completions(int partition, int partitions) {
         return completions.values().stream()
-                .filter(record -> record.key().token().partition(partitions) == partition)
-                .flatMap(record -> route(record, partitions).stream())
+                .filter(keyState -> keyState.key().token().partition(partitions) == partition)
+                .flatMap(keyState -> route(keyState, partitions).stream())
                 .toList();
     }
 
-    private Optional<Message.KeyState> route(Message.KeyState record, int partitions) {
-        Key key = record.key();
-        VersionSet state = record.state();
+    private Optional<Message.KeyState> route(Message.KeyState keyState, int partitions) {
+        Key key = keyState.key();
+        VersionSet state = keyState.state();
         String bucket = findings.detours.getOrDefault(key.bucket(), key.bucket());
         if (bucket.equals(Findings.LEFT_OUT)) {
             return Optional.empty();
         }
         if (!BackupContents.isOfClient(key)) {
-            return backup.transactions().ended(record);
+            return backup.transactions().ended(keyState);
         }
         return Optional.of(new Message.KeyState(
                 bucket.equals(key.bucket()) ? key : Key.of(bucket, key.fullName(), partitions),
-                record.digest(),
+                keyState.digest(),
                 // Outside strong buckets, drop the register (the Paxos state), which would block all writes. Keys can
                 // have one there because older versions restored strong keys into any bucket.
                 state.register() == null || findings.strong.contains(key.bucket())

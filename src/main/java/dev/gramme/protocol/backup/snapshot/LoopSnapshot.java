@@ -197,7 +197,7 @@ public final class LoopSnapshot {
     public @Nullable BackupPage atCut(BackupPage page) {
         BackupPage earlier = saved.atCut(page);
         // The sweep does not know of every record right after a start or a rebuild.
-        if (earlier.records().stream().anyMatch(record -> Sweep.isDecision(record.key(), record.state()))) {
+        if (earlier.keyStates().stream().anyMatch(keyState -> Sweep.isDecision(keyState.key(), keyState.state()))) {
             giveUp(SnapshotReply.BUSY);
         }
         return state == State.CONFIRMED ? earlier : null;

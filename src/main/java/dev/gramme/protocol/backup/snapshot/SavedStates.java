@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 /**
  * The states that strong keys had at the moment of a snapshot (its <em>cut</em>), for those keys that have changed
  * since. {@link LoopSnapshot} fills it, and uses it to take the pages of a backup back to that moment. A <em>page</em>
- * is a batch of keys with their current states (its {@code records}), which the backup reads from this node.
+ * is a batch of keys with their current states (its {@code keyStates}), which the backup reads from this node.
  */
 final class SavedStates {
     /** The heap that a key and a decoded state take besides their bytes. */
@@ -50,26 +50,26 @@ final class SavedStates {
 
     /** Returns a page as it was at the cut. It ends early if the earlier states are much larger. */
     BackupPage atCut(BackupPage page) {
-        List<Message.KeyState> records = new ArrayList<>();
+        List<Message.KeyState> keyStates = new ArrayList<>();
         long bytes = 0;
-        for (Message.KeyState record : page.records()) {
+        for (Message.KeyState keyState : page.keyStates()) {
             if (bytes > MAX_PAGE_BYTES) {
-                return new BackupPage(true, records, false);
+                return new BackupPage(true, keyStates, false);
             }
-            VersionSet saved = states.get(record.key());
+            VersionSet saved = states.get(keyState.key());
             if (saved == null) {
-                records.add(record);
+                keyStates.add(keyState);
             } else if (!saved.isEmpty()) {
-                records.add(new Message.KeyState(record.key(), StateDigest.of(saved), saved));
+                keyStates.add(new Message.KeyState(keyState.key(), StateDigest.of(saved), saved));
                 bytes += StateCodec.sizeHint(saved);
             }
         }
-        if (records.isEmpty() && !page.complete()) {
+        if (keyStates.isEmpty() && !page.complete()) {
             // No key of this page existed at the cut. But the backup asks for the next page by the last key of this
             // one, so keep that key with a placeholder.
-            records.add(
-                    new Message.KeyState(page.records().getLast().key(), StateDigest.of(NEVER_WRITTEN), NEVER_WRITTEN));
+            keyStates.add(new Message.KeyState(
+                    page.keyStates().getLast().key(), StateDigest.of(NEVER_WRITTEN), NEVER_WRITTEN));
         }
-        return new BackupPage(true, records, page.complete());
+        return new BackupPage(true, keyStates, page.complete());
     }
 }

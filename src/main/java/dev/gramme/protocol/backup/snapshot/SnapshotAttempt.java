@@ -100,9 +100,9 @@ public final class SnapshotAttempt {
     }
 
     /** Strong keys are those whose state has a register, which is Paxos's data. */
-    public static List<Message.KeyState> withoutStrongKeys(List<Message.KeyState> records) {
-        return records.stream()
-                .filter(record -> record.state().register() == null)
+    public static List<Message.KeyState> withoutStrongKeys(List<Message.KeyState> keyStates) {
+        return keyStates.stream()
+                .filter(keyState -> keyState.state().register() == null)
                 .toList();
     }
 

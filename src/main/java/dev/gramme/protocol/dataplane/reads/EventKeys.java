@@ -45,7 +45,7 @@ final class EventKeys {
         return switch (event) {
             case DataEvent.Received received -> ofBackgroundWork(received.message(), cluster);
             case DataEvent.Restore restore ->
-                restore.records().stream().map(Message.KeyState::key).toList();
+                restore.keyStates().stream().map(Message.KeyState::key).toList();
             case DataEvent.Explain explain -> List.of(explain.key());
             default -> List.of();
         };

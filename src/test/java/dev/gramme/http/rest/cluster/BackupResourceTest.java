@@ -72,10 +72,10 @@ class BackupResourceTest {
         write();
         List<byte[]> pages = pages("states");
         assertThat(pages.size()).isGreaterThan(1);
-        Key key = BackupPage.decode(pages.getFirst()).records().getFirst().key();
+        Key key = BackupPage.decode(pages.getFirst()).keyStates().getFirst().key();
         VersionSet state = node.stored(key);
         List<Message.KeyState> digests =
-                BackupPage.decode(pages("digests").getFirst()).records();
+                BackupPage.decode(pages("digests").getFirst()).keyStates();
         assertThat(digests.getFirst().digest()).isEqualTo(StateDigest.of(state));
         node.reset();
         for (byte[] page : pages) {
@@ -105,7 +105,7 @@ class BackupResourceTest {
         assertThat(answers.getFirst().headers())
                 .containsEntry("Gramme-Next", next)
                 .containsEntry("Gramme-Stamp", Long.toString(MemoryNode.FENCE.value()));
-        assertThat(BackupPage.decode(answers.get(1).body().array()).records()).isNotEmpty();
+        assertThat(BackupPage.decode(answers.get(1).body().array()).keyStates()).isNotEmpty();
         assertThat(answers.get(2).body().text()).contains("does not own partition " + foreign());
         assertThat(answers.get(3).headers()).containsEntry("Gramme-Root", Long.toHexString(MemoryNode.ROOT));
     }
@@ -118,7 +118,7 @@ class BackupResourceTest {
         assertThat(page.header("Gramme-Epoch")).isEqualTo(Long.toString(MemoryNode.PURGED_FENCE.value()));
         assertThat(page.header("Gramme-Dated")).isEqualTo(Long.toString(MemoryNode.CLUSTER_FENCE.value()));
         byte[] body = page.asByteArray();
-        Key key = BackupPage.decode(body).records().getFirst().key();
+        Key key = BackupPage.decode(body).keyStates().getFirst().key();
         node.reset();
         for (String old : List.of("", "?stamp=0", "?stamp=" + (MemoryNode.FENCE.value() - 1))) {
             restore(body, old)
@@ -183,7 +183,7 @@ class BackupResourceTest {
         refused(damaged, "checksum");
         refused(new byte[0], "cut short");
         refused(pages("digests").getFirst(), "digests only");
-        List<Message.KeyState> records = new ArrayList<>(BackupPage.decode(page).records());
+        List<Message.KeyState> records = new ArrayList<>(BackupPage.decode(page).keyStates());
         Message.KeyState good = records.getFirst();
         Key none = new Key("no bucket", good.key().name());
         refused(

@@ -189,7 +189,7 @@ class RestorePlanTest {
         byte[] page = new BackupPage(true, plan().route(records, 8), true).encode();
 
         assertThat(plan().changes()).isEmpty();
-        assertThat(BackupPage.decode(page).records())
+        assertThat(BackupPage.decode(page).keyStates())
                 .hasSize(20)
                 .allMatch(item -> item.key().bucket().equals(cluster.getFirst().bucket()));
     }
