@@ -49,10 +49,18 @@ class ArchitectureTest {
         assertEquals(List.of(), program.unknownPackages(PROGRAM));
     }
 
+    @Test
+    void the_program_has_at_most_12_top_level_packages_and_the_tests_add_at_most_4() {
+        File main = new File("src/main/java/dev/gramme");
+        assertThat(main.listFiles(File::isDirectory)).hasSizeBetween(1, 12);
+        assertThat(new File("src/test/java/dev/gramme").listFiles(File::isDirectory))
+                .filteredOn(folder -> !new File(main, folder.getName()).exists())
+                .hasSizeBetween(1, 4);
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"src/main/java/dev/gramme", "src/test/java/dev/gramme"})
-    void there_are_at_most_13_packages_and_35_files_in_a_folder(Path root) throws IOException {
-        assertThat(root.toFile().listFiles(File::isDirectory)).hasSizeBetween(1, 13);
+    void there_are_at_most_35_files_in_a_folder(Path root) throws IOException {
         try (Stream<Path> paths = Files.walk(root)) {
             assertThat(paths.map(Path::toFile).filter(File::isDirectory))
                     .filteredOn(folder -> folder.listFiles(File::isFile).length > 35)

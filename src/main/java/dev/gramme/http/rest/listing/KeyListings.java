@@ -21,7 +21,6 @@ import dev.gramme.http.rest.ContextHeader;
 import dev.gramme.http.rest.JsonWeight;
 import dev.gramme.http.rest.SiblingsBody;
 import dev.gramme.http.rest.ValueForm;
-import dev.gramme.http.rest.kv.KvResource;
 import dev.gramme.model.access.Right;
 import dev.gramme.model.bucket.Index;
 import dev.gramme.model.request.GetOutcome;
@@ -41,7 +40,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers the listings of {@link KvResource}: of a bucket's keys, of a key's records (its values with sort keys, at the
+ * Answers the listings of {@code KvResource}: of a bucket's keys, of a key's records (its values with sort keys, at the
  * path {@code KEY/}), and by a secondary index. It parses the query, lets a {@link KeyListing} or an
  * {@link IndexListing} collect the page, and writes the JSON.
  *
