@@ -24,8 +24,8 @@ public final class ByteBudget {
     }
 
     /**
-     * @param smallBytes a share of this size is always granted, so that large ones can't keep small ones out. The caller
-     *     must limit the number of shares
+     * @param smallBytes a share of this size is always granted, so that large ones can't keep small ones out. The
+     *     caller must limit the number of shares
      */
     public ByteBudget(long maxBytes, long smallBytes) {
         this.maxBytes = maxBytes;

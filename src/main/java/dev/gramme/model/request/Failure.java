@@ -30,7 +30,10 @@ public enum Failure {
     LOCKED,
     /** The owners that can be reached have lost part of the key's partition. Since format 16. */
     DATA_LOST,
-    /** The request's {@link Reservation} has no room. Other nodes and clients see this as {@link #OVERLOADED}. It must stay last, because it has no number on the wire. */
+    /**
+     * The request's {@link Reservation} has no room. Other nodes and clients see this as {@link #OVERLOADED}. It must
+     * stay last, because it has no number on the wire.
+     */
     NO_MEMORY;
 
     /** Returns the failure as other nodes and clients see it. */

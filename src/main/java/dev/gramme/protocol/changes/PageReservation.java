@@ -3,8 +3,8 @@ package dev.gramme.protocol.changes;
 import dev.gramme.model.request.ByteBudget;
 
 /**
- * Reserves memory for the next page of one shard, before its size is known. The size of a page is bounded, but the number
- * of shards is not.
+ * Reserves memory for the next page of one shard, before its size is known. The size of a page is bounded, but the
+ * number of shards is not.
  */
 final class PageReservation {
     /** Reserved for a page of unknown size. One change has an old and a new value. */

@@ -1,4 +1,4 @@
-package dev.gramme.rate;
+package dev.gramme.runtime.rate;
 
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;

@@ -1,4 +1,4 @@
-package dev.gramme.rate;
+package dev.gramme.runtime.rate;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;

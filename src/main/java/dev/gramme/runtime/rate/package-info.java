@@ -3,6 +3,6 @@
  * not part of {@code model}, because several threads may share a limit.
  */
 @NullMarked
-package dev.gramme.rate;
+package dev.gramme.runtime.rate;
 
 import org.jspecify.annotations.NullMarked;
