@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * table.
  */
 @Tag("native-in-ci")
+@Tag("mostly-waits")
 class ClusterHealthIT {
     private static final int NODES_ON_THE_LEFT = 3;
     private static final int NODES = 5;

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Invalid changes of the cluster are refused with a helpful message, and the ring stays as it was. */
 @Tag("native-in-ci")
+@Tag("mostly-waits")
 class ClusterRefusalsIT {
     private static final int REFUSED = 3;
     private static final Duration TIMEOUT = Duration.ofSeconds(40);

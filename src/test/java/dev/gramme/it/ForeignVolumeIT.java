@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster is installed again with the same settings, and grows onto a volume of the first installation. */
 @Tag("native-in-ci")
+@Tag("mostly-waits")
 class ForeignVolumeIT {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Indexes among real processes: their build, their outboxes through kills, a restore into another ring, and a drop. */
 @Tag("native-in-ci")
+@Tag("mostly-waits")
 class IndexesIT {
     private static final String JSON = "application/json";
     private static final int ORDERS = 600;

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A node whose flags contradict its data or another process ends with an explanation, and harms neither. */
 @Tag("native-in-ci")
+@Tag("mostly-waits")
 class RefusalsIT {
     private static final int REFUSED = 3;
 

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * ring.
  */
 @Tag("native-in-ci")
+@Tag("mostly-waits")
 class SplitBrainIT {
     private static final int NODES_ON_THE_LEFT = 3;
     private static final int NODES = 5;

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * old backup still has them.
  */
 @Tag("native-in-ci")
+@Tag("mostly-waits")
 class TombstonePurgeIT {
     private static final int KEYS = 60;
 

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Merges files back into the node that had the only copy of them. */
 @Tag("native-in-ci")
+@Tag("mostly-waits")
 class QuarantineMergeIT {
     private static final int KEYS = 24;
 

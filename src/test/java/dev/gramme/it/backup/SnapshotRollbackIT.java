@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A node that is started on a snapshot of its disk learns that from the others, and gives no name out twice. */
 @Tag("native-in-ci")
+@Tag("mostly-waits")
 class SnapshotRollbackIT {
     private static final List<String> NAMES =
             IntStream.range(0, 10).mapToObj(i -> "/v1/kv/names/k" + i).toList();

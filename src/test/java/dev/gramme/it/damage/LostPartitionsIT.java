@@ -24,6 +24,7 @@ import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 
 /** All owners lose their files. The cluster says so, and serves again once an operator has restored the data. */
 @Tag("native-in-ci")
+@Tag("mostly-waits")
 class LostPartitionsIT {
     private static final String[] JSON = {"Content-Type", "application/json"};
     private static final String VALUE = "/v1/kv/plain/ann";

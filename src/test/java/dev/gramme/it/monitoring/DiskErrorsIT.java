@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Real nodes on disks that fail to read, or that return corrupt metadata. */
 @Tag("native-in-ci")
+@Tag("mostly-waits")
 class DiskErrorsIT {
     private static final int KEYS = 40;
     private static final String HEALTH = "/q/health/group/cluster";

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** One clock of three is two days off, while values have a day to live. */
 @Tag("native-in-ci")
+@Tag("mostly-waits")
 class WrongClockIT {
     private static final String HEALTH = "/q/health/group/cluster";
     private static final List<String> KEYS =

@@ -32,6 +32,7 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 
 /** Two nodes that send their spans to a receiver of this test, and for which every request counts as slow. */
 @Tag("native-in-ci")
+@Tag("mostly-waits")
 class TopAndTracingIT {
     private static final Duration SOON = Duration.ofMinutes(1);
     private static final String CALLER = "00f067aa0ba902b7";
