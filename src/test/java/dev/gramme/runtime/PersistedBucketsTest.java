@@ -12,6 +12,7 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -62,6 +63,7 @@ class PersistedBucketsTest {
     }
 
     @Test
+    @Tag("slow")
     void a_change_of_a_large_catalogue_writes_a_few_dozen_buckets_on_average() {
         int bytesOfOne = change(IntStream.range(0, 20_000)) / 20_000;
 

@@ -26,6 +26,7 @@ import dev.gramme.runtime.InProcessNode;
 import dev.gramme.runtime.beans.AccessKeys;
 import dev.gramme.runtime.security.NodeCertificates;
 import dev.gramme.runtime.settings.NodeConfig;
+import dev.gramme.testing.FreePorts;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.smallrye.mutiny.Uni;
@@ -36,8 +37,6 @@ import io.vertx.ext.web.Router;
 import jakarta.enterprise.inject.Instance;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -155,7 +154,7 @@ final class DynamoDbServer implements BeforeAllCallback, AfterEachCallback, Afte
                 + await(vertx.createHttpServer().requestHandler(router).listen(0, "127.0.0.1"))
                         .actualPort();
 
-        with("data", directory.resolve("data").toString()).with("bridge", "127.0.0.1:" + freePort());
+        with("data", directory.resolve("data").toString()).with("bridge", "127.0.0.1:" + FreePorts.next());
         NodeConfig config = new NodeConfig(setting -> NodeConfig.Given.of(settings.get(setting.name()), "test"));
 
         node = new InProcessNode(config, address, vertx, meters);
@@ -327,12 +326,6 @@ final class DynamoDbServer implements BeforeAllCallback, AfterEachCallback, Afte
 
     private static <T> T await(Future<T> result) {
         return await(Uni.createFrom().completionStage(result.toCompletionStage()));
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 
     private static void delete(Path directory) throws IOException {

@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -48,6 +49,7 @@ class StatementsPropertyTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void a_statement_has_the_result_and_needs_the_permissions_of_its_classic_call(TableKind kind) {
         Stream.of("one", "two")
                 .forEach(name -> dynamo.create(table(name, "id:S", "nr:N").kind(kind)));

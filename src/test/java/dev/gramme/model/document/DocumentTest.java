@@ -8,6 +8,7 @@ import dev.gramme.model.version.CausalContext;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class DocumentTest {
@@ -333,6 +334,7 @@ class DocumentTest {
     }
 
     @Test
+    @Tag("slow")
     void an_element_takes_at_most_20_bytes_and_a_remembered_change_16() {
         one.patch("{\"set\":{\"/items\":[]}}", "first");
         int before = one.state.siblings().getFirst().content().value().size();

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -67,6 +68,7 @@ class ConversionTest {
 
     @ParameterizedTest
     @EnumSource(to = "FOURTH")
+    @Tag("slow")
     void an_old_file_takes_writes_and_purges_and_survives_faults_during_its_conversion(Release release)
             throws IOException {
         release.unpack("closed", directory);

@@ -12,6 +12,7 @@ import dev.gramme.protocol.message.RepairRequest;
 import dev.gramme.protocol.message.TreeReply;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One exchange, from its root to the last key. */
@@ -162,6 +163,7 @@ class ExchangeTest {
     }
 
     @Test
+    @Tag("slow")
     void lost_doubled_and_late_messages_leave_both_equal() {
         for (int seed = 1; seed <= 20; seed++) {
             TwoOwners pair = new TwoOwners();

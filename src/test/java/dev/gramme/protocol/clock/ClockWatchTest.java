@@ -9,6 +9,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -240,6 +241,7 @@ class ClockWatchTest {
 
     @ParameterizedTest
     @ValueSource(ints = {3, 100})
+    @Tag("slow")
     void an_idle_node_sends_one_message_a_second(int size) {
         start(new long[size]);
         messages = 0;

@@ -11,6 +11,7 @@ import dev.gramme.protocol.controlplane.admin.ClusterSnapshot;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.message.Message;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ControlPlaneTest {
@@ -167,6 +168,7 @@ class ControlPlaneTest {
     }
 
     @Test
+    @Tag("slow")
     void a_node_that_was_cut_off_does_not_make_healthy_members_down_when_it_is_back() {
         cluster.startAll();
         cluster.run(2_000);

@@ -7,6 +7,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.controlplane.admin.ClusterCommand;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.StagedChange;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -23,6 +24,7 @@ class RingTableGossipTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
+    @Tag("slow")
     void a_changed_table_is_sent_to_each_of_five_members_about_once(long seed) {
         ControlCluster other = new ControlCluster(MEMBERS, seed);
         other.startAll();

@@ -6,12 +6,14 @@ import dev.gramme.model.ring.Liveness.State;
 import dev.gramme.protocol.controlplane.ControlCluster.Process;
 import java.util.List;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Two of four members can't reach the other two, for too short a time to declare any member down. Changes made
  * meanwhile reach all members afterwards, without seeds.
  */
+@Tag("slow")
 class ShortNetworkSplitTest {
     private static final int SEEDS = 8;
 

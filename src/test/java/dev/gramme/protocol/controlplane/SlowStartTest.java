@@ -7,6 +7,7 @@ import dev.gramme.model.ring.Liveness;
 import dev.gramme.protocol.controlplane.ControlCluster.Process;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -27,6 +28,7 @@ class SlowStartTest {
 
     @ParameterizedTest
     @CsvSource({"1, 1500, 0", "2, 800, 0", "3, 20, 1500", "4, 1500, 600", "5, 2000, 1500"})
+    @Tag("slow")
     void all_nodes_become_ready_and_stay_ready(int seed, int slowestMillis, int longestPauseMillis) {
         ControlCluster cluster = new ControlCluster(NODES, seed);
         cluster.slowestMillis = slowestMillis;

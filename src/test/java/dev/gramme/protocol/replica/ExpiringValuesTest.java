@@ -20,6 +20,7 @@ import dev.gramme.model.version.Content;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.dataplane.MiniCluster;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ExpiringValuesTest {
@@ -106,6 +107,7 @@ class ExpiringValuesTest {
     }
 
     @Test
+    @Tag("slow")
     void expired_values_do_not_block_a_key_and_vanish_with_the_next_write() {
         for (int i = 0; i < 128; i++) {
             put(owner, NOTHING, "short " + i, 1);

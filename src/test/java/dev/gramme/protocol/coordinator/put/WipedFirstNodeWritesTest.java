@@ -26,6 +26,7 @@ import dev.gramme.protocol.tombstone.PurgeLimits;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -116,6 +117,7 @@ class WipedFirstNodeWritesTest {
     }
 
     @Test
+    @Tag("slow")
     void the_owners_that_are_up_receive_everything_while_another_one_is_down() {
         Key one = key(0);
         List<Key> keys = new ArrayList<>();

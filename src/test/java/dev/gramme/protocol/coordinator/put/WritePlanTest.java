@@ -24,6 +24,7 @@ import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** The nodes are named by letters: a, b and c own the key. An attempt "s>b" is a hint at s for b. */
@@ -200,10 +201,12 @@ class WritePlanTest {
     /** The view says nothing true: the nodes that answer are up or suspected, and so are those that stay silent. */
     @Test
     void a_put_is_written_exactly_if_w_nodes_answer_in_any_order_and_every_owner_gets_it() {
-        for (long seed = 0; seed < 3_000; seed++) {
-            Random random = new Random(seed / 10);
-            Topology topology = randomChange(seed / 10, random);
-            random.setSeed(seed);
+        List<Topology> topologies = LongStream.range(0, 300)
+                .mapToObj(seed -> randomChange(seed, new Random(seed)))
+                .toList();
+        for (int seed = 0; seed < 3_000; seed++) {
+            Topology topology = topologies.get(seed / 10);
+            Random random = new Random(seed);
             int partition = random.nextInt(topology.settled().partitions());
             List<NodeId> members = List.copyOf(topology.members());
             NodeId self = members.get(random.nextInt(members.size()));

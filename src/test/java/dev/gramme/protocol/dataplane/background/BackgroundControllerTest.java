@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.BackgroundWork;
 import java.util.function.LongConsumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -31,6 +32,7 @@ class BackgroundControllerTest {
 
     @ParameterizedTest
     @ValueSource(doubles = {20, 200, 5_000})
+    @Tag("slow")
     void beside_any_load_the_99th_percentile_hardly_more_than_doubles(double clients) {
         machine.clients(clients, 0.3).pass(60);
         long quiet = machine.p99();
