@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 
-/** Skips a test that this machine can't run. In CI the test fails instead, because {@code .ci/run} provides for all. */
+/** Skips a test that this machine can't run. In CI it fails instead, because {@code .ci/run} installs its needs. */
 public final class Prerequisites {
     private Prerequisites() {}
 
