@@ -7,7 +7,7 @@ import static org.hamcrest.Matchers.greaterThan;
 import static org.hamcrest.Matchers.not;
 
 import dev.gramme.model.ring.Liveness;
-import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.runtime.beans.LocalNode.NodeState;
 import io.quarkus.test.junit.QuarkusTest;
 import io.restassured.response.ValidatableResponse;
@@ -121,7 +121,7 @@ class ProbesTest {
     void the_cluster_group_names_restarting_members_separately() {
         node.liveness("n2", Liveness.DOWN);
         node.liveness("n3", Liveness.DOWN);
-        node.ring().standing("n3", MemberRecord.Standing.LEAVING_FOR_RESTART);
+        node.ring().standing("n3", MemberDescriptor.Standing.LEAVING_FOR_RESTART);
         probe("group/cluster")
                 .statusCode(503)
                 .body("checks[0].data.down", equalTo("n2,n3"))
@@ -174,6 +174,7 @@ class ProbesTest {
             "/v1/cluster/top get",
             "/v1/cluster/repair get post",
             "/v1/cluster/scrub get post delete",
+            "/v1/cluster/losses get delete",
             "/v1/cluster/plan get",
             "/v1/cluster/join post",
             "/v1/cluster/leave post",

@@ -15,6 +15,7 @@ final class RestRows {
     static final List<String> WITHOUT_VALUES = List.of("""
         listDeletes getDelete cancelDelete listBuckets getBucket putBucket clusterStatus members ring load repair
         repairNow scrub scrubNow cancelScrub plan join leave replace remove weight commit cancel backup accessKeys
+        losses acceptLosses
         addAccessKey removeAccessKey rotateAccessKey audit echo doctor supportBundle top zone replicas
         snapshotStep reportBackup""".split("\\s+"));
 
