@@ -1,7 +1,7 @@
 package dev.gramme.http;
 
 import dev.gramme.model.access.Grant;
-import dev.gramme.model.access.Right;
+import dev.gramme.model.access.Permission;
 import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.deletion.BackgroundDeletes;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * sender's permissions and enforces its rate limits, which apply to each node separately. Thread-safe.
  *
  * <p>Its permissions come from <i>grants</i>, one for each access key that applies to it. A grant allows some
- * {@link Right}s, such as read or write, in some buckets, and may be limited to the keys with a prefix.
+ * {@link Permission}s, such as read or write, in some buckets, and may be limited to the keys with a prefix.
  *
  * <p>The access filter attaches the client to the request, where resources find it with {@link #of}.
  * {@link RequestRunner} calls {@link #begin} and {@link #end} around each request. An open cluster, which has no access
@@ -109,16 +109,16 @@ public final class Client {
      *
      * @param bucket null for what concerns all buckets, or the cluster
      */
-    public boolean may(Right right, @Nullable String bucket) {
-        return may(right, bucket, Bytes.EMPTY);
+    public boolean may(Permission permission, @Nullable String bucket) {
+        return may(permission, bucket, Bytes.EMPTY);
     }
 
     /**
      * Whether the client may do something with all keys of a bucket that begin with {@code beginning}, such as one key,
      * or those that a request lists.
      */
-    public boolean may(Right right, @Nullable String bucket, Bytes beginning) {
-        Right needed = needed(right, bucket);
+    public boolean may(Permission permission, @Nullable String bucket, Bytes beginning) {
+        Permission needed = needed(permission, bucket);
         String named = bucket == null ? null : nameInGrants(bucket);
         for (int i = 0; i < grants.size(); i++) {
             if (grants.get(i).allows(needed, named, beginning)) {
@@ -144,14 +144,17 @@ public final class Client {
      * Writes to the bucket in which the cluster keeps its bulk deletes in progress need admin, because a value written
      * there could start the deletion of any bucket.
      */
-    private static Right needed(Right right, @Nullable String bucket) {
-        return right == Right.WRITE && BackgroundDeletes.RECORDS.bucket().equals(bucket) ? Right.ADMIN : right;
+    private static Permission needed(Permission permission, @Nullable String bucket) {
+        return permission == Permission.WRITE
+                        && BackgroundDeletes.RECORDS.bucket().equals(bucket)
+                ? Permission.ADMIN
+                : permission;
     }
 
     /** @throws ProblemException if the client lacks the permission for a key that begins with {@code beginning} */
-    public void require(Right right, @Nullable String bucket, Bytes beginning) {
-        if (!may(right, bucket, beginning)) {
-            throw lacks(right, bucket).toException();
+    public void require(Permission permission, @Nullable String bucket, Bytes beginning) {
+        if (!may(permission, bucket, beginning)) {
+            throw lacks(permission, bucket).toException();
         }
     }
 
@@ -160,36 +163,37 @@ public final class Client {
      *
      * @throws ProblemException if the client lacks one of the permissions for a key that begins with {@code beginning}
      */
-    public static void check(RoutingContext http, String bucket, Bytes beginning, Right... rights) {
+    public static void check(RoutingContext http, String bucket, Bytes beginning, Permission... rights) {
         Client client = of(http);
         if (client != null) {
-            for (Right right : rights) {
-                client.require(right, bucket, beginning);
+            for (Permission permission : rights) {
+                client.require(permission, bucket, beginning);
             }
         }
     }
 
     /** @throws ProblemException if the client has the permission for no key of the bucket */
-    public void requireForSome(Right right, String bucket) {
-        if (!mayForSome(right, bucket)) {
-            throw lacks(right, bucket).toException();
+    public void requireForSome(Permission permission, String bucket) {
+        if (!mayForSome(permission, bucket)) {
+            throw lacks(permission, bucket).toException();
         }
     }
 
-    public boolean mayForSome(Right right, String bucket) {
-        return may(right, bucket) || !prefixes(needed(right, bucket), bucket).isEmpty();
+    public boolean mayForSome(Permission permission, String bucket) {
+        return may(permission, bucket)
+                || !prefixes(needed(permission, bucket), bucket).isEmpty();
     }
 
     /** Returns the key prefixes to which grants limit this permission in the bucket. */
-    private List<String> prefixes(Right right, String bucket) {
+    private List<String> prefixes(Permission permission, String bucket) {
         return grants.stream()
-                .flatMap(grant -> grant.prefixes(right, nameInGrants(bucket)).stream())
+                .flatMap(grant -> grant.prefixes(permission, nameInGrants(bucket)).stream())
                 .distinct()
                 .toList();
     }
 
-    private Problem lacks(Right right, @Nullable String bucket) {
-        Right needed = needed(right, bucket);
+    private Problem lacks(Permission permission, @Nullable String bucket) {
+        Permission needed = needed(permission, bucket);
         List<String> prefixes = bucket == null ? List.of() : prefixes(needed, bucket);
         if (!prefixes.isEmpty()) {
             return Problem.of(
@@ -205,7 +209,7 @@ public final class Client {
                         : " for the table " + nameInGrants(bucket);
         return Problem.of(
                 ProblemKind.RIGHT_MISSING,
-                described + " lacks the permission " + needed.text() + (right == Right.METRICS ? "" : where));
+                described + " lacks the permission " + needed.text() + (permission == Permission.METRICS ? "" : where));
     }
 
     /** Counts the operations of a batch, in addition to the request that carries them. */

@@ -113,7 +113,7 @@ final class NodeParts {
         settings.initialMembership().checkReachable(persistedTopology);
         ControlSettings controlSettings = settings.controlSettings();
         NewKeyFile newKeys = new NewKeyFile(settings.storage().directory());
-        StoredAccessKeys accessKeys = storedAccessKeys(newKeys, controlSettings.runId());
+        StoredAccessKeys accessKeys = storedAccessKeys(newKeys, controlSettings.bootId());
         PersistedBuckets persistedBuckets = new PersistedBuckets(storage);
         ControlPlane controlPlane = new ControlPlane(
                 controlSettings, persistedBuckets.load(), accessKeys, PersistedMarks.load(storage), persistedTopology);
@@ -181,10 +181,10 @@ final class NodeParts {
     }
 
     /** The keys that the last run has saved, and those that the operator has put on this machine. */
-    private StoredAccessKeys storedAccessKeys(NewKeyFile newKeys, long runId) {
+    private StoredAccessKeys storedAccessKeys(NewKeyFile newKeys, long bootId) {
         boolean mayLack = persistedTopology == null
                 || IntStream.range(0, settings.partitions()).anyMatch(storage.incompletePartitions()::isIncomplete);
-        StoredAccessKeys saved = PersistedAccessKeys.load(storage, mayLack, runId);
+        StoredAccessKeys saved = PersistedAccessKeys.load(storage, mayLack, bootId);
         AccessKeyTable all = newKeys.addTo(saved.table());
         return saved.withTable(settings.firstKey() == null ? all : all.installed(settings.firstKey()));
     }

@@ -21,15 +21,15 @@ final class PersistedAccessKeys {
      * it gets the keys from another member, or a new one from {@code gramme key init}.
      *
      * @param mayLack whether the node may have lost an earlier disk, and with it keys that it once knew
-     * @param runId a random number that identifies this start of the node
+     * @param bootId a random number that identifies this start of the node
      * @throws StartRefusedException if a newer version wrote the keys
      */
-    static StoredAccessKeys load(NodeStorage storage, boolean mayLack, long runId) {
+    static StoredAccessKeys load(NodeStorage storage, boolean mayLack, long bootId) {
         boolean[] damaged = {false};
         byte[] blob = storage.loadAccessKeys(() -> damaged[0] = true);
         if (blob == null) {
             // A table is open until it has seen the id (dot) of some key, so a made-up id closes it.
-            AccessKeyTable none = damaged[0] ? AccessKeyTable.OPEN.closed(new Dot(runId, 1)) : AccessKeyTable.OPEN;
+            AccessKeyTable none = damaged[0] ? AccessKeyTable.OPEN.closed(new Dot(bootId, 1)) : AccessKeyTable.OPEN;
             return new StoredAccessKeys(none, false, mayLack || damaged[0]);
         }
         try {

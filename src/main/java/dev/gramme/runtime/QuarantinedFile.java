@@ -2,10 +2,10 @@ package dev.gramme.runtime;
 
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.replica.StoreBrokenException;
-import dev.gramme.storage.record.LastCommit;
-import dev.gramme.storage.record.ReadOnlyStoreFile;
-import dev.gramme.storage.record.RecordFile;
-import dev.gramme.storage.record.RecordKeys;
+import dev.gramme.storage.file.LastCommit;
+import dev.gramme.storage.file.ReadOnlyStoreFile;
+import dev.gramme.storage.file.StateFile;
+import dev.gramme.storage.file.StateKeys;
 import dev.gramme.storage.run.IntactStates;
 import dev.gramme.storage.run.RunFile;
 import dev.gramme.storage.run.Snapshot;
@@ -94,12 +94,12 @@ public final class QuarantinedFile {
     }
 
     private boolean read(long block, Pages pages) throws IOException, InterruptedException {
-        try (ReadOnlyStoreFile source = ReadOnlyStoreFile.open(path, new RecordFile.Extent(0, 0, block))) {
+        try (ReadOnlyStoreFile source = ReadOnlyStoreFile.open(path, new StateFile.FileVersion(0, 0, block))) {
             RunFile file = RunFile.openReadOnly(path, source, partitions);
             if (file == null) {
                 throw new IOException(path + " is not a partition file, or its table of contents is damaged");
             }
-            if (file.extent().block() != block) {
+            if (file.fileVersion().block() != block) {
                 throw LastCommit.lost(path);
             }
             try (Snapshot snapshot = file.snapshot()) {
@@ -121,7 +121,7 @@ public final class QuarantinedFile {
         boolean hasMore = true;
         while (hasMore && bytes[0] < PAGE_BYTES && page.size() < PAGE_KEYS) {
             hasMore = states.next((name, entry) -> {
-                page.add(new Message.KeyState(RecordKeys.key(name), entry.digest(), entry.state()));
+                page.add(new Message.KeyState(StateKeys.key(name), entry.digest(), entry.state()));
                 bytes[0] += name.length + entry.bytes().length;
             });
         }

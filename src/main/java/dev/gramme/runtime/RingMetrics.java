@@ -4,7 +4,7 @@ import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.controlplane.admin.ClusterSnapshot;
 import dev.gramme.protocol.controlplane.admin.ClusterSnapshot.MemberState;
-import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.TransitionProgress;
 import dev.gramme.runtime.loops.ControlLoop;
 import dev.gramme.runtime.loops.DataLoop;
@@ -86,7 +86,7 @@ final class RingMetrics {
 
     private static boolean isRestarting(MemberState member) {
         return member.liveness() == Liveness.State.DOWN
-                && member.standing() == MemberRecord.Standing.LEAVING_FOR_RESTART;
+                && member.standing() == MemberDescriptor.Standing.LEAVING_FOR_RESTART;
     }
 
     private void members(String state, Predicate<MemberState> counted) {

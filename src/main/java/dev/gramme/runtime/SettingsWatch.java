@@ -69,7 +69,7 @@ final class SettingsWatch implements AutoCloseable {
         return ring.cluster().members().stream()
                 .filter(member ->
                         member.liveness() != Liveness.State.DOWN && view.understands(member.id(), Formats.REPORTS))
-                .map(member -> new Run(member.id(), view.runId(member.id())))
+                .map(member -> new Run(member.id(), view.bootId(member.id())))
                 .collect(Collectors.toSet());
     }
 

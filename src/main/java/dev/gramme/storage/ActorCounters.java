@@ -8,7 +8,7 @@ import dev.gramme.protocol.replica.DotSource;
 import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.directory.DataDirectory;
 import dev.gramme.storage.directory.DirectoryIdentity.Actors;
-import dev.gramme.storage.record.UnavailableFiles;
+import dev.gramme.storage.file.UnavailableFiles;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.concurrent.Executor;

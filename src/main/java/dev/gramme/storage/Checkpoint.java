@@ -3,12 +3,12 @@ package dev.gramme.storage;
 import dev.gramme.storage.directory.DamageConfirmation;
 import dev.gramme.storage.directory.Disk;
 import dev.gramme.storage.directory.StoreFailure;
+import dev.gramme.storage.file.ReadError;
 import dev.gramme.storage.log.CommitLog;
 import dev.gramme.storage.log.LogRecord;
 import dev.gramme.storage.log.LogRecovery;
 import dev.gramme.storage.log.LogWriter;
 import dev.gramme.storage.partition.MemtableFlusher;
-import dev.gramme.storage.record.ReadError;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.BitSet;
@@ -22,7 +22,7 @@ import java.util.function.Consumer;
  * Carries out a checkpoint when the {@link Checkpointer} asks for one: writes the <em>memtables</em> (each partition's
  * pending changes, in memory) to the partition files, and deletes the segments of the commit log that are then
  * unnecessary. A key that was written a hundred times since the last checkpoint is written to its file only once. The
- * file {@code checkpoint} that records the result is called the {@linkplain CheckpointMark mark}.
+ * file {@code checkpoint} that records the result is called the {@linkplain CheckpointFile mark}.
  *
  * <ol>
  * <li>The log begins a new segment.
@@ -59,7 +59,7 @@ final class Checkpoint {
     private final CheckpointPace pace;
     private final List<Path> damagedSegments;
     private final CheckpointChoice choice;
-    private final CheckpointMarkWriter mark;
+    private final CheckpointFileWriter mark;
 
     private volatile long flushedNanos = System.nanoTime();
 
@@ -83,7 +83,7 @@ final class Checkpoint {
         this.flusher = stores.states().flusher();
         this.pace = pace;
         this.damagedSegments = damagedSegments;
-        this.mark = new CheckpointMarkWriter(stores, marked, writer);
+        this.mark = new CheckpointFileWriter(stores, marked, writer);
     }
 
     boolean hasMark() {

@@ -7,7 +7,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Balances clients against the {@link Merger}, the thread that merges the sorted runs (SSTables) which writes add to
+ * Balances clients against the {@link Compactor}, the thread that merges the sorted runs (SSTables) which writes add to
  * each partition's file. Too many runs slow reads down. There are three stages. While merges keep up, they pause
  * whenever clients need the disk. When they fall behind, they stop pausing. When they fall further behind, the commit
  * log pauses for a growing share of the time, so that writers slow down gradually.

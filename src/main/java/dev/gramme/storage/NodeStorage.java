@@ -167,7 +167,7 @@ public final class NodeStorage implements AutoCloseable {
     }
 
     public FileStatus fileStatus() {
-        return engine.merger.status();
+        return engine.compactor.status();
     }
 
     /** How often the commit log has been fsynced since the start. Never blocks. */
@@ -202,7 +202,7 @@ public final class NodeStorage implements AutoCloseable {
     /** Lets checkpoints and merges give way to clients, from now on. */
     public void setBackgroundBudgets(BackgroundBudgets budgets) {
         engine.checkpointer.pacedBy(budgets.of(BackgroundWork.CHECKPOINTS));
-        engine.merger.pacedBy(budgets.of(BackgroundWork.CHECKPOINTS));
+        engine.compactor.pacedBy(budgets.of(BackgroundWork.CHECKPOINTS));
     }
 
     /**

@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
  * orders the purges of a partition: see {@link dev.gramme.protocol.core.Mutation.PromiseFence}.
  *
  * <p>A promise says that hints were dropped, and the log has these drops before the promise. A checkpoint saves the
- * promises in a file, the {@link CheckpointMark}, before it deletes that part of the log. The mark may hold a promise
+ * promises in a file, the {@link CheckpointFile}, before it deletes that part of the log. The mark may hold a promise
  * only once the log is fsynced that far; otherwise a crash could keep the promise and bring back the hints. The log
  * fsyncs promises whatever durability is configured.
  */

@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
  * @param checkpoint the <em>mark</em> of the last checkpoint: the valid version of each data file, and the log segments
  *     to replay
  */
-record StartFiles(IncompletePartitionsFile incomplete, LogEndMark logEnd, CheckpointMark checkpoint) {
+record StartFiles(IncompletePartitionsFile incomplete, LogEndMark logEnd, CheckpointFile checkpoint) {
     /**
      * Reads the files.
      *
@@ -57,12 +57,12 @@ record StartFiles(IncompletePartitionsFile incomplete, LogEndMark logEnd, Checkp
         }
     }
 
-    private static CheckpointMark readCheckpoint(
+    private static CheckpointFile readCheckpoint(
             DataDirectory directory, IncompletePartitionsFile incomplete, int partitions, Consumer<String> onDamage)
             throws IOException {
-        CheckpointMark mark = CheckpointMark.NONE;
+        CheckpointFile mark = CheckpointFile.NONE;
         try {
-            mark = CheckpointMark.read(directory.checkpointFile());
+            mark = CheckpointFile.read(directory.checkpointFile());
         } catch (DamagedFileException damaged) {
             incomplete.markAllIncomplete();
             onDamage.accept(String.valueOf(damaged.getMessage()));

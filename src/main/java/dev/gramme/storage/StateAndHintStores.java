@@ -40,10 +40,11 @@ public record StateAndHintStores(
             BooleanSupplier writable)
             throws IOException {
         Cells memory = new Cells();
-        CheckpointMark mark = startFiles.checkpoint();
-        PartitionFiles files = new PartitionFiles(context, mark.extents(), startFiles.incomplete(), onDamagedPartition);
+        CheckpointFile mark = startFiles.checkpoint();
+        PartitionFiles files =
+                new PartitionFiles(context, mark.fileVersions(), startFiles.incomplete(), onDamagedPartition);
         StateStore states = new StateStore(files, context.settings(), memory, mark, writable);
-        HintFile hintFile = new HintFile(context, mark.extents().get(context.partitions()), onDamagedHints);
+        HintFile hintFile = new HintFile(context, mark.fileVersions().get(context.partitions()), onDamagedHints);
         try {
             HintStore hints = new HintStore(hintFile, context.partitions(), memory);
             return new StateAndHintStores(context, states, files, hints, hintFile, startFiles.incomplete(), memory);

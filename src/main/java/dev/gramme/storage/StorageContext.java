@@ -2,9 +2,9 @@ package dev.gramme.storage;
 
 import dev.gramme.storage.directory.DataDirectory;
 import dev.gramme.storage.directory.Disk;
-import dev.gramme.storage.record.MarkedVersions;
-import dev.gramme.storage.record.UnavailableFiles;
-import dev.gramme.storage.record.WriteBuffers;
+import dev.gramme.storage.file.MarkedVersions;
+import dev.gramme.storage.file.UnavailableFiles;
+import dev.gramme.storage.file.WriteBuffers;
 import dev.gramme.storage.run.FilterCache;
 import java.nio.file.Path;
 
@@ -37,7 +37,7 @@ public record StorageContext(
                 new FilterCache(settings.memory().filterBytes()));
     }
 
-    /** Q. Where files are numbered by partition, as in the {@link CheckpointMark}, the hint file has this number. */
+    /** Q. Where files are numbered by partition, as in the {@link CheckpointFile}, the hint file has this number. */
     public int partitions() {
         return settings.partitions();
     }

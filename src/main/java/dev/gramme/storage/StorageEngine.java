@@ -3,11 +3,11 @@ package dev.gramme.storage;
 import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.directory.DataDirectory;
 import dev.gramme.storage.directory.Disk;
+import dev.gramme.storage.file.UnavailableFiles;
 import dev.gramme.storage.log.CommitLog;
 import dev.gramme.storage.log.FsyncTimes;
 import dev.gramme.storage.log.LogRecovery;
 import dev.gramme.storage.log.LogWriter;
-import dev.gramme.storage.record.UnavailableFiles;
 import dev.gramme.storage.scrub.Scrub;
 import dev.gramme.storage.scrub.ScrubParts;
 import java.io.IOException;
@@ -21,7 +21,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  *
  * <p>A write goes to the <em>memtables</em> in memory and to the <em>commit log</em>, which has a thread of its own.
  * Three more threads work in the background. The {@link Checkpointer} writes the memtables to the files, so that the
- * log can be shortened; the {@link Merger} compacts these files; and the {@link Scrub} searches them for damage. A
+ * log can be shortened; the {@link Compactor} compacts these files; and the {@link Scrub} searches them for damage. A
  * partition that may have lost writes is marked <em>incomplete</em>, and is rebuilt from the other owners.
  */
 final class StorageEngine {
@@ -37,7 +37,7 @@ final class StorageEngine {
     final StateAndHintStores stores;
     final CommitLog log;
     final Checkpointer checkpointer;
-    final Merger merger;
+    final Compactor compactor;
     final Scrub scrub;
     private final LogRecovery.Result recovered;
     private final LogWriter writer;
@@ -76,7 +76,7 @@ final class StorageEngine {
                 start.logEnd(),
                 unavailableFiles,
                 recovered);
-        this.merger = new Merger(stores, writer);
+        this.compactor = new Compactor(stores, writer);
         this.log = new CommitLog(writer, settings, this::mustPauseLog, onStatusChange);
         stores.partitionFiles().writer().onFailedWrite(what -> {
             writer.breakDown(what);
@@ -137,7 +137,7 @@ final class StorageEngine {
         log.start();
         checkpointThread.start();
         scrubThread.start();
-        merger.start();
+        compactor.start();
     }
 
     /**
@@ -161,7 +161,7 @@ final class StorageEngine {
      * then the memtables can't be emptied.
      */
     private boolean mustPauseLog() {
-        return (settings.mustPauseLog(bytesForCheckpoints()) || merger.holdsLogBack())
+        return (settings.mustPauseLog(bytesForCheckpoints()) || compactor.holdsLogBack())
                 && !stores.states().flusher().awaitsLog();
     }
 
@@ -245,7 +245,7 @@ final class StorageEngine {
     private void stopThreads() {
         scrub.stop();
         checkpointer.stop();
-        merger.stop();
+        compactor.stop();
         ThreadShutdown.await(scrubThread);
         ThreadShutdown.await(checkpointThread);
         // Before the last checkpoint: the log must not end with mutations that are older than what a store has.

@@ -177,7 +177,7 @@ final class Peer implements Link.Owner, Dialer.Target {
     private static boolean mayBeReply(Message message) {
         return message instanceof Message.KeyReply
                 || message instanceof Message.Ack
-                || message instanceof Message.Exchange
+                || message instanceof Message.Sync
                 || message instanceof Message.LoadReport
                 || message instanceof Message.Report;
     }

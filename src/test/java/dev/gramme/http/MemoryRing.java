@@ -13,7 +13,7 @@ import dev.gramme.protocol.controlplane.admin.ClusterSnapshot;
 import dev.gramme.protocol.controlplane.admin.RingPlan;
 import dev.gramme.protocol.controlplane.identity.Disputes;
 import dev.gramme.protocol.controlplane.transition.RingStatus;
-import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.StagedChange;
 import dev.gramme.protocol.message.TransitionProgress;
 import java.util.ArrayList;
@@ -28,7 +28,7 @@ public final class MemoryRing {
     private final Ring first;
     private final List<ClusterCommand> commands = new ArrayList<>();
     private final SortedMap<NodeId, TransitionProgress> progress = new TreeMap<>();
-    private final SortedMap<NodeId, MemberRecord.Standing> standings = new TreeMap<>();
+    private final SortedMap<NodeId, MemberDescriptor.Standing> standings = new TreeMap<>();
     private Topology topology;
     /** Null while requests use {@link #topology}. */
     private @Nullable Topology stillInUse;
@@ -84,7 +84,7 @@ public final class MemoryRing {
         staged = List.of(changes);
     }
 
-    synchronized void standing(String node, MemberRecord.Standing standing) {
+    synchronized void standing(String node, MemberDescriptor.Standing standing) {
         standings.put(new NodeId(node), standing);
     }
 
@@ -137,7 +137,7 @@ public final class MemoryRing {
                 0,
                 topology.settled().ownedPartitions(id),
                 "",
-                standings.getOrDefault(id, MemberRecord.Standing.SERVING),
+                standings.getOrDefault(id, MemberDescriptor.Standing.SERVING),
                 "test",
                 storedBytes,
                 progress.getOrDefault(id, TransitionProgress.NONE),

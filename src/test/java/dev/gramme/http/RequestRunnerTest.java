@@ -3,7 +3,7 @@ package dev.gramme.http;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.gramme.model.access.Grant;
-import dev.gramme.model.access.Right;
+import dev.gramme.model.access.Permission;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.smallrye.mutiny.Uni;
 import io.vertx.core.http.HttpMethod;
@@ -21,7 +21,7 @@ class RequestRunnerTest {
     private final Client client = Client.ofToken(
             "service",
             List.of(new Grant(
-                    "all", new TreeSet<>(List.of(Right.READ)), List.of(Grant.ALL), Grant.NEVER, 0, 0, "", false)),
+                    "all", new TreeSet<>(List.of(Permission.READ)), List.of(Grant.ALL), Grant.NEVER, 0, 0, "", false)),
             0);
 
     /** The request's Content-Length. */

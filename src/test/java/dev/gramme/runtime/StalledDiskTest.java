@@ -25,7 +25,7 @@ import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.message.Vote;
 import dev.gramme.protocol.message.VoteRequest;
-import dev.gramme.protocol.strong.Decision;
+import dev.gramme.protocol.strong.StrongKeyMachine;
 import dev.gramme.runtime.loops.DataLoop;
 import dev.gramme.runtime.loops.DataLoops;
 import dev.gramme.runtime.metrics.NodeMetrics;
@@ -97,7 +97,9 @@ class StalledDiskTest {
                 Named.of("restore", new Message.CoordinatePut(1, restore, PurgeFence.NONE, 0)),
                 Named.of("accept", new VoteRequest.Accept(1, key, 1, state)),
                 Named.of("vote", new Vote(1, ReplicaStatus.OK, true, Ballot.NONE, false, state)),
-                Named.of("strong read", new Message.CoordinatePutReply(1, Decision.found(state, new NodeId("n2"), 2))));
+                Named.of(
+                        "strong read",
+                        new Message.CoordinatePutReply(1, StrongKeyMachine.found(state, new NodeId("n2"), 2))));
     }
 
     /** A loop that is not started stands for one that waits for its disk. */

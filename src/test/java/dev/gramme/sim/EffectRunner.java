@@ -169,8 +169,8 @@ final class EffectRunner {
     }
 
     private void send(NodeId to, Message message, long localDeadlineNanos) {
-        if (message instanceof Message.Exchange exchange && exchange.buckets() != null) {
-            cluster.catalogue().sent(exchange.buckets());
+        if (message instanceof Message.Sync sync && sync.buckets() != null) {
+            cluster.catalogue().sent(sync.buckets());
         }
         if (to.equals(node.id())) {
             boolean isOfStreams = message instanceof ShardMessage

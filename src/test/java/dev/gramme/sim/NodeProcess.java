@@ -119,7 +119,7 @@ public final class NodeProcess {
     private boolean ended;
 
     /** @param hasSeeds whether the configuration names addresses at which the node can find the cluster */
-    NodeProcess(SimNode node, long runId, boolean hasSeeds) {
+    NodeProcess(SimNode node, long bootId, boolean hasSeeds) {
         this.node = node;
         this.cluster = node.cluster();
         this.hasSeeds = hasSeeds;
@@ -130,15 +130,15 @@ public final class NodeProcess {
         Arrays.fill(ticksAt, Long.MAX_VALUE);
         Tampering tampering = cluster.tampering();
         tampering.started(node);
-        this.control = cluster.controlPlane(node, runId);
+        this.control = cluster.controlPlane(node, bootId);
         node.clock().correctBy(machine -> tampering.time(machine, control.time().at(machine)));
         ClusterView view = control.view();
         Arrays.fill(topologies, view.topology());
         BackgroundAdmission controller = new BackgroundController(BackgroundPace.ADAPTIVE);
-        BackgroundAdmission withClients = runId % 2 == 0 ? new BusySpells(controller, runId) : controller;
+        BackgroundAdmission withClients = bootId % 2 == 0 ? new BusySpells(controller, bootId) : controller;
         BackgroundAdmission background =
                 tampering.background(node.id(), cluster.admittedWork().watch(node.id(), withClients));
-        this.slowReads = cluster.scenario().hasSlowReads() ? new SlowReads(node, this, runId) : null;
+        this.slowReads = cluster.scenario().hasSlowReads() ? new SlowReads(node, this, bootId) : null;
         this.losses = new RecordingIncompletePartitions(node);
         IncompletePartitions incompletePartitions = tampering.incompletePartitions(node.id(), losses);
         this.effectRunner = new EffectRunner(this, node, requests, incompletePartitions, view);
@@ -157,11 +157,11 @@ public final class NodeProcess {
         }
         this.streams = new StreamsOfProcess(
                         node, this, (to, message) -> effectRunner.run(CONTROL, new DataEffect.Send(to, message)))
-                .start(runId);
+                .start(bootId);
         UnreliableClient commands = new UnreliableClient(
-                node, this, runId, (to, message) -> effectRunner.run(CONTROL, new DataEffect.Send(to, message)));
+                node, this, bootId, (to, message) -> effectRunner.run(CONTROL, new DataEffect.Send(to, message)));
         this.transactions = new Transactions(
-                node.id(), runId, tampering.transactions(commands), commands, ByteBudget.BASE_HEAP_BYTES);
+                node.id(), bootId, tampering.transactions(commands), commands, ByteBudget.BASE_HEAP_BYTES);
         BulkDeleter deleter = cluster.bulkDeleter();
         this.bulkDeletes = deleter == null ? null : deleter.startOn(node, this, background.of(BackgroundWork.DELETES));
     }
@@ -190,7 +190,7 @@ public final class NodeProcess {
         if (!ended) {
             if (!node.isPaused()
                     && !node.disk().readErrors().scrub(partition)
-                    && node.disk().corruptRecords().isAny(partition)) {
+                    && node.disk().corruptStates().isAny(partition)) {
                 node.quarantineCorruptPartition(partition, RareCase.CORRUPT_RECORD_SCRUBBED);
             }
             cluster.timeline().after(SCRUB_NANOS, () -> scrub((partition + 1) % cluster.partitions()));
@@ -435,7 +435,8 @@ public final class NodeProcess {
                 throw new IllegalArgumentException("no loop handles this message: " + about);
             case ShardMessage about -> throw new IllegalArgumentException("no loop handles this message: " + about);
             case Message.Fragment fragment -> throw new IllegalArgumentException("a fragment has left the network");
-            case Message.Load load -> throw new IllegalArgumentException("no loop handles this message: " + load);
+            case Message.ReportMessage load ->
+                throw new IllegalArgumentException("no loop handles this message: " + load);
         };
     }
 

@@ -401,12 +401,12 @@ public final class SimCluster {
         return scenario.tightLimits() ? PlaneSettings.withRequests(settings, 2, 3) : settings;
     }
 
-    ControlPlane controlPlane(SimNode node, long runId) {
+    ControlPlane controlPlane(SimNode node, long bootId) {
         Ring founding = pool.founding();
         return new ControlPlane(
                 new ControlSettings(
                         node.id(),
-                        runId,
+                        bootId,
                         "simulated",
                         founding.partitions(),
                         founding.replicas(),

@@ -89,7 +89,7 @@ public record SimStore(SimNode node, @Nullable SlowReads slowReads) implements R
     }
 
     private VersionSet checked(int partition, Key key, VersionSet written) {
-        VersionSet bad = node.disk().corruptRecords().find(key);
+        VersionSet bad = node.disk().corruptStates().find(key);
         if (bad == null) {
             return written;
         }

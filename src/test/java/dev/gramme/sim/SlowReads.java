@@ -29,10 +29,10 @@ final class SlowReads {
     private final SequencedSet<Key> cached = new LinkedHashSet<>();
     private Runnable keepLastFetched = () -> {};
 
-    SlowReads(SimNode node, NodeProcess process, long runId) {
+    SlowReads(SimNode node, NodeProcess process, long bootId) {
         this.node = node;
         this.process = process;
-        this.random = node.cluster().random().fork("reads of " + node.id() + " in run " + runId);
+        this.random = node.cluster().random().fork("reads of " + node.id() + " in run " + bootId);
         this.capacity = random.pick(List.of(1, 4, 16));
         this.bulk = new SimBulkStore(node, random.fork("bulk copies"));
     }

@@ -11,7 +11,7 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
 import dev.gramme.storage.directory.DataDirectory;
 import dev.gramme.storage.directory.Disk;
-import dev.gramme.storage.record.UnavailableFiles;
+import dev.gramme.storage.file.UnavailableFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

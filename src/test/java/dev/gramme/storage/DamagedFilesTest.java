@@ -33,9 +33,9 @@ import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.message.KeyDigest;
 import dev.gramme.protocol.message.RingSnapshot;
 import dev.gramme.protocol.replica.StoreBrokenException;
-import dev.gramme.storage.record.MemtableEntry;
-import dev.gramme.storage.record.RecordFile;
-import dev.gramme.storage.record.WriteBuffers;
+import dev.gramme.storage.file.MemtableEntry;
+import dev.gramme.storage.file.StateFile;
+import dev.gramme.storage.file.WriteBuffers;
 import dev.gramme.storage.run.Snapshot;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -66,11 +66,11 @@ class DamagedFilesTest {
     void a_flipped_bit_in_a_file_is_reported_and_never_gives_a_wrong_value() throws IOException {
         Path file = temporary.resolve("whole.mv");
         Map<String, VersionSet> expected = new TreeMap<>();
-        RecordFile.Extent extent = fill(file, expected);
+        StateFile.FileVersion fileVersion = fill(file, expected);
         byte[] intact = Files.readAllBytes(file);
-        RecordFile control =
-                RecordFile.open(file, file.toString(), RecordFile.Extent.UNKNOWN, 1, "records", new WriteBuffers());
-        assertFalse(control.extent().isShorterThan(extent));
+        StateFile control =
+                StateFile.open(file, file.toString(), StateFile.FileVersion.UNKNOWN, 1, "records", new WriteBuffers());
+        assertFalse(control.fileVersion().isShorterThan(fileVersion));
         expected.forEach((key, state) -> assertEquals(state, control.read(bytes(key))));
         control.abandon();
         Random random = new Random(2);
@@ -82,9 +82,9 @@ class DamagedFilesTest {
             Path copy = temporary.resolve("flip.mv");
             Files.write(copy, flipped);
             try {
-                RecordFile opened = RecordFile.open(
-                        copy, copy.toString(), RecordFile.Extent.UNKNOWN, 1, "records", new WriteBuffers());
-                boolean isShort = opened.extent().isShorterThan(extent);
+                StateFile opened = StateFile.open(
+                        copy, copy.toString(), StateFile.FileVersion.UNKNOWN, 1, "records", new WriteBuffers());
+                boolean isShort = opened.fileVersion().isShorterThan(fileVersion);
                 for (Map.Entry<String, VersionSet> entry : expected.entrySet()) {
                     VersionSet found = opened.read(bytes(entry.getKey()));
                     assertTrue(found == null || found.equals(entry.getValue()) || isShort, "wrong value: byte " + at);
@@ -99,19 +99,19 @@ class DamagedFilesTest {
         assertTrue(detected > FLIPS / 2, detected + " of " + FLIPS + " flips were noticed, too few");
     }
 
-    private static RecordFile.Extent fill(Path file, Map<String, VersionSet> expected) {
-        RecordFile store =
-                RecordFile.open(file, file.toString(), RecordFile.Extent.UNKNOWN, 1, "records", new WriteBuffers());
+    private static StateFile.FileVersion fill(Path file, Map<String, VersionSet> expected) {
+        StateFile store =
+                StateFile.open(file, file.toString(), StateFile.FileVersion.UNKNOWN, 1, "records", new WriteBuffers());
         Random random = new Random(1);
-        RecordFile.Extent extent = store.extent();
+        StateFile.FileVersion fileVersion = store.fileVersion();
         for (int i = 0; i < 600; i++) {
             String key = "key-" + random.nextInt(400);
             expected.put(key, state(i + 1, "x".repeat(random.nextInt(200)) + (i % 50 == 0 ? "y".repeat(6_000) : "")));
             store.put(bytes(key), MemtableEntry.of(expected.get(key)));
-            extent = i % 100 == 99 ? store.commit() : extent;
+            fileVersion = i % 100 == 99 ? store.commit() : fileVersion;
         }
         store.abandon();
-        return extent;
+        return fileVersion;
     }
 
     private static byte[] bytes(String text) {

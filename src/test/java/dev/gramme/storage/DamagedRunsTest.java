@@ -8,9 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.replica.StoreBrokenException;
-import dev.gramme.storage.record.ReadOnlyStoreFile;
-import dev.gramme.storage.record.RecordFile;
-import dev.gramme.storage.record.RecordKeys;
+import dev.gramme.storage.file.ReadOnlyStoreFile;
+import dev.gramme.storage.file.StateFile;
+import dev.gramme.storage.file.StateKeys;
 import dev.gramme.storage.run.IntactStates;
 import dev.gramme.storage.run.MergePolicy;
 import dev.gramme.storage.run.RunFile;
@@ -66,8 +66,8 @@ class DamagedRunsTest {
     @Test
     void after_any_flipped_bit_reads_and_the_salvage_give_the_newest_state_or_none() throws IOException {
         try (ModelledStorage node = filled(3, 8)) {
-            RecordFile.Extent version =
-                    Fixture.partitionFiles(node.storage).known().extent(0);
+            StateFile.FileVersion version =
+                    Fixture.partitionFiles(node.storage).known().fileVersion(0);
             byte[] intact = Files.readAllBytes(node.file());
             int[] used = IntStream.range(0, intact.length)
                     .filter(at -> intact[at] != 0)
@@ -84,11 +84,11 @@ class DamagedRunsTest {
         }
     }
 
-    private static boolean isNoticed(Path path, RecordFile.Extent version, Map<Key, VersionSet> model)
+    private static boolean isNoticed(Path path, StateFile.FileVersion version, Map<Key, VersionSet> model)
             throws IOException {
         try (ReadOnlyStoreFile bytes = ReadOnlyStoreFile.open(path, version)) {
             RunFile file = RunFile.openReadOnly(path, bytes, 1);
-            if (file == null || file.extent().isShorterThan(version)) {
+            if (file == null || file.fileVersion().isShorterThan(version)) {
                 return true;
             }
             Snapshot snapshot = file.snapshot();
@@ -96,7 +96,7 @@ class DamagedRunsTest {
             Map<Key, VersionSet> salvaged = new TreeMap<>();
             boolean isMore = true;
             while (isMore) {
-                isMore = salvage.next((record, entry) -> salvaged.put(RecordKeys.key(record), entry.state()));
+                isMore = salvage.next((record, entry) -> salvaged.put(StateKeys.key(record), entry.state()));
             }
             assertTrue(model.entrySet().containsAll(salvaged.entrySet()));
             assertThat(bytes.bytesRead()).as("bytes that the salvage has read").isLessThan(2 << 20);
@@ -111,7 +111,7 @@ class DamagedRunsTest {
 
     private static boolean fails(Snapshot file, Key key, Map<Key, VersionSet> model) {
         try {
-            assertEquals(model.get(key), file.read(RecordKeys.of(key)));
+            assertEquals(model.get(key), file.read(StateKeys.of(key)));
             return false;
         } catch (StoreBrokenException damaged) {
             return true;

@@ -13,10 +13,10 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.IncompletePartitions;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.replica.ReplicaStore;
+import dev.gramme.storage.file.ReadOnlyStoreFile;
+import dev.gramme.storage.file.StateFile;
 import dev.gramme.storage.partition.PartitionFiles;
 import dev.gramme.storage.partition.SpaceLimit;
-import dev.gramme.storage.record.ReadOnlyStoreFile;
-import dev.gramme.storage.record.RecordFile;
 import dev.gramme.storage.run.RunFile;
 import dev.gramme.storage.run.Snapshot;
 import java.io.IOException;
@@ -195,7 +195,7 @@ public final class Fixture {
 
     /** Reads the newest version of a partition's file to which nothing writes; null if it has none. */
     public static <T> T readFile(Path path, Function<Snapshot, T> query) throws IOException {
-        try (ReadOnlyStoreFile bytes = ReadOnlyStoreFile.open(path, RecordFile.Extent.UNKNOWN)) {
+        try (ReadOnlyStoreFile bytes = ReadOnlyStoreFile.open(path, StateFile.FileVersion.UNKNOWN)) {
             RunFile file = RunFile.openReadOnly(path, bytes, PARTITIONS);
             return file == null ? null : query.apply(file.snapshot());
         }
@@ -210,7 +210,7 @@ public final class Fixture {
 
     /** From now on, only {@link #compact} and {@link #compactWhenBusy} merge and convert files. */
     public static void mergeManually(NodeStorage storage) {
-        storage.engine.merger.makeManual();
+        storage.engine.compactor.makeManual();
     }
 
     public static void copy(Path from, Path to) throws IOException {
@@ -245,13 +245,13 @@ public final class Fixture {
 
     /** Compacts all files that have anything to free. */
     public static void compact(NodeStorage storage) throws IOException {
-        storage.engine.merger.runAll(new SpaceLimit(1, 0));
+        storage.engine.compactor.runAll(new SpaceLimit(1, 0));
         storage.engine.checkpointer.compactHints(1);
     }
 
     /** Compacts the files that the node compacts while clients are busy. */
     public static void compactWhenBusy(NodeStorage storage) throws IOException {
-        storage.engine.merger.runAll(Merger.WHEN_BUSY);
+        storage.engine.compactor.runAll(Compactor.WHEN_BUSY);
     }
 
     /** Lets files reuse the space of pages that were replaced less than 45 seconds ago. */

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.gramme.model.ring.Key;
 import dev.gramme.protocol.core.Mutation;
-import dev.gramme.storage.record.ReadOnlyStoreFile;
+import dev.gramme.storage.file.ReadOnlyStoreFile;
 import dev.gramme.storage.run.MergePolicy;
 import dev.gramme.storage.run.RunFile;
 import java.io.IOException;
@@ -102,7 +102,7 @@ class InterruptedMergeTest {
             assertThat(node.storage.status().logFailure()).isEmpty();
             assertThat(Fixture.files(node.file().getParent(), "")).containsExactly(node.file());
             try (ReadOnlyStoreFile bytes = ReadOnlyStoreFile.open(
-                    node.file(), Fixture.partitionFiles(node.storage).known().extent(0))) {
+                    node.file(), Fixture.partitionFiles(node.storage).known().fileVersion(0))) {
                 RunFile file = RunFile.openReadOnly(node.file(), bytes, 1);
                 assertThat(file.mapNames())
                         .filteredOn(name -> name.startsWith("run-"))

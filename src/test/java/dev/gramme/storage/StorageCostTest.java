@@ -13,13 +13,13 @@ import dev.gramme.protocol.core.Mutation;
 import dev.gramme.storage.directory.DataDirectory;
 import dev.gramme.storage.directory.FaultyDisk;
 import dev.gramme.storage.directory.IncompletePartitionsFile;
+import dev.gramme.storage.file.MemtableEntry;
+import dev.gramme.storage.file.StateKeys;
 import dev.gramme.storage.memory.Cells;
 import dev.gramme.storage.partition.ForgedRuns;
 import dev.gramme.storage.partition.PartitionCompaction;
 import dev.gramme.storage.partition.PartitionFiles;
 import dev.gramme.storage.partition.StateStore;
-import dev.gramme.storage.record.MemtableEntry;
-import dev.gramme.storage.record.RecordKeys;
 import dev.gramme.storage.run.MergePolicy;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -80,7 +80,7 @@ class StorageCostTest {
             StorageContext context = new StorageContext(settings, data, disk);
             PartitionFiles files = new PartitionFiles(
                     context, new TreeMap<>(), IncompletePartitionsFile.read(data.root(), 1), damage -> {});
-            StateStore states = new StateStore(files, settings, new Cells(), CheckpointMark.NONE, () -> true);
+            StateStore states = new StateStore(files, settings, new Cells(), CheckpointFile.NONE, () -> true);
             for (int number = 0; number < 50 * MEGABYTE / valueBytes; number++) {
                 VersionSet state = Register.alone(node.version(node.noise(valueBytes)));
                 states.updater()
@@ -172,7 +172,7 @@ class StorageCostTest {
         try (ExecutorService readers = Executors.newCachedThreadPool()) {
             try {
                 Fixture.await(CompletableFuture.allOf(IntStream.range(0, 64)
-                        .mapToObj(number -> RecordKeys.of(ModelledStorage.key(number)))
+                        .mapToObj(number -> StateKeys.of(ModelledStorage.key(number)))
                         .map(record -> CompletableFuture.runAsync(
                                 () -> Fixture.partitionFiles(node.storage).query(0, file -> file.read(record)),
                                 readers))

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 /** A ping to a peer that reads slowly does not wait long behind data. */
 class SlowReaderTest {
     private static final NodeId SLOW = new NodeId("slow");
-    private static final Message PROBE = new Message.BucketTable(List.of());
+    private static final Message PROBE = new Message.CataloguePage(List.of());
     private static final int VALUE_BYTES = 100_000;
 
     private final TransportBounds bounds =

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests messages to an address whose node is not known. */
 class UnidentifiedPeerTest {
-    private static final Message SOME = new Message.BucketTable(List.of());
+    private static final Message SOME = new Message.CataloguePage(List.of());
 
     private final Node n1 = Node.open("n1");
     private final Node n2 = Node.open("n2");

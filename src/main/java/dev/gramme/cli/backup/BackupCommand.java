@@ -5,7 +5,7 @@ import dev.gramme.api.backup.BackupResult;
 import dev.gramme.cli.ArchiveFlags;
 import dev.gramme.cli.ClientCommand;
 import dev.gramme.cli.ExitStatus;
-import dev.gramme.cli.Table;
+import dev.gramme.cli.TextTable;
 import dev.gramme.model.text.Units;
 import dev.gramme.tools.ErrorText;
 import dev.gramme.tools.backup.BackupRun;
@@ -202,7 +202,7 @@ public final class BackupCommand extends ClientCommand {
                         manifest.bytes(),
                         manifest.isComplete(),
                         manifest.content().consistent()));
-        Table table = new Table().row("BACKUP", "ENDED", "OF", "RECORDS", "SIZE", "STATE");
+        TextTable table = new TextTable().row("BACKUP", "ENDED", "OF", "RECORDS", "SIZE", "STATE");
         for (BackupList.Listed each : all) {
             String state = each.consistent() ? "consistent" : "complete";
             table.row(

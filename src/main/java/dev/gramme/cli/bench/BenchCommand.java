@@ -5,7 +5,7 @@ import dev.gramme.cli.ClientCommand;
 import dev.gramme.cli.ExitStatus;
 import dev.gramme.cli.OwnExecutable;
 import dev.gramme.cli.RequestFlags;
-import dev.gramme.cli.Table;
+import dev.gramme.cli.TextTable;
 import dev.gramme.tools.rest.ProblemText;
 import dev.gramme.tools.rest.RestClient;
 import dev.gramme.tools.rest.RestPaths;
@@ -238,7 +238,7 @@ public final class BenchCommand extends ClientCommand {
         List<BenchResult> nonEmpty = results.stream().filter(r -> !r.isEmpty()).toList();
         double total = nonEmpty.stream().mapToDouble(BenchResult::perSecond).sum();
         double echoPerSecond = echo.isEmpty() ? 0 : echo.get(0).perSecond();
-        Table table = BenchResult.header();
+        TextTable table = BenchResult.header();
         nonEmpty.forEach(r -> r.addTo(table));
         String text = table + String.format(Locale.ROOT, "%.0f operations per second in total%n", total);
         if (echoPerSecond > 0) {

@@ -1,7 +1,7 @@
 package dev.gramme.cli.bench;
 
 import dev.gramme.api.BenchReport;
-import dev.gramme.cli.Table;
+import dev.gramme.cli.TextTable;
 import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -53,12 +53,12 @@ final class BenchResult {
         return errors.values().stream().mapToLong(Long::longValue).sum();
     }
 
-    static Table header() {
-        return new Table()
+    static TextTable header() {
+        return new TextTable()
                 .row("REQUEST", "OPS/S", "P50 MS", "P90 MS", "P99 MS", "P99.9 MS", "MAX MS", "ANSWERED", "ERRORS");
     }
 
-    void addTo(Table table) {
+    void addTo(TextTable table) {
         table.row(
                 name,
                 String.format(Locale.ROOT, "%.0f", perSecond()),

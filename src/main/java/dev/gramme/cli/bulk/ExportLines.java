@@ -143,7 +143,7 @@ final class ExportLines {
             json.writeStringField(
                     key.sort() == null ? "sortBase64" : "sort", key.sort() == null ? key.sortBase64() : key.sort());
         }
-        RecordWrite.writeContentFields(
+        EntryWrite.writeContentFields(
                 sibling.contentType(),
                 Objects.requireNonNullElse(sibling.contentEncoding(), ""),
                 sibling.metadata(),

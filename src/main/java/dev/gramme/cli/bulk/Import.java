@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import dev.gramme.tls.BadCertificateException;
 import dev.gramme.tools.Workers;
-import dev.gramme.tools.input.ImportRecord;
+import dev.gramme.tools.input.ImportEntry;
 import dev.gramme.tools.rest.ProblemText;
 import dev.gramme.tools.rest.RestClient;
 import dev.gramme.tools.rest.UnusableSettingException;
@@ -18,8 +18,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The engine of {@code gramme import}. One thread reads the input, and adds a {@link RecordWrite} for each record (a
- * row or object with a key and its values) to the {@link RecordQueue}. A few workers take batches from the queue, send
+ * The engine of {@code gramme import}. One thread reads the input, and adds a {@link EntryWrite} for each record (a
+ * row or object with a key and its values) to the {@link EntryQueue}. A few workers take batches from the queue, send
  * them, and hand each answer to its write, which is then done, has another operation to send, or is retried.
  *
  * <p>The first record that can't be written stops the import: it starts no more requests and waits for those in flight.
@@ -34,12 +34,12 @@ final class Import {
     private static final Pattern BAD_VALUE = Pattern.compile(
             "urn:gramme:problem:(?:bad-body|bad-header|unsupported-type|change-refused|too-many-siblings)");
 
-    private final ValidRecords records;
-    private final Function<ImportRecord, RecordWrite> newWrite;
+    private final ValidEntries records;
+    private final Function<ImportEntry, EntryWrite> newWrite;
     private final OperationBatches batches;
     private final Duration giveUp;
     private final ImportProgress progress;
-    private final RecordQueue queue;
+    private final EntryQueue queue;
     private final AtomicReference<@Nullable String> failure = new AtomicReference<>();
 
     /**
@@ -48,9 +48,9 @@ final class Import {
      * @param concurrency the most records in flight
      */
     Import(
-            ValidRecords records,
+            ValidEntries records,
             OperationBatches batches,
-            Function<ImportRecord, RecordWrite> newWrite,
+            Function<ImportEntry, EntryWrite> newWrite,
             Duration giveUp,
             int concurrency,
             ImportProgress progress) {
@@ -59,7 +59,7 @@ final class Import {
         this.newWrite = newWrite;
         this.giveUp = giveUp;
         this.progress = progress;
-        this.queue = new RecordQueue(giveUp.toNanos(), concurrency);
+        this.queue = new EntryQueue(giveUp.toNanos(), concurrency);
     }
 
     /** Runs the import, and returns the error that stopped it, or null. */
@@ -67,7 +67,7 @@ final class Import {
     String run(Runnable show) throws InterruptedException {
         // This thread is never joined, because it may block on its input forever.
         Thread.ofPlatform().daemon().name("gramme-import-reader").start(this::read);
-        Workers.run(RecordQueue.BATCHES_AT_ONCE, Thread.ofPlatform(), this::work, show);
+        Workers.run(EntryQueue.BATCHES_AT_ONCE, Thread.ofPlatform(), this::work, show);
         return failure.get();
     }
 
@@ -79,7 +79,7 @@ final class Import {
 
     private void work() {
         try {
-            for (List<RecordQueue.Entry> batch = queue.take(); !batch.isEmpty(); batch = queue.take()) {
+            for (List<EntryQueue.Entry> batch = queue.take(); !batch.isEmpty(); batch = queue.take()) {
                 send(batch);
             }
         } catch (InterruptedException e) {
@@ -96,11 +96,11 @@ final class Import {
     private void read() {
         try {
             boolean isGoingOn = true;
-            for (ImportRecord record = records.next(); record != null && isGoingOn; record = records.next()) {
+            for (ImportEntry record = records.next(); record != null && isGoingOn; record = records.next()) {
                 // Records that an interrupted run has finished are not written again, but still count for finding
                 // repeated keys.
                 if (record.number() > progress.done()) {
-                    RecordWrite write = newWrite.apply(record);
+                    EntryWrite write = newWrite.apply(record);
                     if (write.isExpired()) {
                         progress.expired(record.number());
                     } else {
@@ -121,7 +121,7 @@ final class Import {
         }
     }
 
-    private void send(List<RecordQueue.Entry> batch) {
+    private void send(List<EntryQueue.Entry> batch) {
         List<JsonNode> answers;
         String noAnswer = "";
         try {
@@ -133,7 +133,7 @@ final class Import {
         }
         boolean isOverloaded = false;
         for (int i = 0; i < batch.size(); i++) {
-            int status = RecordWrite.status(answers.get(i));
+            int status = EntryWrite.status(answers.get(i));
             isOverloaded |= status == TOO_MANY_REQUESTS || status == UNAVAILABLE;
             answered(batch.get(i), answers.get(i), noAnswer);
         }
@@ -141,7 +141,7 @@ final class Import {
     }
 
     /** @param noAnswer why there is no answer; empty if there is one */
-    private void answered(RecordQueue.Entry entry, JsonNode answer, String noAnswer) {
+    private void answered(EntryQueue.Entry entry, JsonNode answer, String noAnswer) {
         switch (entry.write.answered(answer)) {
             case NEXT -> queue.sendNext(entry);
             case DONE -> {
@@ -149,7 +149,7 @@ final class Import {
                 queue.done(entry);
             }
             case FAILED -> {
-                int status = RecordWrite.status(answer);
+                int status = EntryWrite.status(answer);
                 String problem = noAnswer.isEmpty() ? ProblemText.describe(answer.path("problem"), status) : noAnswer;
                 if (isRefusal(status, entry.write)) {
                     refused(entry, answer, problem);
@@ -160,7 +160,7 @@ final class Import {
         }
     }
 
-    private void retry(RecordQueue.Entry entry, String problem) {
+    private void retry(EntryQueue.Entry entry, String problem) {
         entry.write.repeats();
         if (queue.retry(entry)) {
             progress.retried();
@@ -170,10 +170,10 @@ final class Import {
         }
     }
 
-    private void refused(RecordQueue.Entry entry, JsonNode answer, String problem) {
-        ImportRecord record = entry.write.record();
+    private void refused(EntryQueue.Entry entry, JsonNode answer, String problem) {
+        ImportEntry record = entry.write.record();
         String message = "record " + record.number() + " (line " + record.line() + ") was refused: " + problem;
-        int status = RecordWrite.status(answer);
+        int status = EntryWrite.status(answer);
         // Only a refusal that is due to this record's key or value may be skipped. Any other would affect every record.
         boolean isBadRecord = status == OperationBatches.TOO_LARGE
                 || status == URI_TOO_LONG
@@ -193,7 +193,7 @@ final class Import {
      * Whether an error is permanent. Most 4xx statuses are, except for a timeout, a rate limit, and a get that did not
      * fit into the answer because other gets in the batch found large values.
      */
-    private static boolean isRefusal(int status, RecordWrite write) {
+    private static boolean isRefusal(int status, EntryWrite write) {
         return status / 100 == 4
                 && status != REQUEST_TIMEOUT
                 && status != TOO_MANY_REQUESTS

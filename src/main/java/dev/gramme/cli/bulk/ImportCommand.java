@@ -6,7 +6,7 @@ import dev.gramme.cli.ClientCommand;
 import dev.gramme.cli.ExitStatus;
 import dev.gramme.cli.LocationFlags;
 import dev.gramme.cli.RequestFlags;
-import dev.gramme.cli.bulk.RecordWrite.OtherValues;
+import dev.gramme.cli.bulk.EntryWrite.OtherValues;
 import dev.gramme.cli.migration.MigrationFlags;
 import dev.gramme.model.ring.FullName;
 import dev.gramme.model.table.Table;
@@ -15,11 +15,11 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.tools.ProgressLine;
 import dev.gramme.tools.input.AmbiguousQuotesException;
 import dev.gramme.tools.input.DynamoDbItems;
-import dev.gramme.tools.input.ImportRecord;
+import dev.gramme.tools.input.EntryReader;
+import dev.gramme.tools.input.ImportEntry;
 import dev.gramme.tools.input.Input;
 import dev.gramme.tools.input.InputLayout;
 import dev.gramme.tools.input.Omissions;
-import dev.gramme.tools.input.RecordReader;
 import dev.gramme.tools.input.Text;
 import dev.gramme.tools.input.WrongEncodingException;
 import dev.gramme.tools.location.Address;
@@ -201,11 +201,11 @@ public final class ImportCommand extends ClientCommand {
         ImportProgress progress = input.isStream() ? new ImportProgress("", restClient.urls()) : resume(input);
         try (Text text = Text.open(input, formatFlags.charset())) {
             Omissions omissions = new Omissions();
-            RecordReader reader = read(text, input, checks, omissions, System.err::println);
-            ValidRecords records = new ValidRecords(reader, skipBadRows, MAX_SKIPPED_SHOWN);
+            EntryReader reader = read(text, input, checks, omissions, System.err::println);
+            ValidEntries records = new ValidEntries(reader, skipBadRows, MAX_SKIPPED_SHOWN);
             OperationBatches batches = new OperationBatches(restClient, flags.query(), flags.patience());
             NewKeys newKeys = newKeys(progress, total);
-            RecordWrite.Target target = new RecordWrite.Target(
+            EntryWrite.Target target = new EntryWrite.Target(
                     bucket,
                     progress.importId(),
                     forExports(),
@@ -213,7 +213,7 @@ public final class ImportCommand extends ClientCommand {
             Import task = new Import(
                     records,
                     batches,
-                    record -> new RecordWrite(
+                    record -> new EntryWrite(
                             record, target, newKeys.add(record.name().joined().array()), Instant.now()),
                     Duration.ofSeconds(giveUpSeconds),
                     concurrency,
@@ -234,7 +234,7 @@ public final class ImportCommand extends ClientCommand {
      *
      * @param tell receives a sentence if it is not obvious how the text is read
      */
-    private RecordReader read(Text text, Input input, SortKeyChecks checks, Omissions omissions, Consumer<String> tell)
+    private EntryReader read(Text text, Input input, SortKeyChecks checks, Omissions omissions, Consumer<String> tell)
             throws IOException {
         if (table != null) {
             return DynamoDbItems.reader(text, table);
@@ -243,7 +243,7 @@ public final class ImportCommand extends ClientCommand {
         if (!layout.description().isEmpty()) {
             tell.accept("reading " + input.name() + " as " + layout.description());
         }
-        RecordReader reader = formatFlags.read(text, layout, omissions);
+        EntryReader reader = formatFlags.read(text, layout, omissions);
         if (!keepProperties && !hasSeenProperties && formatFlags.options().fields() == null) {
             hasSeenProperties = true;
             ExportedProperties.in(text.head()).applyTo(bucket, restClient);
@@ -386,9 +386,9 @@ public final class ImportCommand extends ClientCommand {
         long total = 0;
         Instant now = Instant.now();
         try (Text text = Text.open(input, formatFlags.charset())) {
-            ValidRecords records =
-                    new ValidRecords(read(text, input, checks, new Omissions(), unsaid -> {}), skipBadRows, 0);
-            for (ImportRecord record = next(records); record != null; record = next(records)) {
+            ValidEntries records =
+                    new ValidEntries(read(text, input, checks, new Omissions(), unsaid -> {}), skipBadRows, 0);
+            for (ImportEntry record = next(records); record != null; record = next(records)) {
                 total++;
                 if (firstKeys.size() < MAX_FIRST_KEYS
                         && record.values().stream().anyMatch(value -> !value.isExpired(now))) {
@@ -400,7 +400,7 @@ public final class ImportCommand extends ClientCommand {
     }
 
     /** Returns null at the end, and also at a record that can't be read. Throws errors that concern the whole input. */
-    private static @Nullable ImportRecord next(ValidRecords records) throws IOException {
+    private static @Nullable ImportEntry next(ValidEntries records) throws IOException {
         try {
             return records.next();
         } catch (WrongEncodingException | AmbiguousQuotesException | SortKeyChecks.NoRecordsException e) {

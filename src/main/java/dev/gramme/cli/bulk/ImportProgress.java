@@ -210,7 +210,7 @@ final class ImportProgress {
     }
 
     /** Finishes a record whose write has ended, and counts it by its result. */
-    synchronized void done(RecordWrite write) {
+    synchronized void done(EntryWrite write) {
         long number = write.record().number();
         if (write.keptOthers()) {
             keptOthers++;

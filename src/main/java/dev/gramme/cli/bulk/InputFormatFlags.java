@@ -1,12 +1,12 @@
 package dev.gramme.cli.bulk;
 
 import dev.gramme.cli.SortAs;
+import dev.gramme.tools.input.EntryReader;
 import dev.gramme.tools.input.InputFormat;
 import dev.gramme.tools.input.InputLayout;
 import dev.gramme.tools.input.KeyFields;
 import dev.gramme.tools.input.Omissions;
 import dev.gramme.tools.input.Quotes;
-import dev.gramme.tools.input.RecordReader;
 import dev.gramme.tools.input.Text;
 import java.io.IOException;
 import java.nio.charset.Charset;
@@ -86,7 +86,7 @@ final class InputFormatFlags {
     @Nullable
     SortAs sortAs;
 
-    RecordReader read(Text text, InputLayout layout, Omissions omissions) throws IOException {
+    EntryReader read(Text text, InputLayout layout, Omissions omissions) throws IOException {
         if (sortAs != null && (keyField == null ? layout.lacksSortKeys() : sortField == null)) {
             throw new IOException("--sort-as has nothing to convert. Name the column of sort keys with "
                     + (keyField == null ? "--sort-column" : "--sort-field"));

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Speeds up a large import into an empty bucket. A key is certainly new if the bucket was empty when the import began
- * and no earlier record of the input had that key. Its {@link RecordWrite} then needs no {@code If-None-Match}
+ * and no earlier record of the input had that key. Its {@link EntryWrite} then needs no {@code If-None-Match}
  * condition, so the nodes need not read the key first. If another client writes it meanwhile, the result is siblings,
  * and nothing is lost.
  *

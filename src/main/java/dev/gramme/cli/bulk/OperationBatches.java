@@ -20,8 +20,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
 /**
- * Sends a batch of an {@link Import} to {@code POST /v1/batch}, with the next operation of each {@link RecordWrite},
- * and returns an answer for each. Thread-safe. A {@code RecordWrite} imports one entry of the input, by one or more
+ * Sends a batch of an {@link Import} to {@code POST /v1/batch}, with the next operation of each {@link EntryWrite},
+ * and returns an answer for each. Thread-safe. A {@code EntryWrite} imports one entry of the input, by one or more
  * gets and puts. An answer is a JSON object with the HTTP status of that operation.
  */
 final class OperationBatches {
@@ -50,7 +50,7 @@ final class OperationBatches {
      * @return the answers in the same order; if the node refused the whole batch, each is that refusal
      * @throws dev.gramme.tools.rest.RestClient.RequestFailedException if no node answered
      */
-    List<JsonNode> send(List<RecordWrite> writes) {
+    List<JsonNode> send(List<EntryWrite> writes) {
         byte[] body = body(writes);
         HttpResponse<byte[]> response = restClient
                 .send(
@@ -74,11 +74,11 @@ final class OperationBatches {
         return IntStream.range(0, writes.size()).mapToObj(answers::path).toList();
     }
 
-    private static byte[] body(List<RecordWrite> writes) {
+    private static byte[] body(List<EntryWrite> writes) {
         ByteArrayOutputStream body = new ByteArrayOutputStream(256 * writes.size());
         try (JsonGenerator json = JSON.createGenerator(body)) {
             json.writeStartArray();
-            for (RecordWrite write : writes) {
+            for (EntryWrite write : writes) {
                 write.writeOperation(json);
             }
             json.writeEndArray();

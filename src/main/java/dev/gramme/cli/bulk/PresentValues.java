@@ -1,7 +1,7 @@
 package dev.gramme.cli.bulk;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.gramme.tools.input.RecordValue;
+import dev.gramme.tools.input.EntryValue;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -13,15 +13,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The values that a key has in the cluster, parsed from the answer to a get. {@link RecordWrite} compares them with the
+ * The values that a key has in the cluster, parsed from the answer to a get. {@link EntryWrite} compares them with the
  * entry of the input that it imports, to find out whether it has to write at all.
  *
  * @param isComplete false if the key has siblings, and the node has returned only the latest
  */
-record PresentValues(List<RecordValue> values, boolean isComplete) {
+record PresentValues(List<EntryValue> values, boolean isComplete) {
     static PresentValues of(JsonNode answer) {
-        List<RecordValue> values = new ArrayList<>();
-        int status = RecordWrite.status(answer);
+        List<EntryValue> values = new ArrayList<>();
+        int status = EntryWrite.status(answer);
         // 200 has one value, 300 has siblings, and 404 has none.
         if (status == 200) {
             values.add(value(answer, answer.has("base64") ? "base64" : "text"));
@@ -31,13 +31,13 @@ record PresentValues(List<RecordValue> values, boolean isComplete) {
         return new PresentValues(values, status != 200 || !answer.has("siblingCount"));
     }
 
-    private static RecordValue value(JsonNode json, String field) {
+    private static EntryValue value(JsonNode json, String field) {
         String text = json.path(field).asText("");
         SortedMap<String, String> metadata = new TreeMap<>();
         json.path("metadata")
                 .properties()
                 .forEach(entry -> metadata.put(entry.getKey(), entry.getValue().asText()));
-        return new RecordValue(
+        return new EntryValue(
                 field.equals("text")
                         ? text.getBytes(StandardCharsets.UTF_8)
                         : Base64.getDecoder().decode(text),
@@ -52,11 +52,11 @@ record PresentValues(List<RecordValue> values, boolean isComplete) {
      * Whether there is one value, with these bytes and this type, and it needs no other expiry or metadata. A value
      * with a time to live is always written, because each write restarts it.
      */
-    boolean isJust(RecordValue other) {
+    boolean isJust(EntryValue other) {
         return isComplete && values.size() == 1 && isEnough(values.getFirst(), other);
     }
 
-    private static boolean isEnough(RecordValue present, RecordValue other) {
+    private static boolean isEnough(EntryValue present, EntryValue other) {
         boolean isTimeless = other.ttl() == null || other.ttl().equals("never");
         return Arrays.equals(present.bytes(), other.bytes())
                 && present.contentType().equals(other.contentType())
@@ -66,10 +66,10 @@ record PresentValues(List<RecordValue> values, boolean isComplete) {
     }
 
     /** Whether the key has exactly the values at these indexes of {@code others}, in any order. */
-    boolean areExactly(List<RecordValue> others, List<Integer> indexes) {
-        List<RecordValue> unmatched = new ArrayList<>(values);
+    boolean areExactly(List<EntryValue> others, List<Integer> indexes) {
+        List<EntryValue> unmatched = new ArrayList<>(values);
         for (int index : indexes) {
-            RecordValue other = others.get(index);
+            EntryValue other = others.get(index);
             int match = 0;
             while (match < unmatched.size() && !unmatched.get(match).isSameAs(other)) {
                 match++;

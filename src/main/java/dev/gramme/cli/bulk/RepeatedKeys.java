@@ -1,7 +1,7 @@
 package dev.gramme.cli.bulk;
 
 import dev.gramme.model.text.Units;
-import dev.gramme.tools.input.ImportRecord;
+import dev.gramme.tools.input.ImportEntry;
 
 /**
  * Counts the records of an import, that is, the rows of its input, that have the same key and sort key as an earlier
@@ -27,7 +27,7 @@ final class RepeatedKeys {
         this.maxSlots = maxSlots;
     }
 
-    synchronized void add(ImportRecord record) {
+    synchronized void add(ImportEntry record) {
         // The sign bit keeps the hash from being zero.
         long hash = NewKeys.hash(record.name().joined().array()) | Long.MIN_VALUE;
         int slot = slotOf(hash);

@@ -3,8 +3,8 @@ package dev.gramme.cli.bulk;
 import dev.gramme.api.KeyName;
 import dev.gramme.cli.OwnExecutable;
 import dev.gramme.cli.SortAs;
-import dev.gramme.tools.input.BadRecordException;
-import dev.gramme.tools.input.ImportRecord;
+import dev.gramme.tools.input.BadEntryException;
+import dev.gramme.tools.input.ImportEntry;
 import dev.gramme.tools.input.SortKeyOrder;
 import dev.gramme.tools.rest.RestClient;
 import java.io.IOException;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The step of an import that handles sort keys. A bucket with the property {@code records} keeps many values under one
- * key, ordered by the bytes of their sort keys. An {@link ImportRecord} is just one entry of the input, with or without
+ * key, ordered by the bytes of their sort keys. An {@link ImportEntry} is just one entry of the input, with or without
  * a sort key.
  *
  * <p>This step converts sort keys as {@code --sort-as} says, and stops the import if the bucket does not allow sorted
@@ -51,7 +51,7 @@ final class SortKeyChecks {
 
     /** Returns the record with its sort key converted. */
     @Nullable
-    ImportRecord apply(@Nullable ImportRecord record) throws IOException {
+    ImportEntry apply(@Nullable ImportEntry record) throws IOException {
         if (record == null || record.sort().length == 0) {
             return record;
         }
@@ -65,10 +65,10 @@ final class SortKeyChecks {
         return kind == null || kind == SortAs.TEXT ? record : record.withSort(converted(record, kind));
     }
 
-    private byte[] converted(ImportRecord record, SortAs as) throws BadRecordException {
+    private byte[] converted(ImportEntry record, SortAs as) throws BadEntryException {
         String text = KeyName.textOf(record.sort());
         if (text == null) {
-            throw new BadRecordException(record.line(), "the sort key is not text, so --sort-as can't convert it");
+            throw new BadEntryException(record.line(), "the sort key is not text, so --sort-as can't convert it");
         }
         try {
             String converted = as.convert(text);
@@ -77,7 +77,7 @@ final class SortKeyChecks {
             }
             return converted.getBytes(StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) {
-            throw new BadRecordException(record.line(), "the sort key " + e.getMessage());
+            throw new BadEntryException(record.line(), "the sort key " + e.getMessage());
         }
     }
 

@@ -1,8 +1,8 @@
 /**
  * The commands {@code import} and {@code export}, which move many values through the REST API.
  *
- * <p>An import is a pipeline. {@link dev.gramme.tools.input} parses the input, {@link ValidRecords} numbers the records,
- * and {@link Import} gives each a {@link RecordWrite}, which decides on its gets and puts. {@link RecordQueue} groups
+ * <p>An import is a pipeline. {@link dev.gramme.tools.input} parses the input, {@link ValidEntries} numbers the records,
+ * and {@link Import} gives each a {@link EntryWrite}, which decides on its gets and puts. {@link EntryQueue} groups
  * these into batches, {@link OperationBatches} sends them, and {@link ImportProgress} saves how far the import has got.
  * A <em>record</em> is here one entry of the input. Only one with a sort key becomes a record beneath a key in the
  * store.

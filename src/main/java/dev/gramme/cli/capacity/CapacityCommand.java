@@ -4,7 +4,7 @@ import dev.gramme.api.CapacityReport;
 import dev.gramme.cli.ExitStatus;
 import dev.gramme.cli.Output;
 import dev.gramme.cli.Subcommand;
-import dev.gramme.cli.Table;
+import dev.gramme.cli.TextTable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -98,7 +98,7 @@ public final class CapacityCommand extends Subcommand {
     }
 
     static String text(CapacityReport report) {
-        Table table = new Table().row("MEASURED", "RESULT", "", "SECONDS", "CLIENTS' P99 MS");
+        TextTable table = new TextTable().row("MEASURED", "RESULT", "", "SECONDS", "CLIENTS' P99 MS");
         for (CapacityReport.Row row : report.results()) {
             table.row(
                     row.name(),

@@ -4,7 +4,7 @@ import dev.gramme.api.cluster.ClusterStatus;
 import dev.gramme.api.cluster.RingChange;
 import dev.gramme.cli.ExitStatus;
 import dev.gramme.cli.Output;
-import dev.gramme.cli.Table;
+import dev.gramme.cli.TextTable;
 import dev.gramme.model.text.Units;
 import dev.gramme.tools.rest.RestClient;
 import java.util.ArrayList;
@@ -67,7 +67,7 @@ final class ChangeWatch {
      * thing that the change waits for.
      */
     static List<String> lines(RingChange change, List<String> waitingFor) {
-        Table table = new Table();
+        TextTable table = new TextTable();
         StringBuilder phases = new StringBuilder("phases:");
         for (RingChange.Progress member : change.members()) {
             phases.append(' ').append(member.id()).append(' ').append(member.phase());

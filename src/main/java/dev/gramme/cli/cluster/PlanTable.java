@@ -2,7 +2,7 @@ package dev.gramme.cli.cluster;
 
 import dev.gramme.api.cluster.NodeChange;
 import dev.gramme.api.cluster.Plan;
-import dev.gramme.cli.Table;
+import dev.gramme.cli.TextTable;
 import dev.gramme.model.text.Units;
 
 /**
@@ -15,7 +15,7 @@ final class PlanTable {
     static String of(Plan plan) {
         long replicas = plan.shares().stream().mapToLong(Plan.Share::before).sum();
         long replicasAfter = plan.shares().stream().mapToLong(Plan.Share::after).sum();
-        Table table = new Table().row("NODE", "ZONE", "WEIGHT", "PARTITIONS NOW", "AFTER", "TO RECEIVE");
+        TextTable table = new TextTable().row("NODE", "ZONE", "WEIGHT", "PARTITIONS NOW", "AFTER", "TO RECEIVE");
         for (Plan.Share share : plan.shares()) {
             table.row(
                     share.id(),

@@ -5,7 +5,7 @@ import dev.gramme.api.cluster.RepairSums;
 import dev.gramme.api.cluster.Repairs;
 import dev.gramme.cli.ClientCommand;
 import dev.gramme.cli.ExitStatus;
-import dev.gramme.cli.Table;
+import dev.gramme.cli.TextTable;
 import dev.gramme.model.text.Units;
 import dev.gramme.tools.ProgressLine;
 import dev.gramme.tools.rest.MemberAddress;
@@ -218,7 +218,7 @@ public final class RepairCommand extends ClientCommand {
             results.computeIfAbsent(last.peer(), p -> new TreeMap<>()).merge(last.result(), 1L, Long::sum);
             oldest.merge(last.peer(), last.ended(), (a, b) -> a.compareTo(b) <= 0 ? a : b);
         }
-        Table table = new Table().row("WITH", "LAST RESULTS, BY PARTITION", "OLDEST RESULT");
+        TextTable table = new TextTable().row("WITH", "LAST RESULTS, BY PARTITION", "OLDEST RESULT");
         results.forEach((peer, counts) -> table.row(
                 peer,
                 counts.entrySet().stream()

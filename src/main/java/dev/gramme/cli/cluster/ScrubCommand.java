@@ -3,7 +3,7 @@ package dev.gramme.cli.cluster;
 import dev.gramme.api.cluster.Scrub;
 import dev.gramme.cli.ClientCommand;
 import dev.gramme.cli.ExitStatus;
-import dev.gramme.cli.Table;
+import dev.gramme.cli.TextTable;
 import dev.gramme.model.text.Units;
 import dev.gramme.tools.ProgressLine;
 import java.util.concurrent.TimeUnit;
@@ -99,7 +99,7 @@ public final class ScrubCommand extends ClientCommand {
         String head = scrub.node() + ": " + read(scrub) + ", " + scrub.findings() + " findings; last complete check: "
                 + scrub.complete() + "\n";
         String left = scrub.left() > 0 ? scrub.left() + " requested parts are left\n" : "";
-        Table table = new Table().row("FOUND", "FILE", "BYTE", "WHAT");
+        TextTable table = new TextTable().row("FOUND", "FILE", "BYTE", "WHAT");
         scrub.found()
                 .forEach(found -> table.row(
                         found.at(), found.file(), found.offset() == null ? "-" : found.offset(), found.what()));

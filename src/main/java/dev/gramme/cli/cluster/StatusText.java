@@ -6,7 +6,7 @@ import dev.gramme.api.cluster.PurgeSums;
 import dev.gramme.api.cluster.RingChange;
 import dev.gramme.api.cluster.RingHead;
 import dev.gramme.api.cluster.Site;
-import dev.gramme.cli.Table;
+import dev.gramme.cli.TextTable;
 import dev.gramme.model.text.Units;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,7 +48,7 @@ final class StatusText {
     }
 
     private static String sites(List<Site> sites) {
-        Table table = new Table().row("SITE", "MEMBERS UP", "OWNERS PER KEY", "ROUND TRIP", "HINTS", "LAG");
+        TextTable table = new TextTable().row("SITE", "MEMBERS UP", "OWNERS PER KEY", "ROUND TRIP", "HINTS", "LAG");
         for (Site site : sites) {
             table.row(
                     site.zone(),
@@ -101,7 +101,7 @@ final class StatusText {
     }
 
     private static String table(ClusterStatus status) {
-        Table table = new Table()
+        TextTable table = new TextTable()
                 .row("NODE", "STATE", "REST", "BRIDGE", "ZONE", "WEIGHT", "PARTITIONS", "HINTS", "LAST SEEN");
         for (Member member : status.members()) {
             long heard = member.lastHeardMillis();

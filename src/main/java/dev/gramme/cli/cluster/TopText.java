@@ -1,7 +1,7 @@
 package dev.gramme.cli.cluster;
 
 import dev.gramme.api.cluster.Top;
-import dev.gramme.cli.Table;
+import dev.gramme.cli.TextTable;
 import dev.gramme.model.text.Printable;
 import dev.gramme.model.text.Units;
 import java.time.Instant;
@@ -63,7 +63,7 @@ final class TopText {
     }
 
     private <T> String table(List<T> rows, Function<T, List<?>> cells, Object... titles) {
-        Table table = new Table().row(titles);
+        TextTable table = new TextTable().row(titles);
         rows.stream()
                 .limit(showsAll ? rows.size() : FEW_ROWS)
                 .forEach(row -> table.row(cells.apply(row).toArray()));

@@ -1,7 +1,7 @@
 package dev.gramme.cli.demo;
 
 import dev.gramme.cli.OwnExecutable;
-import dev.gramme.cli.Table;
+import dev.gramme.cli.TextTable;
 import java.net.http.HttpClient;
 import java.nio.file.Path;
 import java.util.List;
@@ -91,7 +91,7 @@ final class DemoScreen {
     }
 
     private void drawTable(List<String> states) {
-        Table table = new Table().row("NODE", "STATE", "PID", "REST");
+        TextTable table = new TextTable().row("NODE", "STATE", "PID", "REST");
         for (int i = 0; i < nodes.size(); i++) {
             DemoNode node = nodes.get(i);
             table.row(

@@ -3,7 +3,7 @@ package dev.gramme.cli.key;
 import dev.gramme.api.access.AccessKeyList;
 import dev.gramme.cli.ClientCommand;
 import dev.gramme.cli.ExitStatus;
-import dev.gramme.cli.Table;
+import dev.gramme.cli.TextTable;
 import dev.gramme.model.text.Printable;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +23,7 @@ final class ListKeysCommand extends ClientCommand {
     }
 
     private static String table(AccessKeyList all) {
-        Table table = new Table()
+        TextTable table = new TextTable()
                 .row(
                         "NAME",
                         "PERMISSIONS",

@@ -5,7 +5,7 @@ import dev.gramme.api.DeleteStatus;
 import dev.gramme.cli.ExitStatus;
 import dev.gramme.cli.Output;
 import dev.gramme.cli.OwnExecutable;
-import dev.gramme.cli.Table;
+import dev.gramme.cli.TextTable;
 import dev.gramme.model.text.Printable;
 import dev.gramme.model.text.Units;
 import dev.gramme.tools.ProgressLine;
@@ -83,7 +83,7 @@ final class BulkDelete {
 
     int list() {
         DeleteList known = restClient.get("/v1/deletes/" + RestPaths.encodeBucket(bucket), DeleteList.class);
-        Table table = new Table().row("ID", "STATE", "PREFIX", "DELETED", "BEGAN");
+        TextTable table = new TextTable().row("ID", "STATE", "PREFIX", "DELETED", "BEGAN");
         for (DeleteStatus each : known.deletes()) {
             String prefix = isOfRecords(each)
                     ? LsCommand.text(each.key(), each.keyBase64()) + "/"

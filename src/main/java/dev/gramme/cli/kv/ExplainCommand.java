@@ -4,7 +4,7 @@ import dev.gramme.api.Explanation;
 import dev.gramme.cli.ClientCommand;
 import dev.gramme.cli.ExitStatus;
 import dev.gramme.cli.KeyArguments;
-import dev.gramme.cli.Table;
+import dev.gramme.cli.TextTable;
 import java.util.List;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -19,7 +19,7 @@ public final class ExplainCommand extends ClientCommand {
     @Override
     public Integer call() {
         Explanation explanation = restClient.get(key.path("explain"), Explanation.class);
-        Table table = new Table().row("NODE", "ROLE", "STATE", "ANSWER", "VERSIONS");
+        TextTable table = new TextTable().row("NODE", "ROLE", "STATE", "ANSWER", "VERSIONS");
         for (Explanation.Replica replica : explanation.replicas()) {
             table.row(
                     replica.node(),

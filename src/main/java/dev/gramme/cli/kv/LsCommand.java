@@ -6,7 +6,7 @@ import dev.gramme.api.KeyList;
 import dev.gramme.cli.ConnectionFlags;
 import dev.gramme.cli.ExitStatus;
 import dev.gramme.cli.Subcommand;
-import dev.gramme.cli.Table;
+import dev.gramme.cli.TextTable;
 import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.text.Printable;
 import dev.gramme.model.text.Units;
@@ -178,7 +178,7 @@ public final class LsCommand extends Subcommand {
     }
 
     private void listBuckets() {
-        Table table = new Table().row("BUCKET", "KEYS", "SIZE");
+        TextTable table = new TextTable().row("BUCKET", "KEYS", "SIZE");
         StringBuilder lines = new StringBuilder();
         String path = "/v1/buckets";
         while (path != null) {

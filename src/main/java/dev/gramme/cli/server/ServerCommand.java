@@ -2,7 +2,7 @@ package dev.gramme.cli.server;
 
 import dev.gramme.cli.ExitStatus;
 import dev.gramme.cli.OwnExecutable;
-import dev.gramme.cli.Table;
+import dev.gramme.cli.TextTable;
 import dev.gramme.runtime.Server;
 import dev.gramme.runtime.security.NodeCertificates;
 import dev.gramme.runtime.settings.NodeConfig;
@@ -216,8 +216,8 @@ public final class ServerCommand implements Callable<Integer> {
     }
 
     /** Returns all settings for {@code --print-config}. */
-    private static Table table(NodeConfig config) {
-        Table table = new Table().row("SETTING", "VALUE", "FROM");
+    private static TextTable table(NodeConfig config) {
+        TextTable table = new TextTable().row("SETTING", "VALUE", "FROM");
         for (Setting<?> setting : Settings.all()) {
             Given value = config.describe(setting);
             table.row(setting.name(), value.text().isEmpty() ? "-" : value.text(), value.from());

@@ -4,7 +4,7 @@ import dev.gramme.api.access.Certificates;
 import dev.gramme.cli.ExitStatus;
 import dev.gramme.cli.Output;
 import dev.gramme.cli.Subcommand;
-import dev.gramme.cli.Table;
+import dev.gramme.cli.TextTable;
 import dev.gramme.tls.CertificateSummary;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -44,7 +44,7 @@ final class ShowTlsCommand extends Subcommand {
     @Override
     public Integer call() throws IOException {
         Instant now = Instant.now();
-        Table table = new Table().row("FILE", "FOR", "SIGNED BY", "EXPIRES", "DAYS LEFT");
+        TextTable table = new TextTable().row("FILE", "FOR", "SIGNED BY", "EXPIRES", "DAYS LEFT");
         List<Certificates.Certificate> all = new ArrayList<>();
         boolean valid = true;
         for (Path file : files()) {

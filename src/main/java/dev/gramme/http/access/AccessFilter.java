@@ -11,7 +11,7 @@ import dev.gramme.http.ProblemKind;
 import dev.gramme.http.ProblemReply;
 import dev.gramme.http.RequestBody;
 import dev.gramme.model.access.AccessKeyTable;
-import dev.gramme.model.access.Right;
+import dev.gramme.model.access.Permission;
 import dev.gramme.model.access.SecretText;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.controlplane.admin.KeyComparison;
@@ -148,7 +148,7 @@ public class AccessFilter {
             }
             client.sent(http);
             try {
-                checkRights(http, client, route, need, keyPath);
+                checkPermissions(http, client, route, need, keyPath);
             } catch (ProblemException refusal) {
                 refuse(http, refusal);
                 return;
@@ -180,7 +180,7 @@ public class AccessFilter {
     public void requireToRead(RoutingContext http, String bucket) {
         AccessKeyTable table = keys.table();
         if (!table.isOpen()) {
-            client(http, table).require(Right.READ, bucket, Bytes.EMPTY);
+            client(http, table).require(Permission.READ, bucket, Bytes.EMPTY);
         }
     }
 
@@ -237,7 +237,7 @@ public class AccessFilter {
                         if (!compared.isMajority()) {
                             throw undecided(compared);
                         }
-                        checkRights(http, client(http, keys.table()), route, need, keyPath);
+                        checkPermissions(http, client(http, keys.table()), route, need, keyPath);
                     })
                     .replaceWithVoid();
         });
@@ -348,7 +348,7 @@ public class AccessFilter {
     }
 
     /** @throws ProblemException if a permission is missing, or if the path or the method does not exist */
-    private static void checkRights(
+    private static void checkPermissions(
             RoutingContext http,
             Client client,
             Routes.@Nullable Route route,
@@ -356,32 +356,34 @@ public class AccessFilter {
             @Nullable KeyPath keyPath) {
         // A route that is not listed in Routes is open only to administrators.
         if (route == null || need == null) {
-            if (!client.may(Right.ADMIN, null)) {
+            if (!client.may(Permission.ADMIN, null)) {
                 throw ProblemKind.NO_SUCH_RESOURCE.exception(
                         "there is no operation " + http.request().method() + " at this path");
             }
             return;
         }
         // Any valid key will do.
-        if (need.right == null) {
+        if (need.permission == null) {
             return;
         }
         // A null bucket asks for the permission in all buckets, and an empty name for all keys of the bucket.
         String segment = keyPath == null ? route.bucket(http.normalizedPath()) : null;
         String bucket = keyPath != null ? keyPath.bucket() : segment == null ? null : KeyPath.decodeBucketName(segment);
         Bytes name = keyPath == null || keyPath.name() == null ? Bytes.EMPTY : keyPath.name();
-        require(client, need.right, need, bucket, name);
-        if (need.right == Right.WRITE && !client.may(Right.READ, bucket, name) && tellsWhatIsStored(http)) {
-            require(client, Right.READ, need, bucket, name);
+        require(client, need.permission, need, bucket, name);
+        if (need.permission == Permission.WRITE
+                && !client.may(Permission.READ, bucket, name)
+                && tellsWhatIsStored(http)) {
+            require(client, Permission.READ, need, bucket, name);
         }
     }
 
-    private static void require(Client client, Right right, Need need, @Nullable String bucket, Bytes name) {
+    private static void require(Client client, Permission permission, Need need, @Nullable String bucket, Bytes name) {
         // For a request about many keys, such as a listing, the resource checks later which keys are allowed.
         if (need.isForSome() && bucket != null) {
-            client.requireForSome(right, bucket);
+            client.requireForSome(permission, bucket);
         } else {
-            client.require(right, bucket, name);
+            client.require(permission, bucket, name);
         }
     }
 

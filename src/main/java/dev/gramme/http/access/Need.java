@@ -1,6 +1,6 @@
 package dev.gramme.http.access;
 
-import dev.gramme.model.access.Right;
+import dev.gramme.model.access.Permission;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,19 +15,19 @@ enum Need {
     /** Public: the request needs no access key. */
     NOTHING(null),
     ANY_KEY(null),
-    READ(Right.READ),
-    WRITE(Right.WRITE),
+    READ(Permission.READ),
+    WRITE(Permission.WRITE),
     /** To read some keys of the bucket. The resource checks which, by {@link dev.gramme.http.Client#check}. */
-    READ_SOME(Right.READ),
+    READ_SOME(Permission.READ),
     /** To write some keys of the bucket. The resource checks which. */
-    WRITE_SOME(Right.WRITE),
-    ADMIN(Right.ADMIN),
-    METRICS(Right.METRICS);
+    WRITE_SOME(Permission.WRITE),
+    ADMIN(Permission.ADMIN),
+    METRICS(Permission.METRICS);
 
-    final @Nullable Right right;
+    final @Nullable Permission permission;
 
-    Need(@Nullable Right right) {
-        this.right = right;
+    Need(@Nullable Permission permission) {
+        this.permission = permission;
     }
 
     /** Whether a permission for a part of the bucket is enough to reach the resource. */

@@ -9,7 +9,7 @@ import dev.gramme.http.dynamodb.request.Capacity;
 import dev.gramme.http.dynamodb.request.Input;
 import dev.gramme.http.dynamodb.request.Replies;
 import dev.gramme.http.dynamodb.request.WriteParameters;
-import dev.gramme.model.access.Right;
+import dev.gramme.model.access.Permission;
 import dev.gramme.model.expression.Projection;
 import dev.gramme.model.item.ItemResult;
 import dev.gramme.model.item.ItemWrite;
@@ -217,7 +217,7 @@ class BatchOperations implements Operations {
             StoredTable stored = tables.require(call, Call.nameIn(name));
             keys.forEach(stored.table()::checkKey);
             projection.paths().forEach(path -> path.checkAgainst(stored.table()));
-            keys.forEach(key -> call.require(Right.READ, stored.table(), key));
+            keys.forEach(key -> call.require(Permission.READ, stored.table(), key));
             Capacity capacity = new Capacity(stored.table(), wanted);
             capacities.add(capacity);
             ArrayNode found = answer.withObjectProperty("Responses").putArray(name);
@@ -308,7 +308,7 @@ class BatchOperations implements Operations {
                         () -> unprocessed.withArrayProperty(name).add(request)));
             }
             ofTable.forEach(key -> checkNew(keys.add(stored.keyOf(key))));
-            ofTable.forEach(key -> call.require(Right.WRITE, stored.table(), key));
+            ofTable.forEach(key -> call.require(Permission.WRITE, stored.table(), key));
             if (wantsMetrics) {
                 ofTable.stream()
                         .flatMap(key -> ItemOperations.collectionMetrics(stored.table(), key).stream())

@@ -8,7 +8,7 @@ import dev.gramme.http.dynamodb.request.Input;
 import dev.gramme.http.dynamodb.request.LegacyParameters;
 import dev.gramme.http.dynamodb.request.Replies;
 import dev.gramme.http.dynamodb.request.WriteParameters;
-import dev.gramme.model.access.Right;
+import dev.gramme.model.access.Permission;
 import dev.gramme.model.expression.Projection;
 import dev.gramme.model.table.Item;
 import dev.gramme.model.table.StoredItems;
@@ -68,7 +68,7 @@ class ItemOperations implements Operations {
     Uni<ObjectNode> get(Call call, ItemRead read, boolean isConsistent, Capacity.Wanted wanted) {
         StoredTable stored = read.stored();
         read.checkAgainstTable();
-        call.require(Right.READ, stored.table(), read.key());
+        call.require(Permission.READ, stored.table(), read.key());
         return items.get(stored, stored.keyOf(read.key()), isConsistent, call.memoryForReads())
                 .map(found -> {
                     Capacity capacity = new Capacity(stored.table(), wanted);
@@ -92,9 +92,9 @@ class ItemOperations implements Operations {
     Uni<ObjectNode> write(Call call, StoredTable stored, WriteParameters asked) {
         Table table = stored.table();
         asked.checkAgainst(table);
-        call.require(Right.WRITE, table, asked.item());
+        call.require(Permission.WRITE, table, asked.item());
         if (asked.tellsWhatIsStored()) {
-            call.require(Right.READ, table, asked.item());
+            call.require(Permission.READ, table, asked.item());
         }
         return items.write(stored, asked.toWrite(table), call).map(result -> {
             ObjectNode answer = Replies.object();

@@ -6,7 +6,7 @@ import dev.gramme.http.dynamodb.request.Expressions;
 import dev.gramme.http.dynamodb.request.Input;
 import dev.gramme.http.listing.IndexBuilds;
 import dev.gramme.http.listing.ListPosition;
-import dev.gramme.model.access.Right;
+import dev.gramme.model.access.Permission;
 import dev.gramme.model.expression.Condition;
 import dev.gramme.model.expression.KeyCondition;
 import dev.gramme.model.request.KeyRange;
@@ -95,7 +95,7 @@ class PageOperations implements Operations {
         for (KeyCondition condition : conditions) {
             // Permissions may be limited to some partition keys. A global index spans all of them, so it needs the
             // permission for the whole table (null).
-            call.require(Right.READ, table.name(), index != null && index.isGlobal() ? null : condition.hash());
+            call.require(Permission.READ, table.name(), index != null && index.isGlobal() ? null : condition.hash());
             Item start = walks.isEmpty() ? asked.start() : null;
             walks.add(
                     index == null
@@ -207,7 +207,7 @@ class PageOperations implements Operations {
     }
 
     Uni<ObjectNode> scan(Call call, StoredTable stored, PageParameters asked, int segment, int segments) {
-        call.require(Right.READ, stored.table().name(), null);
+        call.require(Permission.READ, stored.table().name(), null);
         TableIndex index = asked.indexIn(stored.table());
         asked.paths().forEach(path -> path.checkAgainst(stored.table()));
         // The entries of a local index may lag, so a consistent scan takes the items of the table that belong to it.

@@ -8,7 +8,7 @@ import dev.gramme.http.ProblemReply;
 import dev.gramme.http.dynamodb.request.Call;
 import dev.gramme.http.dynamodb.request.Input;
 import dev.gramme.http.dynamodb.request.Replies;
-import dev.gramme.model.access.Right;
+import dev.gramme.model.access.Permission;
 import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.request.Reservation;
 import dev.gramme.model.table.Item;
@@ -82,7 +82,7 @@ class StreamOperations implements Operations {
         Matcher parts = partsOf(arn);
         String name = parts.group(2);
         String label = parts.group(3);
-        call.require(Right.READ, name, null);
+        call.require(Permission.READ, name, null);
         if (tables.stream(name, label) instanceof TableStream known) {
             return Uni.createFrom().item(known);
         }

@@ -6,7 +6,7 @@ import dev.gramme.http.dynamodb.request.Call;
 import dev.gramme.http.dynamodb.request.Input;
 import dev.gramme.http.dynamodb.request.Replies;
 import dev.gramme.http.listing.IndexBuilds;
-import dev.gramme.model.access.Right;
+import dev.gramme.model.access.Permission;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Index;
 import dev.gramme.model.request.BucketPage;
@@ -210,7 +210,7 @@ class TableOperations implements Operations {
         String name = nameOf(call);
         TableUpdate update = new TableUpdate(call.input());
         declared.checkEncryption(call.input());
-        call.require(Right.ADMIN, name, null);
+        call.require(Permission.ADMIN, name, null);
         // An update that enables a stream needs all members, both before the change and after it, so that all have
         // heard of the stream when the client gets its answer.
         Uni<?> updated = StreamSettings.viewIn(call.input()).isEmpty()

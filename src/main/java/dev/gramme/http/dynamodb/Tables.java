@@ -5,7 +5,7 @@ import dev.gramme.http.AuditLog;
 import dev.gramme.http.TableChanges;
 import dev.gramme.http.dynamodb.request.Call;
 import dev.gramme.http.dynamodb.request.Replies;
-import dev.gramme.model.access.Right;
+import dev.gramme.model.access.Permission;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.bucket.ChangeStream;
@@ -212,7 +212,7 @@ class Tables {
      * must confirm the client's key first.
      */
     <T> Uni<T> change(Call call, String name, Supplier<Uni<T>> change) {
-        call.require(Right.ADMIN, name, null);
+        call.require(Permission.ADMIN, name, null);
         AuditLog.describe(
                 call.http(),
                 StoredItems.bytes(

@@ -9,7 +9,7 @@ import dev.gramme.http.dynamodb.request.Expressions;
 import dev.gramme.http.dynamodb.request.Input;
 import dev.gramme.http.dynamodb.request.Replies;
 import dev.gramme.http.dynamodb.request.WriteParameters;
-import dev.gramme.model.access.Right;
+import dev.gramme.model.access.Permission;
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.expression.Projection;
 import dev.gramme.model.item.ItemCall;
@@ -215,9 +215,9 @@ class TransactOperations implements Operations {
         StoredTable stored = part.stored;
         WriteParameters asked = part.asked;
         boolean isCheck = part.isCheck;
-        call.require(isCheck ? Right.READ : Right.WRITE, stored.table(), asked.item());
+        call.require(isCheck ? Permission.READ : Permission.WRITE, stored.table(), asked.item());
         if (asked.condition() != null) {
-            call.require(Right.READ, stored.table(), asked.item());
+            call.require(Permission.READ, stored.table(), asked.item());
         }
         ItemWrite.Shown shown =
                 new ItemWrite.Shown(ItemWrite.Returned.NONE, asked.showsOnFailure(), wanted != Capacity.Wanted.NONE);
@@ -309,7 +309,7 @@ class TransactOperations implements Operations {
         Capacity.Wanted wanted = Capacity.Wanted.of(call.input());
         reads.forEach(read -> read.stored().table().key().checkValues(WriteParameters.onlyEmpty(read.key())));
         cancelUnless(reads, ItemRead::checkAgainstTable);
-        reads.forEach(read -> call.require(Right.READ, read.stored().table(), read.key()));
+        reads.forEach(read -> call.require(Permission.READ, read.stored().table(), read.key()));
         List<Transaction.Operation> operations = reads.stream()
                 .map(read -> Transaction.Operation.get(read.stored().keyOf(read.key())))
                 .toList();

@@ -4,7 +4,7 @@ import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.protocol.controlplane.admin.ClusterSnapshot.MemberState;
 import dev.gramme.protocol.controlplane.transition.RingStatus;
-import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.runtime.beans.AntiEntropy;
 import dev.gramme.runtime.beans.LocalNode;
 import dev.gramme.runtime.beans.RingAdmin;
@@ -99,7 +99,7 @@ public final class ClusterCheck implements HealthCheck {
      */
     private String restarting(QuorumAvailability quorums, boolean draining) {
         return QuorumAvailability.names(ringAdmin.cluster().members().stream()
-                .filter(member -> member.standing() == MemberRecord.Standing.LEAVING_FOR_RESTART)
+                .filter(member -> member.standing() == MemberDescriptor.Standing.LEAVING_FOR_RESTART)
                 .map(MemberState::id)
                 .filter(id -> quorums.down().contains(id) || (draining && id.equals(node.id())))
                 .toList());

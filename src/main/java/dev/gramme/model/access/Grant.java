@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Grant(
         String name,
-        SortedSet<Right> rights,
+        SortedSet<Permission> rights,
         List<String> buckets,
         long endsMillis,
         int requestsPerSecond,
@@ -49,36 +49,36 @@ public record Grant(
     }
 
     /** A key with secrets, without expiry or rate limits. */
-    public Grant(String name, Collection<Right> rights, List<String> buckets) {
+    public Grant(String name, Collection<Permission> rights, List<String> buckets) {
         this(name, new TreeSet<>(rights), buckets, NEVER, 0, 0, "", false);
     }
 
     /** Grants everything, as for the first key of a cluster. */
     public static Grant everything(String name) {
-        return new Grant(name, List.of(Right.values()), List.of(ALL));
+        return new Grant(name, List.of(Permission.values()), List.of(ALL));
     }
 
     /**
-     * Whether the holder has {@code right} for all keys of a bucket.
+     * Whether the holder has {@code permission} for all keys of a bucket.
      *
      * @param bucket null for what concerns all buckets, or the cluster
      */
-    public boolean allows(Right right, @Nullable String bucket) {
-        return allows(right, bucket, Bytes.EMPTY);
+    public boolean allows(Permission permission, @Nullable String bucket) {
+        return allows(permission, bucket, Bytes.EMPTY);
     }
 
     /**
-     * Whether the holder has {@code right} for all keys of a bucket that begin with {@code beginning}. So it answers
+     * Whether the holder has {@code permission} for all keys of a bucket that begin with {@code beginning}. So it answers
      * for a single key, and for a listing.
      *
      * @param bucket null for what concerns all buckets, or the cluster
      */
-    public boolean allows(Right right, @Nullable String bucket, Bytes beginning) {
-        if (right == Right.METRICS) {
+    public boolean allows(Permission permission, @Nullable String bucket, Bytes beginning) {
+        if (permission == Permission.METRICS) {
             // The metrics belong to no bucket.
-            return rights.contains(right) || allows(Right.ADMIN, null);
+            return rights.contains(permission) || allows(Permission.ADMIN, null);
         }
-        if (rights.contains(right)) {
+        if (rights.contains(permission)) {
             String name = bucket == null ? "" : bucket;
             for (int i = 0; i < buckets.size(); i++) {
                 if (Scope.covers(buckets.get(i), name, beginning)) {
@@ -89,9 +89,9 @@ public record Grant(
         return false;
     }
 
-    /** Returns the prefixes to whose keys {@code right} is limited in a bucket, percent-encoded. */
-    public List<String> prefixes(Right right, String bucket) {
-        return rights.contains(right)
+    /** Returns the prefixes to whose keys {@code permission} is limited in a bucket, percent-encoded. */
+    public List<String> prefixes(Permission permission, String bucket) {
+        return rights.contains(permission)
                 ? buckets.stream()
                         .filter(scope -> Scope.hasPrefix(scope) && Scope.isIn(scope, bucket))
                         .map(Scope::prefix)
@@ -111,7 +111,7 @@ public record Grant(
                     "a key's name has 1 to 64 letters, digits, dots, dashes or underscores, not '" + name + "'");
         }
         if (rights.isEmpty()) {
-            return Objection.of("a key needs at least one permission: " + Right.names());
+            return Objection.of("a key needs at least one permission: " + Permission.names());
         }
         if (buckets.isEmpty() || buckets.size() > MAX_BUCKETS) {
             return Objection.of("a key is for 1 to " + MAX_BUCKETS + " buckets or prefixes of buckets, not "
@@ -124,8 +124,8 @@ public record Grant(
                 return objection;
             }
         }
-        if (rights.contains(Right.ADMIN) && hasPrefixes()) {
-            return Objection.of("the permission " + Right.ADMIN.text()
+        if (rights.contains(Permission.ADMIN) && hasPrefixes()) {
+            return Objection.of("the permission " + Permission.ADMIN.text()
                     + " is for whole buckets: create another key for the prefix");
         }
         if (!CERTIFICATE.matcher(certificate).matches()) {

@@ -13,7 +13,7 @@ import java.util.SortedMap;
  *
  * <p>A PUT or DELETE of a whole document is a change too. It has a single {@link Operation.Write}, whose arguments are
  * the empty path (the whole document), the <em>leaves</em> of the new JSON (its values and array elements with their
- * paths; none for a DELETE), and the flag {@code isWrittenBack}. The flag means that the leaves are compared with the
+ * paths; none for a DELETE), and the flag {@code isReadModifyWrite}. The flag means that the leaves are compared with the
  * version that the client has read, and only the differences are applied. So concurrent changes to other fields
  * survive.
  *
@@ -72,7 +72,7 @@ public final class Change {
     }
 
     /**
-     * Returns a copy of this PUT or DELETE with the flag {@code isWrittenBack} set to {@code isBack}. A node that does
+     * Returns a copy of this PUT or DELETE with the flag {@code isReadModifyWrite} set to {@code isBack}. A node that does
      * not have the version that the client has read can't compare with it, so it passes false, and all fields are
      * rewritten.
      */
@@ -89,7 +89,7 @@ public final class Change {
      * @param read the document as the client has read it
      */
     Change spelledAs(ReadDocument read) {
-        return isWrittenBack() && operations.getFirst() instanceof Operation.Write write
+        return isReadModifyWrite() && operations.getFirst() instanceof Operation.Write write
                 ? put(read.spelledAsRead(write.leaves()))
                 : this;
     }
@@ -154,15 +154,15 @@ public final class Change {
         });
     }
 
-    /** Whether this is a PUT or a DELETE of the whole document. Both have the flag {@code isWrittenBack}. */
+    /** Whether this is a PUT or a DELETE of the whole document. Both have the flag {@code isReadModifyWrite}. */
     public boolean isWhole() {
         return operations.size() == 1
                 && operations.getFirst() instanceof Operation.Write write
-                && write.isWrittenBack();
+                && write.isReadModifyWrite();
     }
 
     /** Whether this is a PUT of the whole document. Unlike the operation's flag of this name, it excludes a DELETE. */
-    boolean isWrittenBack() {
+    boolean isReadModifyWrite() {
         return isWhole()
                 && operations.getFirst() instanceof Operation.Write write
                 && !write.leaves().isEmpty();

@@ -33,7 +33,7 @@ final class ChangeCodec {
         for (Operation operation : change.operations()) {
             switch (operation) {
                 case Operation.Write write -> {
-                    out.u8(write.isWrittenBack() ? WRITE_BACK : WRITE).text(write.path());
+                    out.u8(write.isReadModifyWrite() ? WRITE_BACK : WRITE).text(write.path());
                     out.count(write.leaves().size());
                     for (Leaf leaf : write.leaves()) {
                         out.flag(leaf.isElement()).text(leaf.path()).text(leaf.text());

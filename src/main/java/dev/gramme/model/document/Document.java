@@ -226,7 +226,7 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
         CausalContext read = isWhole ? seen : context;
         // A write-back is compared with what the client has read. That can't be reconstructed if the read is older than
         // changes whose traces are forgotten.
-        if (changed.getFirst().change().isWrittenBack() && !read.isEmpty() && !read.covers(changes.forgotten())) {
+        if (changed.getFirst().change().isReadModifyWrite() && !read.isEmpty() && !read.covers(changes.forgotten())) {
             throw new RefusedChangeException(OUTDATED);
         }
         // If this node lacks some of what the client has read, it can't tell which fields were edited. It then rewrites

@@ -124,7 +124,7 @@ final class DocumentEditor {
         } else {
             enter(write.path());
         }
-        Unchanged unchanged = write.isWrittenBack() ? Unchanged.of(write.leaves(), read) : Unchanged.NONE;
+        Unchanged unchanged = write.isReadModifyWrite() ? Unchanged.of(write.leaves(), read) : Unchanged.NONE;
         Set<Leaf> unchangedElements = new HashSet<>();
         for (int i = 0; i < parts.size(); i++) {
             Part part = parts.get(i);

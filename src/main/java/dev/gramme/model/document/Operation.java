@@ -16,10 +16,10 @@ sealed interface Operation {
      *
      * @param leaves the new JSON, flattened into its values and elements with their paths; empty to remove what is
      *     there
-     * @param isWrittenBack whether a client has read the document, changed some of it, and now writes it back. Then the
+     * @param isReadModifyWrite whether a client has read the document, changed some of it, and now writes it back. Then the
      *     leaves that it has not changed stay as they are, also if others have removed them since
      */
-    record Write(String path, List<Leaf> leaves, boolean isWrittenBack) implements Operation {}
+    record Write(String path, List<Leaf> leaves, boolean isReadModifyWrite) implements Operation {}
 
     /** Makes the field an object, unless it is one. */
     record MakeObject(String path) implements Operation {}

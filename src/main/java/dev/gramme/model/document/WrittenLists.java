@@ -37,7 +37,7 @@ final class WrittenLists {
 
     /** Returns the change without the appended elements that it keeps. */
     Change withoutKept(Change change) {
-        if (!change.isWrittenBack()
+        if (!change.isReadModifyWrite()
                 || read.parts().allMatch(part -> part.leaf().isValue())
                 || !(change.operations().getFirst() instanceof Operation.Write write)) {
             return change;

@@ -2,10 +2,10 @@ package dev.gramme.model.item;
 
 import dev.gramme.model.request.Action;
 import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
-import dev.gramme.model.request.Terms;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.table.Item;
 import dev.gramme.model.table.Refusal;
@@ -40,7 +40,7 @@ public record ItemCall(Key key, ItemWrite write, Bytes idempotencyKey, boolean m
     /** Returns the command by which a proposer or a transaction applies the write in a strong table. */
     public PutCommand command() {
         Action change = new Action.ItemChange(ItemWriteWriter.encode(write), idempotencyKey);
-        return new PutCommand(key, CausalContext.EMPTY, 0, change, RequestOptions.DEFAULT).withMode(Terms.NONE);
+        return new PutCommand(key, CausalContext.EMPTY, 0, change, RequestOptions.DEFAULT).withMode(Preconditions.NONE);
     }
 
     /** @throws Refusal if the {@link #command} was not carried out */

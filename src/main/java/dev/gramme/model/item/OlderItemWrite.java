@@ -3,9 +3,9 @@ package dev.gramme.model.item;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
-import dev.gramme.model.request.Terms;
 import dev.gramme.model.table.Item;
 import dev.gramme.model.table.Refusal;
 import dev.gramme.model.version.CausalContext;
@@ -19,7 +19,8 @@ import java.util.List;
  */
 final class OlderItemWrite {
     /** Conditions that no version meets: {@code If-Match} with an empty list of ETags. */
-    private static final Terms IMPOSSIBLE = new Terms(false, new Terms.Tags(false, List.of()), null);
+    private static final Preconditions IMPOSSIBLE =
+            new Preconditions(false, new Preconditions.Tags(false, List.of()), null);
 
     private static final int MAX_READS = 20;
 
@@ -65,9 +66,9 @@ final class OlderItemWrite {
         // The put requires that the item is still the one that was read. It also carries the read's context, so that it
         // is not taken for an earlier attempt that found no item and was refused.
         Version present = read.visible().latestValue();
-        Terms unchanged = present == null
-                ? new Terms(true, null, Terms.Tags.ANY)
-                : new Terms(true, new Terms.Tags(false, List.of(present.dot())), null);
+        Preconditions unchanged = present == null
+                ? new Preconditions(true, null, Preconditions.Tags.ANY)
+                : new Preconditions(true, new Preconditions.Tags(false, List.of(present.dot())), null);
         return steps.put(
                 after,
                 read.versions().context(),

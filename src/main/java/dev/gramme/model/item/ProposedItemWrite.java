@@ -88,7 +88,7 @@ public record ProposedItemWrite(Content content, Bytes result, boolean isWorthRe
      */
     static @Nullable Content shownBy(PutOutcome outcome) {
         return switch (outcome) {
-            case PutOutcome.Written written -> written.shown();
+            case PutOutcome.Written written -> written.returnedValue();
             case PutOutcome.Failed failed when failed.failure() == Failure.IDEMPOTENCY_KEY_REUSED -> null;
             case PutOutcome.Failed failed -> throw Refusal.of(failed.failure(), failed.detail());
             case PutOutcome.Indeterminate unknown -> throw ItemCall.unknown(unknown.detail());

@@ -1,9 +1,9 @@
 package dev.gramme.model.item;
 
+import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
-import dev.gramme.model.request.Terms;
 import dev.gramme.model.table.Item;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
@@ -31,7 +31,8 @@ final class StrongItemWrite {
     ItemStep begin(boolean hasOlderOwners) {
         ItemWrite write = call.write();
         if (write.isBlind()) {
-            return put(write.put(), CausalContext.EMPTY, Terms.NONE, outcome -> done(outcome, null, write.put()));
+            return put(
+                    write.put(), CausalContext.EMPTY, Preconditions.NONE, outcome -> done(outcome, null, write.put()));
         }
         if (hasOlderOwners) {
             return new OlderItemWrite(call, this).begin();
@@ -40,10 +41,11 @@ final class StrongItemWrite {
     }
 
     /** @param item null to delete it */
-    ItemStep put(@Nullable Item item, CausalContext seen, Terms terms, Function<PutOutcome, ItemStep> then) {
+    ItemStep put(
+            @Nullable Item item, CausalContext seen, Preconditions preconditions, Function<PutOutcome, ItemStep> then) {
         Content content = ItemCall.contentOf(item, call.idempotencyKey());
         return new ItemStep.Put(
-                new PutCommand(call.key(), seen, 0, content, RequestOptions.DEFAULT).withMode(terms), then);
+                new PutCommand(call.key(), seen, 0, content, RequestOptions.DEFAULT).withMode(preconditions), then);
     }
 
     /**

@@ -130,7 +130,7 @@ public sealed interface Action {
 
     /**
      * Locks a strong key for one attempt of a transaction. The outcome has the lock's dot, and shows the encoded state
-     * of the key. That lacks the bytes of a large value unless the {@link Terms} ask for them.
+     * of the key. That lacks the bytes of a large value unless the {@link Preconditions} ask for them.
      *
      * @param transaction the key of the transaction record, a hidden key that will hold the decision to commit
      * @param attempt the version of that record under which this attempt runs

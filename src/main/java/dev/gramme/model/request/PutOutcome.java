@@ -27,7 +27,7 @@ public sealed interface PutOutcome {
      * @param siblings how many versions the coordinator holds now, the new one included; expired ones and other deletes
      *     do not count
      * @param expiresMillis the wall-clock time at which the new version expires; 0 for never
-     * @param shown the content of the version, if a write in a strong bucket has asked for it in its {@link Terms} and
+     * @param returnedValue the content of the version, if a write in a strong bucket has asked for it in its {@link Preconditions} and
      *     it is known; else null
      */
     record Written(
@@ -39,7 +39,7 @@ public sealed interface PutOutcome {
             int hints,
             int siblings,
             long expiresMillis,
-            @Nullable Content shown)
+            @Nullable Content returnedValue)
             implements PutOutcome {
         /** An outcome without the content. */
         public Written(
@@ -55,12 +55,14 @@ public sealed interface PutOutcome {
         }
 
         public Written withContext(CausalContext other) {
-            return new Written(dot, time, other, coordinator, acks, hints, siblings, expiresMillis, shown);
+            return new Written(dot, time, other, coordinator, acks, hints, siblings, expiresMillis, returnedValue);
         }
 
         /** Returns the version as a read would find it; null if its content is not shown. */
         public GetOutcome.@Nullable Read asRead() {
-            return shown == null ? null : GetOutcome.Read.ofStrongKey(new Version(dot, time, shown), acks);
+            return returnedValue == null
+                    ? null
+                    : GetOutcome.Read.ofStrongKey(new Version(dot, time, returnedValue), acks);
         }
     }
 

@@ -6,9 +6,9 @@ import dev.gramme.model.version.VersionSet;
 /**
  * Says which state (set of siblings) of its key a {@link PutCommand} is applied to: the coordinator's own
  * ({@link Direct}), that merged with the result of a read ({@link AfterRead}), or in a strong bucket the one that the
- * replicas have agreed on ({@link Terms}, which also holds the write's conditions).
+ * replicas have agreed on ({@link Preconditions}, which also holds the write's conditions).
  */
-public sealed interface WriteMode permits WriteMode.Direct, WriteMode.AfterRead, Terms {
+public sealed interface WriteMode permits WriteMode.Direct, WriteMode.AfterRead, Preconditions {
     WriteMode DIRECT = new Direct();
 
     /** The command applies to the state that its coordinator holds. */

@@ -43,7 +43,7 @@ public final class ClusterView {
     private final List<NodeId> suspects;
     private final SortedSet<NodeId> nonMembers;
     private final SortedMap<NodeId, Integer> olderFormats;
-    private final SortedMap<NodeId, Long> runIds;
+    private final SortedMap<NodeId, Long> bootIds;
     private final boolean current;
     private final boolean isDiskChecked;
     private final Sites sites;
@@ -57,7 +57,7 @@ public final class ClusterView {
      * @param liveness the state of every member of the ring, this node included; a missing one counts as down
      * @param nonMembers known nodes that are in neither ring
      * @param olderFormats nodes with an older version, with the newest message format that they understand
-     * @param runIds of all known nodes: see {@link #runId}
+     * @param bootIds of all known nodes: see {@link #bootId}
      * @param current see {@link #isCurrent}
      */
     public ClusterView(
@@ -65,10 +65,10 @@ public final class ClusterView {
             SortedMap<NodeId, Liveness> liveness,
             SortedSet<NodeId> nonMembers,
             SortedMap<NodeId, Integer> olderFormats,
-            SortedMap<NodeId, Long> runIds,
+            SortedMap<NodeId, Long> bootIds,
             boolean current,
             Sites sites) {
-        this(topology, liveness, nonMembers, olderFormats, runIds, current, sites, /* isDiskChecked= */ true);
+        this(topology, liveness, nonMembers, olderFormats, bootIds, current, sites, /* isDiskChecked= */ true);
     }
 
     public ClusterView(
@@ -76,7 +76,7 @@ public final class ClusterView {
             SortedMap<NodeId, Liveness> liveness,
             SortedSet<NodeId> nonMembers,
             SortedMap<NodeId, Integer> olderFormats,
-            SortedMap<NodeId, Long> runIds,
+            SortedMap<NodeId, Long> bootIds,
             boolean current,
             Sites sites,
             boolean isDiskChecked) {
@@ -84,8 +84,8 @@ public final class ClusterView {
         this.current = current;
         this.sites = sites;
         this.olderFormats = Collections.unmodifiableSortedMap(new TreeMap<>(olderFormats));
-        this.runIds = Collections.unmodifiableSortedMap(new TreeMap<>(runIds));
-        this.newestFormatOfAll = runIds.keySet().containsAll(topology.members())
+        this.bootIds = Collections.unmodifiableSortedMap(new TreeMap<>(bootIds));
+        this.newestFormatOfAll = bootIds.keySet().containsAll(topology.members())
                 ? olderFormats.values().stream().min(Integer::compare).orElse(Integer.MAX_VALUE)
                 : Integer.MIN_VALUE;
         this.topology = topology;
@@ -218,17 +218,17 @@ public final class ClusterView {
                 .orElseThrow();
     }
 
-    /** Returns {@link #runId} for all known nodes. */
-    public SortedMap<NodeId, Long> runIds() {
-        return runIds;
+    /** Returns {@link #bootId} for all known nodes. */
+    public SortedMap<NodeId, Long> bootIds() {
+        return bootIds;
     }
 
     /**
      * Returns the id of the current run of {@code node}, which changes with each restart; 0 if it has not been up
      * since this node started, or is refused.
      */
-    public long runId(NodeId node) {
-        return runIds.getOrDefault(node, 0L);
+    public long bootId(NodeId node) {
+        return bootIds.getOrDefault(node, 0L);
     }
 
     /** Whether fewer members can be used than a majority of a partition's owners. */
@@ -343,7 +343,7 @@ public final class ClusterView {
                 && liveness.equals(view.liveness)
                 && nonMembers.equals(view.nonMembers)
                 && olderFormats.equals(view.olderFormats)
-                && runIds.equals(view.runIds)
+                && bootIds.equals(view.bootIds)
                 && current == view.current
                 && isDiskChecked == view.isDiskChecked
                 && sites.equals(view.sites);

@@ -324,11 +324,11 @@ public final class Exchange {
     }
 
     /**
-     * Whether the peer's partition is incomplete (it answers LACKING), and the exchange goes on all the same: this
+     * Whether the peer's partition is incomplete (it answers INCOMPLETE), and the exchange goes on all the same: this
      * node's is incomplete too and needs what the peer has, or an operator has asked for the exchange.
      */
     private boolean isIncompleteAndNeeded(TreeReply reply) {
-        return reply.status() == ReplicaStatus.LACKING && (loss != IncompletePartitions.NONE || requested != null);
+        return reply.status() == ReplicaStatus.INCOMPLETE && (loss != IncompletePartitions.NONE || requested != null);
     }
 
     /** @param isUseful false if the step brought no progress, and counts as a failed attempt */

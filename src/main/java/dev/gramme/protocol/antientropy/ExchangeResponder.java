@@ -180,9 +180,9 @@ public final class ExchangeResponder {
     }
 
     private Message hashes(NodeId from, RepairRequest.TreeNodes m, PurgeFence purgedFence) {
-        // LACKING tells the peer that this node is going to fetch the differences itself, in its own rebuild.
+        // INCOMPLETE tells the peer that this node is going to fetch the differences itself, in its own rebuild.
         ReplicaStatus status =
-                exchangeInitiator.willFetch(m.partition(), from) ? ReplicaStatus.LACKING : ReplicaStatus.OK;
+                exchangeInitiator.willFetch(m.partition(), from) ? ReplicaStatus.INCOMPLETE : ReplicaStatus.OK;
         if (m.level() == 0 && m.knownRoot() == merkleTrees.root(m.partition())) {
             return new TreeReply.TreeHashes(m.id(), ReplicaStatus.OK, true, List.of(), purgedFence);
         }

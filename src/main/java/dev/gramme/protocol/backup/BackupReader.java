@@ -236,7 +236,7 @@ public final class BackupReader {
     private BackupReply complete(int partition, BackupPage page, PurgeFence fence, EventContext context) {
         // Checked after the page was read, so that every earlier loss is known.
         if (incompletePartitions.isIncomplete(partition)) {
-            return BackupReply.refused(ReplicaStatus.LACKING);
+            return BackupReply.refused(ReplicaStatus.INCOMPLETE);
         }
         return incompletePartitions.isDamaged(partition)
                 ? BackupReply.refused(ReplicaStatus.DAMAGED)

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * page comes with fences, by which a later restore can tell whether it is too old.
  *
  * @param status OK; NOT_OWNER if the node does not own the partition by the settled ring, or lacks the snapshot that
- *     was asked for; STORAGE_BROKEN if it can't read its store; LACKING if it may have lost some of the partition.
+ *     was asked for; STORAGE_BROKEN if it can't read its store; INCOMPLETE if it may have lost some of the partition.
  *     Without OK the page is empty
  * @param fence the fence under which the page was read; a restore compares it with those of later purges
  * @param purgedFence the fence of the last purge that the node has carried out; 0 if there was none

@@ -183,12 +183,12 @@ final class BulkCopy implements Requester {
             return;
         }
         // NOT_OWNER: the source may not know the ring change yet. OUTDATED: it has closed or replaced the file.
-        // LACKING: it declines, because its partition is incomplete or not worth a bulk copy.
+        // INCOMPLETE: it declines, because its partition is incomplete or not worth a bulk copy.
         switch (piece.status()) {
             case OK -> write(piece, event);
             case OVERLOADED, NOT_OWNER -> askAgain(event);
             case STORAGE_BROKEN, OUTDATED -> startOver(event);
-            case LACKING, DAMAGED, STORAGE_FULL, NOT_COLLECTING -> giveUp(event);
+            case INCOMPLETE, DAMAGED, STORAGE_FULL, NOT_COLLECTING -> giveUp(event);
         }
     }
 

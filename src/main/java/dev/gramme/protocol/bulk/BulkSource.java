@@ -102,14 +102,14 @@ public final class BulkSource {
     }
 
     /**
-     * Returns LACKING to decline the copy, upon which the receiver copies key by key, and NOT_OWNER if the two nodes
+     * Returns INCOMPLETE to decline the copy, upon which the receiver copies key by key, and NOT_OWNER if the two nodes
      * disagree about the ring, upon which it asks again.
      */
     private ReplicaStatus statusFor(NodeId from, BulkRequest request, EventContext event) {
         Topology topology = event.cluster().view().topology();
         int partition = request.partition();
         if (partition >= topology.settled().partitions() || !isWorthwhile(request)) {
-            return ReplicaStatus.LACKING;
+            return ReplicaStatus.INCOMPLETE;
         }
         boolean maySend = request.ring() == topology.settled().hash()
                 && topology.settled().owns(self, partition)

@@ -5,7 +5,7 @@ import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.encoding.MalformedException;
 import dev.gramme.model.version.Bytes;
-import dev.gramme.protocol.codec.BucketTableCodec;
+import dev.gramme.protocol.codec.CatalogueCodec;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.codec.MessageCodec;
 import java.util.List;
@@ -23,7 +23,7 @@ public final class StoredBuckets {
     public static Bytes encode(List<BucketProperties> buckets) {
         int format = formatOf(buckets);
         ByteWriter out = new ByteWriter(256).u8(format).u8(MARKER);
-        out.list(buckets, bucket -> BucketTableCodec.writeBucket(out, format, bucket));
+        out.list(buckets, bucket -> CatalogueCodec.writeBucket(out, format, bucket));
         if (format >= Formats.CATALOGUES) {
             out.u8(0);
         }
@@ -42,7 +42,7 @@ public final class StoredBuckets {
             throw in.malformed("not a list of buckets");
         }
         List<BucketProperties> buckets =
-                in.list("buckets", BucketTableCodec.MIN_BUCKET_BYTES, () -> BucketTableCodec.readBucket(in, format));
+                in.list("buckets", CatalogueCodec.MIN_BUCKET_BYTES, () -> CatalogueCodec.readBucket(in, format));
         if (format >= Formats.CATALOGUES && in.u8("the last byte") != 0) {
             throw in.malformed("the buckets do not end with a zero");
         }
@@ -54,6 +54,6 @@ public final class StoredBuckets {
     }
 
     private static int formatOf(List<BucketProperties> buckets) {
-        return buckets.stream().mapToInt(BucketTableCodec::formatOf).max().orElse(Formats.FIRST);
+        return buckets.stream().mapToInt(CatalogueCodec::formatOf).max().orElse(Formats.FIRST);
     }
 }

@@ -8,10 +8,10 @@ import dev.gramme.model.encoding.MalformedException;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
-import dev.gramme.model.request.Terms;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.text.Objection;
@@ -153,7 +153,7 @@ public final class TableAgreement {
     /** Goes on with the version of the table's strong key; null if no change was ever agreed on. */
     private void found(@Nullable Version last) {
         if (last == null) {
-            decide(null, Terms.replacing(null));
+            decide(null, Preconditions.replacing(null));
             return;
         }
         BucketProperties agreed = bucketIn(last);
@@ -161,7 +161,7 @@ public final class TableAgreement {
             fail(Failure.UNAVAILABLE, "this version can't read its last change: upgrade this node", false);
             return;
         }
-        spread(agreed, () -> decide(agreed, Terms.replacing(last.dot())));
+        spread(agreed, () -> decide(agreed, Preconditions.replacing(last.dot())));
     }
 
     private static @Nullable BucketProperties bucketIn(Version change) {
@@ -180,7 +180,7 @@ public final class TableAgreement {
      *
      * @param unchanged the condition that the strong key still has the version that was read
      */
-    private void decide(@Nullable BucketProperties agreed, Terms unchanged) {
+    private void decide(@Nullable BucketProperties agreed, Preconditions unchanged) {
         long agreedTime = agreed == null ? 0 : agreed.time();
         BucketProperties present = TableBuckets.inUse(prefix, node.catalogue()).reversed().stream()
                 .filter(bucket -> !isBefore(bucket, agreedTime))
@@ -200,7 +200,7 @@ public final class TableAgreement {
         });
     }
 
-    private void write(@Nullable BucketProperties before, BucketProperties after, Terms unchanged) {
+    private void write(@Nullable BucketProperties before, BucketProperties after, Preconditions unchanged) {
         Content content = Content.value(StoredBuckets.encode(List.of(after)), "application/octet-stream")
                 .withIdempotencyKey(Bytes.utf8(id + '/' + attempts));
         PutCommand put = new PutCommand(key, CausalContext.EMPTY, 0, content, RequestOptions.DEFAULT);

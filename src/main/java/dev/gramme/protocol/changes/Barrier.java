@@ -36,7 +36,7 @@ final class Barrier {
 
     private final Shard shard;
     private final ChangeStream stream;
-    private final Requests requests;
+    private final StreamClient requests;
     private final Runnable onIdle;
     private final List<Waiter> ofThisRound = new ArrayList<>();
     /** The callers that came after the round began. Its answers may not cover the writes that they care about. */
@@ -54,7 +54,7 @@ final class Barrier {
     private Topology topology;
 
     /** @param onIdle runs when nobody waits any more; nobody may wait here afterwards */
-    Barrier(Shard shard, ChangeStream stream, Requests requests, Runnable onIdle) {
+    Barrier(Shard shard, ChangeStream stream, StreamClient requests, Runnable onIdle) {
         this.shard = shard;
         this.stream = stream;
         this.requests = requests;

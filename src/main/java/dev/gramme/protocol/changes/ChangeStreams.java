@@ -6,8 +6,8 @@ import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.bucket.EndedStream;
 import dev.gramme.model.request.ByteBudget;
 import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.Reservation;
-import dev.gramme.model.request.Terms;
 import dev.gramme.model.request.TimeToLive;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
@@ -115,7 +115,7 @@ public final class ChangeStreams {
 
     private final NodeId self;
     private final Node node;
-    private final Requests requests;
+    private final StreamClient requests;
     private final Map<Shard, Publisher> publishers = new LinkedHashMap<>();
     private final Map<Shard, HeadWatch> heads = new LinkedHashMap<>();
     private final Map<Shard, Barrier> barriers = new LinkedHashMap<>();
@@ -136,7 +136,7 @@ public final class ChangeStreams {
     public ChangeStreams(NodeId self, Node node, LocalClient client, String run, long heapBytes) {
         this.self = self;
         this.node = node;
-        this.requests = new Requests(node, client, run);
+        this.requests = new StreamClient(node, client, run);
         this.pagesInProgress = new ByteBudget(ByteBudget.scaled(BASE_PAGE_BYTES_IN_FLIGHT, heapBytes));
         this.headReads = new ByteBudget(ByteBudget.scaled(BASE_PAGE_BYTES_IN_FLIGHT, heapBytes));
         this.cachedHeads = new ByteBudget(ByteBudget.scaled(BASE_CACHED_BYTES, heapBytes));
@@ -177,13 +177,13 @@ public final class ChangeStreams {
     }
 
     /**
-     * Hands an owner's notices to the shard's publisher. The answer {@code LACKING} makes the owner send them again
+     * Hands an owner's notices to the shard's publisher. The answer {@code INCOMPLETE} makes the owner send them again
      * later.
      */
     private void publish(NodeId from, ShardMessage.Changed changed) {
         Consumer<Boolean> answer = isPublished -> node.send(
                 from,
-                new Message.ReplicaPutReply(changed.id(), isPublished ? ReplicaStatus.OK : ReplicaStatus.LACKING));
+                new Message.ReplicaPutReply(changed.id(), isPublished ? ReplicaStatus.OK : ReplicaStatus.INCOMPLETE));
         Publisher publisher = publisher(changed.shard());
         int count = changed.keys().size();
         if (publisher == null || publisher.isFull() || notices + count > MAX_NOTICES) {
@@ -284,7 +284,8 @@ public final class ChangeStreams {
     private void deleteHead(Shard shard) {
         requests.after(
                 END_CHECK_MILLIS,
-                () -> requests.put(shard.head(), Content.delete(), TimeToLive.UNLIMITED, Terms.NONE, any -> {}));
+                () -> requests.put(
+                        shard.head(), Content.delete(), TimeToLive.UNLIMITED, Preconditions.NONE, any -> {}));
     }
 
     /** Finds the events from a position on, and waits for some if there are none yet. */

@@ -36,7 +36,7 @@ final class HeadWatch {
             @Nullable Position from, long endNanos, long reads, Runnable then, Consumer<ChangesOutcome> otherwise) {}
 
     private final Shard shard;
-    private final Requests requests;
+    private final StreamClient requests;
     private final PageReservation readMemory;
     private final ByteBudget.Share cacheMemory;
     private final Runnable onOpen;
@@ -71,7 +71,7 @@ final class HeadWatch {
      */
     HeadWatch(
             Shard shard,
-            Requests requests,
+            StreamClient requests,
             PageReservation readMemory,
             ByteBudget.Share cacheMemory,
             Runnable onOpen,

@@ -38,7 +38,7 @@ final class PageFill {
      */
     record Result(List<Page.Entry> entries, List<Waiting> finished, List<Waiting> unfinished, List<Waiting> unread) {}
 
-    private final Requests requests;
+    private final StreamClient requests;
     private final Consumer<Result> then;
     private final int shareBytes;
 
@@ -56,7 +56,7 @@ final class PageFill {
     /** The sum of the limits of the reads in flight, so 0 exactly if there are none. */
     private int reservedBytes;
 
-    PageFill(List<Waiting> keys, Requests requests, Consumer<Result> then) {
+    PageFill(List<Waiting> keys, StreamClient requests, Consumer<Result> then) {
         this.requests = requests;
         this.then = then;
         this.keys = keys;
@@ -104,8 +104,9 @@ final class PageFill {
         // A trim removes a key's changes up to a given one. With null it removes nothing, and returns the oldest ones.
         requests.trim(key.key, new Action.Trim(null, areReadsLimited ? limit : 0), outcome -> {
             reservedBytes -= limit;
-            if (outcome instanceof PutOutcome.Written written && written.shown() instanceof Content shown) {
-                add(key, UnsentChanges.Oldest.decode(shown.value()));
+            if (outcome instanceof PutOutcome.Written written
+                    && written.returnedValue() instanceof Content returnedValue) {
+                add(key, UnsentChanges.Oldest.decode(returnedValue.value()));
             } else {
                 // Fail the key's notices, so that its replicas send them again.
                 key.end(false);

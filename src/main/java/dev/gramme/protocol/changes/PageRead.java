@@ -30,7 +30,7 @@ final class PageRead {
     private static final long MAX_PAGES_NANOS = 500_000_000;
 
     private final long beganNanos;
-    private final Requests requests;
+    private final StreamClient requests;
     private final ChangeStreams.Query query;
     private final HeadWatch head;
     private final Consumer<ChangesOutcome> then;
@@ -44,7 +44,7 @@ final class PageRead {
     /** Why the read has stopped early. It is the answer only if there are no events to return. */
     private @Nullable ChangesOutcome obstacle;
 
-    PageRead(Requests requests, ChangeStreams.Query query, HeadWatch head, Consumer<ChangesOutcome> then) {
+    PageRead(StreamClient requests, ChangeStreams.Query query, HeadWatch head, Consumer<ChangesOutcome> then) {
         this.beganNanos = requests.nowNanos();
         this.requests = requests;
         this.query = query;
@@ -124,7 +124,7 @@ final class PageRead {
             answer(events, position);
             return;
         }
-        Requests.forEach(events.size(), head.valueBytes, this::readValue, begun -> {
+        StreamClient.forEach(events.size(), head.valueBytes, this::readValue, begun -> {
             List<Event> read = eventsWithValues();
             answer(read, read.isEmpty() ? query.from() : read.getLast().next());
         });

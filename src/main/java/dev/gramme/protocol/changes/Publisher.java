@@ -4,8 +4,8 @@ import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.request.Action;
 import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.PutOutcome;
-import dev.gramme.model.request.Terms;
 import dev.gramme.model.request.TimeToLive;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
@@ -81,7 +81,7 @@ final class Publisher {
     /** False for a stream of keys. */
     private final boolean isHistory;
 
-    private final Requests requests;
+    private final StreamClient requests;
     private final PageReservation memory;
     private final Backpressure backpressure;
     private final WaitingKeys waiting = new WaitingKeys();
@@ -134,7 +134,7 @@ final class Publisher {
     /** Whether the page in progress is the last one. */
     private boolean isClosing;
 
-    Publisher(Shard shard, boolean isHistory, Requests requests, PageReservation memory) {
+    Publisher(Shard shard, boolean isHistory, StreamClient requests, PageReservation memory) {
         this.shard = shard;
         this.isHistory = isHistory;
         this.requests = requests;
@@ -256,7 +256,7 @@ final class Publisher {
             then.run();
             return;
         }
-        requests.put(shard.page(page.number()), page.encode(), PAGE_SECONDS, Terms.NONE, outcome -> {
+        requests.put(shard.page(page.number()), page.encode(), PAGE_SECONDS, Preconditions.NONE, outcome -> {
             if (outcome instanceof PutOutcome.Written) {
                 trim(page.entries(), then);
             } else {
@@ -273,7 +273,7 @@ final class Publisher {
             }
         }
         List<Key> keys = List.copyOf(untrimmed.keySet());
-        Requests.forEach(
+        StreamClient.forEach(
                 keys.size(),
                 0,
                 (i, ended) -> requests.trim(keys.get(i), new Action.Trim(untrimmed.get(keys.get(i))), outcome -> {
@@ -369,7 +369,7 @@ final class Publisher {
         Page page = new Page(before.number + 1, wallMillis, entries, linkTo(before, wallMillis));
         head = null;
         int seconds = isClosing ? PAGE_SECONDS : TimeToLive.UNLIMITED;
-        requests.put(shard.head(), page.encode(), seconds, Terms.replacing(before.dot), outcome -> {
+        requests.put(shard.head(), page.encode(), seconds, Preconditions.replacing(before.dot), outcome -> {
             if (outcome instanceof PutOutcome.Written written) {
                 appended(page, written.dot());
             } else if (outcome instanceof PutOutcome.Failed failed && failed.failure() == Failure.CONDITION_FAILED) {

@@ -4,7 +4,7 @@ import dev.gramme.model.access.AccessKey;
 import dev.gramme.model.access.AccessKey.Secret;
 import dev.gramme.model.access.AccessKeyTable;
 import dev.gramme.model.access.Grant;
-import dev.gramme.model.access.Right;
+import dev.gramme.model.access.Permission;
 import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.encoding.ContextCodec;
@@ -39,7 +39,7 @@ public final class AccessKeyCodec {
     /** A dot, a hash and an end. */
     private static final int MIN_SECRET_BYTES = 49;
 
-    private static final Right[] RIGHTS = Right.values();
+    private static final Permission[] PERMISSIONS = Permission.values();
 
     private AccessKeyCodec() {}
 
@@ -101,8 +101,8 @@ public final class AccessKeyCodec {
 
     private static void write(ByteWriter out, int format, Grant grant) {
         int rights = 0;
-        for (Right right : grant.rights()) {
-            rights |= 1 << right.ordinal();
+        for (Permission permission : grant.rights()) {
+            rights |= 1 << permission.ordinal();
         }
         out.text(grant.name()).u8(rights).list(grant.buckets(), out::text);
         out.int64(grant.endsMillis()).count(grant.requestsPerSecond()).varint(grant.bytesPerSecond());
@@ -135,13 +135,13 @@ public final class AccessKeyCodec {
     private static Grant readGrant(ByteReader in, int format) {
         String name = in.text("the name of a key");
         int mask = in.u8("rights");
-        if (mask >= 1 << RIGHTS.length) {
+        if (mask >= 1 << PERMISSIONS.length) {
             throw in.malformed("unknown permissions " + mask);
         }
-        SortedSet<Right> rights = new TreeSet<>();
-        for (Right right : RIGHTS) {
-            if ((mask & 1 << right.ordinal()) != 0) {
-                rights.add(right);
+        SortedSet<Permission> rights = new TreeSet<>();
+        for (Permission permission : PERMISSIONS) {
+            if ((mask & 1 << permission.ordinal()) != 0) {
+                rights.add(permission);
             }
         }
         List<String> buckets = in.list("buckets of a key", 1, () -> in.text("a bucket of a key"));

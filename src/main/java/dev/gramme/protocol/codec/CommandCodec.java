@@ -5,11 +5,11 @@ import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.encoding.ContextCodec;
 import dev.gramme.model.request.Action;
 import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.Quorum;
 import dev.gramme.model.request.RequestOptions;
-import dev.gramme.model.request.Terms;
 import dev.gramme.model.request.TimeToLive;
 import dev.gramme.model.request.WriteMode;
 import dev.gramme.model.ring.Key;
@@ -31,7 +31,7 @@ import java.util.Optional;
  *
  * <p>In a strong bucket every command goes to the one owner that orders the key's writes, so even reads, the locks and
  * releases of transactions, restores from a backup and <i>trims</i> (which drop changes that the change stream has
- * published) travel as puts. Such a command has {@link Terms} as its mode: its conditions, and whether the outcome
+ * published) travel as puts. Such a command has {@link Preconditions} as its mode: its conditions, and whether the outcome
  * <i>shows</i>, that is returns, the key's content.
  *
  * <p>A <i>dot</i> identifies one write, by its actor and a counter. A causal context is written in two parts: first its
@@ -45,7 +45,7 @@ public final class CommandCodec {
 
     // The kinds of command for a strong key.
     private static final int WRITE = 0;
-    private static final int WRITE_AND_SHOW = 1;
+    private static final int WRITE_AND_RETURN = 1;
     private static final int READ = 2;
     private static final int CHANGE_ITEM = 3;
     private static final int RESTORE = 4;
@@ -119,14 +119,15 @@ public final class CommandCodec {
                 StateCodec.write(out.flag(true).fence(read.fence()), read.state());
                 out.flag(false);
             }
-            case Terms terms -> writeStrongCommand(out.flag(false).flag(true), terms, command.action());
+            case Preconditions preconditions ->
+                writeStrongCommand(out.flag(false).flag(true), preconditions, command.action());
         }
     }
 
-    private static void writeStrongCommand(ByteWriter out, Terms terms, Action action) {
+    private static void writeStrongCommand(ByteWriter out, Preconditions preconditions, Action action) {
         int kind = switch (action) {
-            case Action.Put put -> terms.isShown() ? WRITE_AND_SHOW : WRITE;
-            case Action.Patch patch -> terms.isShown() ? WRITE_AND_SHOW : WRITE;
+            case Action.Put put -> preconditions.returnsValue() ? WRITE_AND_RETURN : WRITE;
+            case Action.Patch patch -> preconditions.returnsValue() ? WRITE_AND_RETURN : WRITE;
             case Action.ItemChange item -> CHANGE_ITEM;
             case Action.Read read -> READ;
             case Action.Restore restore -> RESTORE;
@@ -134,12 +135,12 @@ public final class CommandCodec {
             case Action.Release release -> RELEASE;
             case Action.Trim trim -> trim.maxBytes() == 0 ? TRIM : SIZED_TRIM;
         };
-        StrongCodec.writeTags(out.count(kind), terms.match());
-        StrongCodec.writeTags(out, terms.noneMatch());
+        StrongCodec.writeTags(out.count(kind), preconditions.match());
+        StrongCodec.writeTags(out, preconditions.noneMatch());
         if (action instanceof Action.Restore restore) {
             StateCodec.write(out.int64(restore.fence().value()).flag(restore.isForeign()), restore.state());
         } else if (action instanceof Action.Lock lock) {
-            writeDot(out.flag(terms.isShown()).bytes(lock.transaction()), lock.attempt())
+            writeDot(out.flag(preconditions.returnsValue()).bytes(lock.transaction()), lock.attempt())
                     .flag(lock.waits());
         } else if (action instanceof Action.Release release) {
             writeDot(out, release.lock()).flag(release.content() != null);
@@ -186,9 +187,9 @@ public final class CommandCodec {
             int lastKind =
                     format >= Formats.PACED_HISTORIES ? SIZED_TRIM : format >= Formats.TRANSACTIONS ? TRIM : READ;
             int kind = in.count("kind of command", lastKind);
-            Terms.Tags match = StrongCodec.readTags(in);
-            Terms.Tags noneMatch = StrongCodec.readTags(in);
-            mode = new Terms(kind == WRITE_AND_SHOW || (kind == LOCK && in.flag("shown")), match, noneMatch);
+            Preconditions.Tags match = StrongCodec.readTags(in);
+            Preconditions.Tags noneMatch = StrongCodec.readTags(in);
+            mode = new Preconditions(kind == WRITE_AND_RETURN || (kind == LOCK && in.flag("shown")), match, noneMatch);
             action = readStrongAction(in, kind, content);
         }
         return new PutCommand(key, allSeen, seenTime, action, options, requestTime, mode);
@@ -257,10 +258,10 @@ public final class CommandCodec {
                     writeRanges(out, format, w.context());
                 }
                 if (format >= Formats.STRONG_BUCKETS) {
-                    Content shown = w.shown();
-                    out.flag(shown != null);
-                    if (shown != null) {
-                        StateCodec.writeContent(out, shown);
+                    Content returnedValue = w.returnedValue();
+                    out.flag(returnedValue != null);
+                    if (returnedValue != null) {
+                        StateCodec.writeContent(out, returnedValue);
                     }
                 }
             }

@@ -12,7 +12,7 @@ public final class DiskMarkCodec {
     private DiskMarkCodec() {}
 
     public static void writeMark(ByteWriter out, DiskMark mark) {
-        out.varint(mark.generation()).int64(mark.runId()).varint(mark.count());
+        out.varint(mark.generation()).int64(mark.bootId()).varint(mark.count());
     }
 
     public static DiskMark readMark(ByteReader in) {
@@ -20,7 +20,7 @@ public final class DiskMarkCodec {
     }
 
     static void write(ByteWriter out, Message.DiskMarks marks) {
-        out.int64(marks.runId()).int64(marks.receiverRunId());
+        out.int64(marks.bootId()).int64(marks.receiverBootId());
         writeMark(out, marks.own());
         writeMark(out, marks.remembered());
         out.flag(marks.isSaved()).flag(marks.isAnswer());

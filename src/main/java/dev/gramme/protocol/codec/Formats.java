@@ -26,7 +26,7 @@ public final class Formats {
     static final int FENCES = 4;
 
     /** A forwarded put names the process for which it is meant, so that a restarted node can refuse it. */
-    static final int RUN_IDS = 5;
+    static final int BOOT_IDS = 5;
 
     /** A request with a strict quorum names the ring whose owners it counts. */
     public static final int STRICT_RINGS = 6;

@@ -4,7 +4,7 @@ import dev.gramme.model.access.AccessKeyTable;
 import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.protocol.message.Gossip;
-import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.Provenance;
 import dev.gramme.protocol.message.RingSnapshot;
@@ -28,7 +28,7 @@ public final class GossipCodec {
     private static final int ALIVE = 0;
     private static final int ACCUSED = 1;
 
-    private static final MemberRecord.Standing[] STANDINGS = MemberRecord.Standing.values();
+    private static final MemberDescriptor.Standing[] STANDINGS = MemberDescriptor.Standing.values();
 
     private GossipCodec() {}
 
@@ -40,18 +40,18 @@ public final class GossipCodec {
     }
 
     static ByteWriter write(ByteWriter out, Gossip gossip) {
-        out.int64(gossip.runId());
+        out.int64(gossip.bootId());
         out.int64(gossip.ringHash()).int64(gossip.bucketsHash()).int64(gossip.membersHash());
         return out.list(gossip.rumours(), rumour -> write(out, rumour));
     }
 
     static Gossip read(ByteReader in) {
-        long runId = in.int64("a run id");
+        long bootId = in.int64("a run id");
         long ringHash = in.int64("hash of the ring");
         long bucketsHash = in.int64("hash of the buckets");
         long membersHash = in.int64("hash of the members");
         List<Rumour> rumours = in.list("rumours", MIN_RUMOUR_BYTES, () -> readRumour(in));
-        return new Gossip(runId, ringHash, bucketsHash, membersHash, rumours);
+        return new Gossip(bootId, ringHash, bucketsHash, membersHash, rumours);
     }
 
     private static void write(ByteWriter out, Rumour rumour) {
@@ -75,16 +75,16 @@ public final class GossipCodec {
         };
     }
 
-    private static void writeRecord(ByteWriter out, MemberRecord record) {
-        FieldCodec.writeNode(out, record.id()).int64(record.runId()).varint(record.incarnation());
+    private static void writeRecord(ByteWriter out, MemberDescriptor record) {
+        FieldCodec.writeNode(out, record.id()).int64(record.bootId()).varint(record.incarnation());
         out.u8(record.standing().ordinal()).text(record.bridge()).text(record.http());
         out.text(record.zone()).count(record.weight()).flag(record.writable());
         out.count(record.wireFormat()).text(record.program()).varint(record.storedBytes());
         RingSnapshotCodec.writeProgress(out, record.progress());
     }
 
-    private static MemberRecord readRecord(ByteReader in) {
-        return new MemberRecord(
+    private static MemberDescriptor readRecord(ByteReader in) {
+        return new MemberDescriptor(
                 FieldCodec.readNode(in),
                 in.int64("a run id"),
                 readIncarnation(in),
@@ -102,8 +102,8 @@ public final class GossipCodec {
 
     private static long readIncarnation(ByteReader in) {
         long incarnation = in.varint("incarnation");
-        if (incarnation < 0 || incarnation > MemberRecord.MAX_INCARNATION) {
-            throw in.malformed("incarnation must be 0 to " + MemberRecord.MAX_INCARNATION + ", not "
+        if (incarnation < 0 || incarnation > MemberDescriptor.MAX_INCARNATION) {
+            throw in.malformed("incarnation must be 0 to " + MemberDescriptor.MAX_INCARNATION + ", not "
                     + Long.toUnsignedString(incarnation));
         }
         return incarnation;
@@ -149,11 +149,11 @@ public final class GossipCodec {
         return new Message.Rumours(read(in));
     }
 
-    static void writeExchange(ByteWriter out, int format, Message.Exchange m) {
+    static void writeSync(ByteWriter out, int format, Message.Sync m) {
         out.text(m.cluster()).count(m.partitions()).count(m.replicas()).u8(m.answersToFollow());
         write(out, m.gossip());
         out.optional(m.ring(), ring -> RingSnapshotCodec.write(out, ring));
-        out.optional(m.buckets(), buckets -> BucketTableCodec.writeBuckets(out, format, buckets));
+        out.optional(m.buckets(), buckets -> CatalogueCodec.writeBuckets(out, format, buckets));
         if (format >= Formats.LINEAGES) {
             out.int64(m.lineage());
         }
@@ -165,19 +165,19 @@ public final class GossipCodec {
         }
     }
 
-    static Message.Exchange readExchange(ByteReader in, int format) {
+    static Message.Sync readSync(ByteReader in, int format) {
         String cluster = in.text("cluster name");
         int partitions = in.count("partitions", Integer.MAX_VALUE);
         int replicas = in.count("replicas", Integer.MAX_VALUE);
         int answers = in.u8("number of answers");
         Gossip gossip = read(in);
         RingSnapshot ring = in.flag("a ring table") ? RingSnapshotCodec.read(in) : null;
-        Message.BucketTable buckets = in.flag("a bucket table") ? BucketTableCodec.readBuckets(in, format) : null;
+        Message.CataloguePage buckets = in.flag("a bucket table") ? CatalogueCodec.readBuckets(in, format) : null;
         long lineage = format >= Formats.LINEAGES ? in.int64("lineage") : 0;
         AccessKeyTable accessKeys =
                 format >= Formats.ACCESS_KEYS && in.flag("access keys") ? AccessKeyCodec.read(in, format) : null;
         Provenance provenance = format >= Formats.CLUSTER_IDS && in.flag("a provenance") ? readProvenance(in) : null;
-        return new Message.Exchange(
+        return new Message.Sync(
                 cluster, partitions, replicas, lineage, answers, gossip, ring, buckets, accessKeys, provenance);
     }
 
@@ -208,7 +208,7 @@ public final class GossipCodec {
     }
 
     static void writeRefusal(ByteWriter out, Message.Refusal m) {
-        FieldCodec.writeNode(out, m.from()).int64(m.runId()).flag(m.fatal()).text(m.reason());
+        FieldCodec.writeNode(out, m.from()).int64(m.bootId()).flag(m.fatal()).text(m.reason());
     }
 
     static Message.Refusal readRefusal(ByteReader in) {

@@ -9,10 +9,10 @@ import dev.gramme.model.document.Change;
 import dev.gramme.model.document.DocumentState;
 import dev.gramme.model.request.Action;
 import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.Quorum;
-import dev.gramme.model.request.Terms;
 import dev.gramme.model.request.TimeToLive;
 import dev.gramme.model.request.WriteMode;
 import dev.gramme.model.ring.Key;
@@ -56,7 +56,7 @@ final class MessageFormats {
     }
 
     static int of(Message.CoordinatePut m) {
-        return max(ofPut(m.command()), when(m.runId() != 0, Formats.RUN_IDS), ofFence(m.fence()));
+        return max(ofPut(m.command()), when(m.bootId() != 0, Formats.BOOT_IDS), ofFence(m.fence()));
     }
 
     static int of(VoteRequest m) {
@@ -163,7 +163,7 @@ final class MessageFormats {
         return max(
                 when(status == ReplicaStatus.DAMAGED, Formats.LOST_PARTITIONS),
                 when(status == ReplicaStatus.OUTDATED, Formats.FENCES),
-                when(status == ReplicaStatus.LACKING, Formats.INCOMPLETE_PARTITIONS));
+                when(status == ReplicaStatus.INCOMPLETE, Formats.INCOMPLETE_PARTITIONS));
     }
 
     private static int ofContext(CausalContext context) {
@@ -211,7 +211,7 @@ final class MessageFormats {
         int ofMode = switch (put.mode()) {
             case WriteMode.Direct direct -> FIRST;
             case WriteMode.AfterRead read -> max(Formats.DOCUMENTS, ofLists(read.state()));
-            case Terms terms -> Formats.STRONG_BUCKETS;
+            case Preconditions preconditions -> Formats.STRONG_BUCKETS;
         };
         return max(
                 max(
@@ -227,7 +227,7 @@ final class MessageFormats {
         return switch (outcome) {
             case PutOutcome.Written written ->
                 max(
-                        when(written.shown() != null, Formats.STRONG_BUCKETS),
+                        when(written.returnedValue() != null, Formats.STRONG_BUCKETS),
                         ofContext(written.context()),
                         when(written.expiresMillis() != 0, Formats.EXPIRY));
             case PutOutcome.Failed failed -> ofFailure(failed.failure());
@@ -253,18 +253,18 @@ final class MessageFormats {
         };
     }
 
-    static int ofExchange(Message.Exchange exchange) {
-        AccessKeyTable accessKeys = exchange.accessKeys();
-        Message.BucketTable buckets = exchange.buckets();
-        RingSnapshot ring = exchange.ring();
+    static int ofSync(Message.Sync sync) {
+        AccessKeyTable accessKeys = sync.accessKeys();
+        Message.CataloguePage buckets = sync.buckets();
+        RingSnapshot ring = sync.ring();
         return max(
                 accessKeys == null ? FIRST : AccessKeyCodec.formatOf(accessKeys),
                 buckets == null ? FIRST : ofBuckets(buckets),
                 when(ring != null && RingSnapshotCodec.changesPlacement(ring), Formats.PLACEMENT),
-                exchange.provenance() != null ? Formats.CLUSTER_IDS : when(exchange.lineage() != 0, Formats.LINEAGES));
+                sync.provenance() != null ? Formats.CLUSTER_IDS : when(sync.lineage() != 0, Formats.LINEAGES));
     }
 
-    static int ofBuckets(Message.BucketTable table) {
+    static int ofBuckets(Message.CataloguePage table) {
         int format = when(!table.segments().isEmpty(), Formats.CATALOGUES);
         for (BucketProperties bucket : table.buckets()) {
             format = max(format, ofBucket(bucket));

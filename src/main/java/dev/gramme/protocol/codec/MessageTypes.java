@@ -118,13 +118,13 @@ final class MessageTypes {
         row(16, Message.Nack.class, Formats.FIRST, MEMBERS).codec(GossipCodec::writeNack, GossipCodec::readNack),
         row(17, Message.Rumours.class, Formats.FIRST, MEMBERS)
                 .codec(GossipCodec::writeRumours, GossipCodec::readRumours),
-        row(18, Message.Exchange.class, Formats.FIRST, MEMBERS)
-                .codec(GossipCodec::writeExchange, GossipCodec::readExchange)
+        row(18, Message.Sync.class, Formats.FIRST, MEMBERS)
+                .codec(GossipCodec::writeSync, GossipCodec::readSync)
                 .withSize(m ->
                         SMALL_BYTES + (m.buckets() == null ? 0 : m.buckets().sizeBytes()))
-                .withLaterFormats(MessageFormats::ofExchange),
-        row(8, Message.BucketTable.class, Formats.FIRST, MEMBERS)
-                .codec(BucketTableCodec::writeBuckets, BucketTableCodec::readBuckets)
+                .withLaterFormats(MessageFormats::ofSync),
+        row(8, Message.CataloguePage.class, Formats.FIRST, MEMBERS)
+                .codec(CatalogueCodec::writeBuckets, CatalogueCodec::readBuckets)
                 .withLaterFormats(MessageFormats::ofBuckets),
         row(9, Message.Refusal.class, Formats.FIRST, MEMBERS)
                 .codec(GossipCodec::writeRefusal, GossipCodec::readRefusal),

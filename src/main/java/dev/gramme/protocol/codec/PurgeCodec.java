@@ -55,7 +55,7 @@ final class PurgeCodec {
                 .u8(m.status().ordinal())
                 .fence(m.fence())
                 .fence(m.purgedFence())
-                .int64(m.runId());
+                .int64(m.bootId());
         out.list(m.keys(), out::count);
     }
 
@@ -75,7 +75,7 @@ final class PurgeCodec {
                 .int64(m.ring())
                 .fence(m.fence())
                 .fence(m.purgedFence())
-                .int64(m.runId());
+                .int64(m.bootId());
         if (format >= Formats.INTERNAL_PURGES) {
             out.flag(m.isInternal());
         }

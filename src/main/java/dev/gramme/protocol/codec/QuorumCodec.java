@@ -14,8 +14,8 @@ final class QuorumCodec {
     static void writeForward(ByteWriter out, int format, Message.CoordinatePut m) {
         CommandCodec.writePut(out.varint(m.id()), format, m.command());
         FieldCodec.writeFence(out, format, m.fence());
-        if (format >= Formats.RUN_IDS) {
-            out.int64(m.runId());
+        if (format >= Formats.BOOT_IDS) {
+            out.int64(m.bootId());
         }
     }
 
@@ -24,7 +24,7 @@ final class QuorumCodec {
                 FieldCodec.readId(in),
                 CommandCodec.readPut(in, format),
                 FieldCodec.readFence(in, format),
-                format >= Formats.RUN_IDS ? in.int64("a run id") : 0);
+                format >= Formats.BOOT_IDS ? in.int64("a run id") : 0);
     }
 
     static int payloadBytes(PutCommand command) {
@@ -40,7 +40,7 @@ final class QuorumCodec {
     }
 
     static int returnedBytes(PutOutcome outcome) {
-        return outcome instanceof PutOutcome.Written written && written.shown() instanceof Content value
+        return outcome instanceof PutOutcome.Written written && written.returnedValue() instanceof Content value
                 ? StateCodec.sizeHint(value)
                 : 0;
     }

@@ -2,7 +2,7 @@ package dev.gramme.protocol.codec;
 
 import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
-import dev.gramme.model.request.Terms;
+import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Ballot;
 import dev.gramme.model.version.Bytes;
@@ -127,14 +127,15 @@ final class StrongCodec {
         return new Ballot(in.int64("a ballot's time"), in.int64("a ballot's actor"), in.varint("a ballot's step"));
     }
 
-    static void writeTags(ByteWriter out, Terms.@Nullable Tags tags) {
+    static void writeTags(ByteWriter out, Preconditions.@Nullable Tags tags) {
         out.optional(tags, some -> out.flag(some.isAny()).list(some.dots(), dot -> CommandCodec.writeDot(out, dot)));
     }
 
-    static Terms.@Nullable Tags readTags(ByteReader in) {
+    static Preconditions.@Nullable Tags readTags(ByteReader in) {
         if (!in.flag("whether there is a condition")) {
             return null;
         }
-        return new Terms.Tags(in.flag("any value"), in.list("dots", MIN_DOT_BYTES, () -> CommandCodec.readDot(in)));
+        return new Preconditions.Tags(
+                in.flag("any value"), in.list("dots", MIN_DOT_BYTES, () -> CommandCodec.readDot(in)));
     }
 }

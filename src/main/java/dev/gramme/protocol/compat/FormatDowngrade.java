@@ -2,9 +2,9 @@ package dev.gramme.protocol.compat;
 
 import dev.gramme.model.access.AccessKeyTable;
 import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
-import dev.gramme.model.request.Terms;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.AccessKeyCodec;
 import dev.gramme.protocol.codec.Formats;
@@ -55,7 +55,7 @@ public final class FormatDowngrade {
             when m.status() == ReplicaStatus.DAMAGED ->
                 new Message.ReplicaGetReply(
                         m.id(),
-                        ReplicaStatus.LACKING,
+                        ReplicaStatus.INCOMPLETE,
                         m.unchanged(),
                         m.hinted(),
                         m.state(),
@@ -63,7 +63,7 @@ public final class FormatDowngrade {
                         m.purgedFence());
             case ListReply.Keys m
             when m.status() == ReplicaStatus.DAMAGED ->
-                new ListReply.Keys(m.id(), ReplicaStatus.LACKING, m.page(), m.fence());
+                new ListReply.Keys(m.id(), ReplicaStatus.INCOMPLETE, m.page(), m.fence());
             case Message.CoordinatePutReply(long id, PutOutcome.Failed failed)
             when failed.failure() == Failure.DATA_LOST ->
                 new Message.CoordinatePutReply(id, new PutOutcome.Failed(Failure.UNAVAILABLE, failed.detail()));
@@ -76,11 +76,10 @@ public final class FormatDowngrade {
     }
 
     private static Message withOlderContents(Message message, int understands) {
-        if (message instanceof Message.Exchange exchange
-                && exchange.accessKeys() != null
-                && understands < AccessKeyCodec.formatOf(exchange.accessKeys())) {
-            return exchange.withAccessKeys(
-                    understands < Formats.ACCESS_KEYS ? null : withoutNewerKeys(exchange.accessKeys()));
+        if (message instanceof Message.Sync sync
+                && sync.accessKeys() != null
+                && understands < AccessKeyCodec.formatOf(sync.accessKeys())) {
+            return sync.withAccessKeys(understands < Formats.ACCESS_KEYS ? null : withoutNewerKeys(sync.accessKeys()));
         }
         if (understands < Formats.DOTS && MessageCodec.formatOf(message) >= Formats.DOTS) {
             return convert(
@@ -116,7 +115,7 @@ public final class FormatDowngrade {
             UnaryOperator<PutOutcome> outcomes) {
         return switch (message) {
             case Message.CoordinatePut m ->
-                new Message.CoordinatePut(m.id(), puts.apply(m.command()), m.fence(), m.runId());
+                new Message.CoordinatePut(m.id(), puts.apply(m.command()), m.fence(), m.bootId());
             case Message.CoordinatePutReply m -> new Message.CoordinatePutReply(m.id(), outcomes.apply(m.outcome()));
             case Message.ReplicaPut m ->
                 new Message.ReplicaPut(m.id(), m.key(), states.apply(m.state()), m.hintFor(), m.fence(), m.ring());
@@ -140,7 +139,7 @@ public final class FormatDowngrade {
             case Message.KeyReply m -> m;
             case Message.Control m -> m;
             case Message.Fragment m -> m;
-            case Message.Load m -> m;
+            case Message.ReportMessage m -> m;
             case IndexRequest m -> m;
             case ShardMessage m -> m;
             case TransactionMessage m -> m;
@@ -155,7 +154,7 @@ public final class FormatDowngrade {
     private static PutCommand withoutFormatSeven(PutCommand command) {
         // Terms are the conditions of a write in a strong bucket, which must not become a plain write. Left as it is,
         // the command still needs a newer format, and is not sent.
-        if (command.mode() instanceof Terms) {
+        if (command.mode() instanceof Preconditions) {
             return command;
         }
         return new PutCommand(

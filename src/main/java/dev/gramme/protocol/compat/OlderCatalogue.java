@@ -4,10 +4,10 @@ import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.bucket.Indexes;
 import dev.gramme.model.version.Hashes;
-import dev.gramme.protocol.catalogue.BucketTable;
+import dev.gramme.protocol.catalogue.CatalogueReplica;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.codec.MessageCodec;
-import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.Message;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -20,26 +20,27 @@ import org.jspecify.annotations.Nullable;
  * holds fewer buckets, and has one time for all properties of a bucket.
  */
 public final class OlderCatalogue {
-    public static final BucketTable.Size MAX_SIZE = new BucketTable.Size(1_024, Indexes.MAX_OF_CLUSTER, 2 << 20);
+    public static final CatalogueReplica.Size MAX_SIZE =
+            new CatalogueReplica.Size(1_024, Indexes.MAX_OF_CLUSTER, 2 << 20);
 
-    private final BucketTable replica;
+    private final CatalogueReplica replica;
 
     /** Null until it is needed. */
-    private Message.@Nullable BucketTable converted;
+    private Message.@Nullable CataloguePage converted;
 
     private long hash;
 
-    public OlderCatalogue(BucketTable replica) {
+    public OlderCatalogue(CatalogueReplica replica) {
         this.replica = replica;
     }
 
-    public static boolean isUsedBy(MemberRecord member) {
+    public static boolean isUsedBy(MemberDescriptor member) {
         return member.wireFormat() < Formats.CATALOGUES;
     }
 
     /** Returns a message with these buckets that an older member understands. */
-    public static Message.BucketTable pageOf(List<BucketProperties> buckets) {
-        return new Message.BucketTable(
+    public static Message.CataloguePage pageOf(List<BucketProperties> buckets) {
+        return new Message.CataloguePage(
                 buckets.stream().map(bucket -> bucket.at(bucket.time())).toList());
     }
 
@@ -50,7 +51,7 @@ public final class OlderCatalogue {
 
     /** Whether an older member can hold all buckets that are in use. */
     public boolean fits() {
-        BucketTable.Size size = replica.size();
+        CatalogueReplica.Size size = replica.size();
         return size.buckets() <= MAX_SIZE.buckets() && size.characters() <= MAX_SIZE.characters();
     }
 
@@ -66,7 +67,7 @@ public final class OlderCatalogue {
      * @param theirs the catalogue that the member has just sent. If it still uses a DynamoDB table whose bucket was
      *     retired here, the deletion is added to the result
      */
-    public Message.BucketTable answerTo(Message.@Nullable BucketTable theirs) {
+    public Message.CataloguePage answerTo(Message.@Nullable CataloguePage theirs) {
         List<BucketProperties> all = new ArrayList<>(converted().buckets());
         for (BucketProperties bucket : theirs == null ? List.<BucketProperties>of() : theirs.buckets()) {
             BucketProperties ours = replica.catalogue().get(bucket.bucket());
@@ -74,10 +75,10 @@ public final class OlderCatalogue {
                 all.add(ours.at(ours.time()));
             }
         }
-        return new Message.BucketTable(all);
+        return new Message.CataloguePage(all);
     }
 
-    private Message.BucketTable converted() {
+    private Message.CataloguePage converted() {
         if (converted == null) {
             converted = pageOf(keptBuckets(replica.catalogue()));
             hash = Hashes.fnv(MessageCodec.encode(converted));
@@ -89,7 +90,7 @@ public final class OlderCatalogue {
         int most = MAX_SIZE.buckets();
         Stream<BucketProperties> retired = catalogue.list(Catalogue.Kind.ANY).stream()
                 .filter(BucketProperties::isRetired)
-                .sorted(BucketTable.LATEST_FIRST)
+                .sorted(CatalogueReplica.LATEST_FIRST)
                 .limit(most);
         return Stream.concat(catalogue.list(Catalogue.Kind.USED, "", most).stream(), retired)
                 .sorted(Comparator.comparing(BucketProperties::bucket))

@@ -1,7 +1,7 @@
 package dev.gramme.protocol.compat;
 
 import dev.gramme.model.ring.Ring;
-import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.Provenance;
 import dev.gramme.protocol.message.Provenance.Fact;
 import dev.gramme.protocol.message.RingSnapshot;
@@ -13,7 +13,7 @@ public final class OlderProvenance {
     private OlderProvenance() {}
 
     /** @param theirs null if the sender has left its ring out */
-    public static Provenance of(MemberRecord sender, @Nullable RingSnapshot theirs, Ring ours) {
+    public static Provenance of(MemberDescriptor sender, @Nullable RingSnapshot theirs, Ring ours) {
         return new Provenance(
                 0,
                 theirs == null ? sender.progress().settled() : theirs.settled().version(),

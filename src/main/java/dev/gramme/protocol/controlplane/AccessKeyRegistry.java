@@ -4,7 +4,7 @@ import dev.gramme.model.access.AccessKey;
 import dev.gramme.model.access.AccessKeyChange;
 import dev.gramme.model.access.AccessKeyTable;
 import dev.gramme.model.access.Grant;
-import dev.gramme.model.access.Right;
+import dev.gramme.model.access.Permission;
 import dev.gramme.model.access.StoredAccessKeys;
 import dev.gramme.model.text.Objection;
 import dev.gramme.model.version.Dot;
@@ -12,7 +12,7 @@ import dev.gramme.model.version.Hashes;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.codec.AccessKeyCodec;
 import dev.gramme.protocol.controlplane.admin.ClusterCommandOutcome;
-import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.MemberDescriptor;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * This node's copy of the cluster's access keys, the credentials of clients. It validates and applies an operator's
- * changes, merges the tables that other members send ({@link TableExchange}), and publishes each new table with an
+ * changes, merges the tables that other members send ({@link MetadataSync}), and publishes each new table with an
  * {@link ControlEffect.PublishAccessKeys}.
  *
  * <p>The table is a CRDT, so any node may change it. Each new secret is identified by a <em>dot</em>: the random id of
@@ -34,7 +34,7 @@ final class AccessKeyRegistry {
     private static final long LISTED_AFTER_END_MILLIS = TimeUnit.DAYS.toMillis(7);
 
     /** The first part of the dots that this process creates. No other process has the same. */
-    private final long runId;
+    private final long bootId;
 
     /** Whether an earlier run has stored a table. */
     private final boolean isSaved;
@@ -49,8 +49,8 @@ final class AccessKeyRegistry {
     /** The counter of this run's last dot at {@link #forgetOwnChanges}, so that no dot is used twice afterwards. */
     private long forgottenCounter;
 
-    AccessKeyRegistry(long runId, StoredAccessKeys stored) {
-        this.runId = runId;
+    AccessKeyRegistry(long bootId, StoredAccessKeys stored) {
+        this.bootId = bootId;
         this.isSaved = stored.isSaved();
         this.table = stored.table();
         this.hash = hash(table);
@@ -101,7 +101,7 @@ final class AccessKeyRegistry {
     }
 
     ClusterCommandOutcome change(
-            AccessKeyChange change, Collection<MemberRecord> members, Now now, List<ControlEffect> effects) {
+            AccessKeyChange change, Collection<MemberDescriptor> members, Now now, List<ControlEffect> effects) {
         return switch (change) {
             case AccessKeyChange.Add add -> add(add, members, now, effects);
             case AccessKeyChange.Remove remove -> remove(remove.name(), now, effects);
@@ -110,7 +110,7 @@ final class AccessKeyRegistry {
                 // An operator has put a key on this node's disk. If the operator also declares most members lost, all
                 // other admin keys are removed.
                 AccessKeyTable kept = install.areMembersLost()
-                        ? table.without(key -> key.grant().rights().contains(Right.ADMIN)
+                        ? table.without(key -> key.grant().rights().contains(Permission.ADMIN)
                                 && !key.id().equals(install.key().id()))
                         : table;
                 replace(kept.installed(install.key()), effects);
@@ -131,11 +131,11 @@ final class AccessKeyRegistry {
     }
 
     private ClusterCommandOutcome add(
-            AccessKeyChange.Add add, Collection<MemberRecord> members, Now now, List<ControlEffect> effects) {
+            AccessKeyChange.Add add, Collection<MemberDescriptor> members, Now now, List<ControlEffect> effects) {
         String feature = "access keys with prefixes, certificates or signatures";
         Optional<Objection> objection = add.grant()
                 .objection()
-                .or(() -> MemberRecord.objectionTo(feature, AccessKeyCodec.formatOf(add.grant()), members));
+                .or(() -> MemberDescriptor.objectionTo(feature, AccessKeyCodec.formatOf(add.grant()), members));
         if (objection.isPresent()) {
             return ClusterCommandOutcome.refused(objection.get().reason());
         }
@@ -170,7 +170,7 @@ final class AccessKeyRegistry {
         }
         AccessKeyTable left = table.without(key -> key.name().equals(name));
         if (hasAdministrator(table, now) && !hasAdministrator(left, now)) {
-            return ClusterCommandOutcome.refused("no other key has the permission " + Right.ADMIN.text()
+            return ClusterCommandOutcome.refused("no other key has the permission " + Permission.ADMIN.text()
                     + " for all buckets: add one first. If " + name
                     + " has leaked, rotate its secret now: gramme key rotate " + name
                     + " --keep 0");
@@ -181,7 +181,7 @@ final class AccessKeyRegistry {
 
     private static boolean hasAdministrator(AccessKeyTable keys, Now now) {
         return keys.keys().values().stream()
-                .anyMatch(key -> key.isValid(now.wallMillis()) && key.grant().allows(Right.ADMIN, null));
+                .anyMatch(key -> key.isValid(now.wallMillis()) && key.grant().allows(Permission.ADMIN, null));
     }
 
     private ClusterCommandOutcome rotate(AccessKeyChange.Rotate rotate, Now now, List<ControlEffect> effects) {
@@ -222,11 +222,11 @@ final class AccessKeyRegistry {
     }
 
     private long lastCounter() {
-        return Math.max(forgottenCounter, table.seen().counterOf(runId));
+        return Math.max(forgottenCounter, table.seen().counterOf(bootId));
     }
 
     private Dot nextDot() {
-        return new Dot(runId, lastCounter() + 1);
+        return new Dot(bootId, lastCounter() + 1);
     }
 
     private void replace(AccessKeyTable next, List<ControlEffect> effects) {

@@ -13,11 +13,11 @@ import dev.gramme.model.text.Objection;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.Now;
-import dev.gramme.protocol.catalogue.BucketTable;
+import dev.gramme.protocol.catalogue.CatalogueReplica;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.compat.OlderCatalogue;
-import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.Message;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -31,7 +31,7 @@ import java.util.function.IntSupplier;
 /**
  * This node's copy of the <em>catalogue</em>: the properties of all buckets, such as their quorums and indexes. Any
  * node may change a property, and the change with the later time wins. It validates and applies the changes that
- * clients ask for, merges those that other members send ({@link TableExchange}), and publishes each new catalogue to
+ * clients ask for, merges those that other members send ({@link MetadataSync}), and publishes each new catalogue to
  * the data planes, which serve the keys, with an {@link ControlEffect.PublishBuckets}.
  *
  * <p>During a rolling upgrade, a property is refused until all members run a version that supports it, and a node
@@ -42,7 +42,7 @@ final class BucketRegistry {
 
     private final IntSupplier replicas;
     private final HybridLogicalClock clock = new HybridLogicalClock();
-    private final BucketTable table = new BucketTable();
+    private final CatalogueReplica table = new CatalogueReplica();
     private final OlderCatalogue older = new OlderCatalogue(table);
 
     /** The changes that other members are yet to be told of. */
@@ -56,7 +56,7 @@ final class BucketRegistry {
         table.merge(persisted.values());
     }
 
-    BucketTable table() {
+    CatalogueReplica table() {
         return table;
     }
 
@@ -69,8 +69,8 @@ final class BucketRegistry {
     }
 
     /** Returns the changes since the last call. */
-    Message.BucketTable takeChanges() {
-        Message.BucketTable taken = new Message.BucketTable(List.copyOf(changes));
+    Message.CataloguePage takeChanges() {
+        Message.CataloguePage taken = new Message.CataloguePage(List.copyOf(changes));
         changes.clear();
         return taken;
     }
@@ -91,7 +91,7 @@ final class BucketRegistry {
      */
     void set(
             ControlEvent.SetBucket set,
-            SortedMap<NodeId, MemberRecord> members,
+            SortedMap<NodeId, MemberDescriptor> members,
             SortedSet<NodeId> ringMembers,
             Now now,
             List<ControlEffect> effects) {
@@ -108,7 +108,7 @@ final class BucketRegistry {
      */
     ControlEffect.BucketSet draft(
             ControlEvent.DraftBucket draft,
-            SortedMap<NodeId, MemberRecord> members,
+            SortedMap<NodeId, MemberDescriptor> members,
             SortedSet<NodeId> ringMembers,
             Now now) {
         BucketProperties asked = draft.properties();
@@ -124,7 +124,7 @@ final class BucketRegistry {
     private ControlEffect.BucketSet prepare(
             ControlEvent.SetBucket set,
             long after,
-            SortedMap<NodeId, MemberRecord> members,
+            SortedMap<NodeId, MemberDescriptor> members,
             SortedSet<NodeId> ringMembers,
             Now now) {
         BucketProperties asked = set.properties();
@@ -138,15 +138,15 @@ final class BucketRegistry {
         Indexes indexes = asked.indexes().after(changesPolicy ? Indexes.NONE : present.indexes(), time);
         BucketProperties next = merged(present, asked.with(indexes).at(time), set.named());
 
-        Optional<Objection> objection = BucketTable.objection(asked, set.named(), replicas.getAsInt());
+        Optional<Objection> objection = CatalogueReplica.objection(asked, set.named(), replicas.getAsInt());
         if (objection.isEmpty()) {
             boolean isMixed = members.values().stream().anyMatch(OlderCatalogue::isUsedBy);
-            objection = table.objectionToSize(next, isMixed ? OlderCatalogue.MAX_SIZE : BucketTable.Size.MAX);
+            objection = table.objectionToSize(next, isMixed ? OlderCatalogue.MAX_SIZE : CatalogueReplica.Size.MAX);
         }
         if (objection.isEmpty()) {
             // A member that can't decode these properties could not decode the message around them either.
-            int format = MessageCodec.formatOf(new Message.BucketTable(List.of(next.at(time))));
-            objection = MemberRecord.objectionTo(newestProperty(next), format, members.values());
+            int format = MessageCodec.formatOf(new Message.CataloguePage(List.of(next.at(time))));
+            objection = MemberDescriptor.objectionTo(newestProperty(next), format, members.values());
         }
         if (objection.isEmpty() && changesPolicy && present.policy() == ConflictPolicy.STRONG) {
             objection = Objection.of("the bucket " + asked.bucket() + " is strong, and stays so: use another bucket");
@@ -257,7 +257,7 @@ final class BucketRegistry {
      * when it comes back.
      */
     private static Optional<Objection> objectionToUnknown(
-            SortedMap<NodeId, MemberRecord> members, SortedSet<NodeId> ringMembers, BucketProperties asked) {
+            SortedMap<NodeId, MemberDescriptor> members, SortedSet<NodeId> ringMembers, BucketProperties asked) {
         for (NodeId id : ringMembers) {
             if (!members.containsKey(id)) {
                 return Objection.of(
@@ -272,7 +272,7 @@ final class BucketRegistry {
      * Returns why a node can't be a member while the buckets are as they are; empty if it can. A version that does not
      * know documents would show its clients their encoding, and let them overwrite what others have changed.
      */
-    Optional<Objection> objectionTo(MemberRecord node) {
+    Optional<Objection> objectionTo(MemberDescriptor node) {
         if (node.wireFormat() >= MessageCodec.FORMAT) {
             return Optional.empty();
         }
@@ -297,7 +297,7 @@ final class BucketRegistry {
     }
 
     /** Merges properties that another node has sent or agreed to. Returns whether anything has changed. */
-    boolean merge(Message.BucketTable other, Now now, List<ControlEffect> effects) {
+    boolean merge(Message.CataloguePage other, Now now, List<ControlEffect> effects) {
         List<BucketProperties> changed = publish(other.buckets(), effects);
         observe(changed, now);
         // A message with segments is part of a comparison of whole catalogues. The other members have most of that

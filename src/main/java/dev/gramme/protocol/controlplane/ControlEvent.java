@@ -112,7 +112,7 @@ public sealed interface ControlEvent extends Event {
     /**
      * A data plane reports that {@code source} can't send {@code partition} now, for operators to see.
      *
-     * @param why {@link ReplicaStatus#STORAGE_BROKEN}, {@link ReplicaStatus#LACKING} or {@link ReplicaStatus#OUTDATED}
+     * @param why {@link ReplicaStatus#STORAGE_BROKEN}, {@link ReplicaStatus#INCOMPLETE} or {@link ReplicaStatus#OUTDATED}
      */
     record TransferRefused(Proposal.Id proposal, int partition, NodeId source, ReplicaStatus why)
             implements ControlEvent {}

@@ -17,7 +17,7 @@ import dev.gramme.protocol.membership.SenderKind;
 import dev.gramme.protocol.membership.StartupRefusal;
 import dev.gramme.protocol.membership.Swim;
 import dev.gramme.protocol.message.Gossip;
-import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.Provenance;
 import dev.gramme.protocol.message.Rumour;
@@ -34,9 +34,9 @@ import org.jspecify.annotations.Nullable;
  * Receives and sends the messages of the {@link ControlPlane}, the state machine that gossips about members and three
  * <em>tables</em>: the ring, the bucket properties and the access keys. It refuses senders that can't be members of
  * this cluster, and passes the messages of the others to failure detection ({@link Swim}), {@link Discovery} and the
- * {@link TableExchange}. It owns these components, and collects what they send as {@link #effects}.
+ * {@link MetadataSync}. It owns these components, and collects what they send as {@link #effects}.
  *
- * <p>An <em>exchange</em> here is a {@link Message.Exchange}, by which two nodes introduce themselves and compare their
+ * <p>An <em>exchange</em> here is a {@link Message.Sync}, by which two nodes introduce themselves and compare their
  * tables. It has nothing to do with anti-entropy.
  *
  * <p>A <em>run id</em> identifies one process, so it tells a restarted or duplicate node from another with the same
@@ -68,7 +68,7 @@ final class ControlMessageHandler implements MembershipEffects {
     private final ClusterIdAgreement clusterId;
     private final MemberAdmission admission;
     private final KeyAgreement keyAgreement;
-    private final TableExchange tables;
+    private final MetadataSync tables;
     private final Discovery discovery;
     private final long startedNanos;
     private List<ControlEffect> effects = new ArrayList<>();
@@ -87,7 +87,7 @@ final class ControlMessageHandler implements MembershipEffects {
             RingAgreement ring,
             RingConfirmation ringConfirmation,
             ClusterJoin clusterJoin,
-            MemberRecord ownRecord,
+            MemberDescriptor ownRecord,
             LongSupplier storedBytes,
             Now now) {
         this.settings = settings;
@@ -98,12 +98,12 @@ final class ControlMessageHandler implements MembershipEffects {
         this.now = now;
         this.startedNanos = now.nanos();
         this.compatibilityCheck = new CompatibilityCheck(settings.cluster(), settings.partitions());
-        this.startupRefusal = new StartupRefusal(settings.runId(), settings.timings(), now.nanos());
-        this.swim = new Swim(ownRecord, settings.timings(), settings.runId(), this, now.nanos());
+        this.startupRefusal = new StartupRefusal(settings.bootId(), settings.timings(), now.nanos());
+        this.swim = new Swim(ownRecord, settings.timings(), settings.bootId(), this, now.nanos());
         this.clusterId = new ClusterIdAgreement(ring, swim, this, now.nanos());
         this.admission = new MemberAdmission(ring, swim, clusterJoin::isInProgress, clusterId, storedBytes);
-        this.keyAgreement = new KeyAgreement(settings.self(), settings.runId(), mayLackKeys, swim::ping, now.nanos());
-        this.tables = new TableExchange(
+        this.keyAgreement = new KeyAgreement(settings.self(), settings.bootId(), mayLackKeys, swim::ping, now.nanos());
+        this.tables = new MetadataSync(
                 settings,
                 buckets,
                 accessKeys,
@@ -135,7 +135,7 @@ final class ControlMessageHandler implements MembershipEffects {
         return discovery;
     }
 
-    TableExchange tables() {
+    MetadataSync tables() {
         return tables;
     }
 
@@ -176,23 +176,23 @@ final class ControlMessageHandler implements MembershipEffects {
         clusterId.tick(now.nanos());
         ringConfirmation.membersToAsk(ring.topology().settled().memberIds(), now.nanos()).stream()
                 .filter(swim::isAlive)
-                .forEach(id -> exchange(id, /* withAllMembers= */ false));
+                .forEach(id -> sync(id, /* withAllMembers= */ false));
     }
 
     void receive(NodeId from, Message.Control message) {
         if (message instanceof Message.Refusal refusal) {
             refused(from, refusal);
-        } else if (message instanceof Message.Exchange exchange) {
-            receive(from, exchange);
+        } else if (message instanceof Message.Sync sync) {
+            receive(from, sync);
         } else if (message instanceof Message.WithGossip news && !from.equals(settings.self())) {
             Gossip gossip = news.gossip();
-            if (admission.isInDispute(gossip.runId())) {
+            if (admission.isInDispute(gossip.bootId())) {
                 // Another member has introduced the two, so the reason for the dispute may be gone.
-                exchange(from, /* withAllMembers= */ false);
+                sync(from, /* withAllMembers= */ false);
                 return;
             }
             swim.receive(from, message, gossip);
-            if (swim.senderKind(from, gossip.runId()) == SenderKind.MEMBER) {
+            if (swim.senderKind(from, gossip.bootId()) == SenderKind.MEMBER) {
                 discovery.memberHeard(from);
                 tables.compare(from, gossip, now.nanos());
                 noteRing(from, gossip);
@@ -204,40 +204,40 @@ final class ControlMessageHandler implements MembershipEffects {
     }
 
     /** Checks the sender of an exchange, and merges the exchange if the sender is accepted as a member. */
-    private void receive(NodeId from, Message.Exchange exchange) {
-        long runId = exchange.gossip().runId();
+    private void receive(NodeId from, Message.Sync sync) {
+        long bootId = sync.gossip().bootId();
         // Either a seed address leads back to this very process, or a second process uses this node's id.
         if (from.equals(settings.self())) {
-            if (runId == settings.runId()) {
+            if (bootId == settings.bootId()) {
                 discovery.contactReachedSelf();
             } else {
-                refuse(from, runId, Swim.ALREADY_RUNNING);
+                refuse(from, bootId, Swim.ALREADY_RUNNING);
             }
             return;
         }
-        MemberRecord theirs = recordOf(from, exchange.gossip());
-        Optional<Objection> objection = objectionTo(from, exchange, theirs);
+        MemberDescriptor theirs = recordOf(from, sync.gossip());
+        Optional<Objection> objection = objectionTo(from, sync, theirs);
         if (objection.isPresent()) {
-            refuse(from, runId, objection.get().reason());
-        } else if (theirs == null || theirs.runId() != runId) {
+            refuse(from, bootId, objection.get().reason());
+        } else if (theirs == null || theirs.bootId() != bootId) {
             memberWarnings.warnAboutUnknownSender(
                     from, from + " did not send its member record, so its messages are ignored", now.nanos());
-        } else if (admits(theirs, exchange) && swim.introduce(theirs) == SenderKind.MEMBER) {
-            merge(from, exchange);
+        } else if (admits(theirs, sync) && swim.introduce(theirs) == SenderKind.MEMBER) {
+            merge(from, sync);
         }
     }
 
     /** Returns whether the exchange may be merged, and otherwise goes on with the handshake. */
-    private boolean admits(MemberRecord sender, Message.Exchange exchange) {
-        MemberAdmission.Step step = admission.judge(sender, exchange, now.nanos());
-        if (step != MemberAdmission.Step.MERGE && exchange.provenance() != null) {
+    private boolean admits(MemberDescriptor sender, Message.Sync sync) {
+        MemberAdmission.Step step = admission.judge(sender, sync, now.nanos());
+        if (step != MemberAdmission.Step.MERGE && sync.provenance() != null) {
             discovery.memberHeard(sender.id());
         }
         if (step == MemberAdmission.Step.ANSWER || step == MemberAdmission.Step.ANSWER_LAST) {
             int replies = step == MemberAdmission.Step.ANSWER ? EXCHANGE_REPLIES : 0;
-            Message.Exchange answer = tables.introduction(sender.id(), /* withAllMembers= */ false, replies)
+            Message.Sync answer = tables.introduction(sender.id(), /* withAllMembers= */ false, replies)
                     .withProvenance(admission.provenanceFor(sender));
-            boolean isPeer = swim.records().get(sender.id()) instanceof MemberRecord known
+            boolean isPeer = swim.records().get(sender.id()) instanceof MemberDescriptor known
                     && known.bridge().equals(sender.bridge())
                     && known.wireFormat() == sender.wireFormat();
             effects.add(
@@ -249,18 +249,18 @@ final class ControlMessageHandler implements MembershipEffects {
     }
 
     /** Returns why the sender can't be a member; empty if it can. */
-    private Optional<Objection> objectionTo(NodeId from, Message.Exchange exchange, @Nullable MemberRecord theirs) {
-        Optional<Objection> objection = compatibilityCheck.objection(exchange);
+    private Optional<Objection> objectionTo(NodeId from, Message.Sync sync, @Nullable MemberDescriptor theirs) {
+        Optional<Objection> objection = compatibilityCheck.objection(sync);
         if (objection.isPresent() || theirs == null) {
             return objection;
         }
         boolean isListed = settings.bridges().containsKey(from);
         return CompatibilityCheck.objection(theirs)
-                .or(() -> CompatibilityCheck.objectionToReplicas(exchange.replicas(), theirs, ring.table(), isListed))
+                .or(() -> CompatibilityCheck.objectionToReplicas(sync.replicas(), theirs, ring.table(), isListed))
                 .or(() -> buckets.objectionTo(theirs));
     }
 
-    private static @Nullable MemberRecord recordOf(NodeId id, Gossip gossip) {
+    private static @Nullable MemberDescriptor recordOf(NodeId id, Gossip gossip) {
         for (Rumour rumour : gossip.rumours()) {
             if (rumour instanceof Rumour.Alive alive && alive.member().equals(id)) {
                 return alive.record();
@@ -269,22 +269,22 @@ final class ControlMessageHandler implements MembershipEffects {
         return null;
     }
 
-    private void merge(NodeId from, Message.Exchange exchange) {
-        Gossip gossip = exchange.gossip();
+    private void merge(NodeId from, Message.Sync sync) {
+        Gossip gossip = sync.gossip();
         swim.handleGossip(from, gossip);
         discovery.memberHeard(from);
-        MemberRecord ours = recordOf(settings.self(), gossip);
-        isAccepted |= ours != null && ours.runId() == settings.runId();
+        MemberDescriptor ours = recordOf(settings.self(), gossip);
+        isAccepted |= ours != null && ours.bootId() == settings.bootId();
         Ring before = ring.newestTopology().settled();
-        int answers = tables.merge(from, exchange, now, effects);
-        if (exchange.provenance() instanceof Provenance theirs && !tables.isOfAnotherRing(from, gossip)) {
+        int answers = tables.merge(from, sync, now, effects);
+        if (sync.provenance() instanceof Provenance theirs && !tables.isOfAnotherRing(from, gossip)) {
             clusterId.heard(from, theirs, before);
         }
         noteRing(from, gossip);
         lookForRingMembers();
         if (answers > 0) {
             boolean withAllMembers = gossip.membersHash() != swim.membersHash();
-            send(from, tables.reply(from, withAllMembers, exchange, answers - 1, now.nanos()));
+            send(from, tables.reply(from, withAllMembers, sync, answers - 1, now.nanos()));
         }
     }
 
@@ -305,7 +305,7 @@ final class ControlMessageHandler implements MembershipEffects {
     }
 
     void undeliverable(NodeId to, Message.Control message) {
-        if (message instanceof Message.Exchange) {
+        if (message instanceof Message.Sync) {
             discovery.undeliverable(to, now.nanos());
         }
         swim.undeliverable(to, message);
@@ -313,7 +313,7 @@ final class ControlMessageHandler implements MembershipEffects {
 
     /** Handles another node's refusal of a process with this node's id, which may be this process or a duplicate. */
     private void refused(NodeId from, Message.Refusal refusal) {
-        if (refusal.runId() != settings.runId()) {
+        if (refusal.bootId() != settings.bootId()) {
             memberWarnings.warnAboutMember(
                     settings.self(),
                     from + " refuses another process with this node's id: " + refusal.reason(),
@@ -360,26 +360,26 @@ final class ControlMessageHandler implements MembershipEffects {
 
     @Override
     public void send(NodeId to, Message message) {
-        Message sent = message instanceof Message.Exchange exchange
-                ? exchange.withProvenance(admission.provenanceFor(swim.records().get(to)))
+        Message sent = message instanceof Message.Sync sync
+                ? sync.withProvenance(admission.provenanceFor(swim.records().get(to)))
                 : message;
         effects.add(new ControlEffect.Send(to, sent));
     }
 
     @Override
-    public void exchange(NodeId to, boolean withAllMembers) {
+    public void sync(NodeId to, boolean withAllMembers) {
         send(to, tables.introduction(to, withAllMembers, EXCHANGE_REPLIES));
     }
 
     @Override
     public void contact(String address, boolean withAllMembers) {
-        Message.Exchange introduction = tables.introduction(null, withAllMembers, EXCHANGE_REPLIES);
+        Message.Sync introduction = tables.introduction(null, withAllMembers, EXCHANGE_REPLIES);
         effects.add(new ControlEffect.Contact(address, introduction.withProvenance(admission.provenanceFor(address))));
     }
 
     @Override
-    public void refuse(NodeId id, long runId, String reason) {
+    public void refuse(NodeId id, long bootId, String reason) {
         warn(id, "refused: " + reason);
-        send(id, new Message.Refusal(settings.self(), runId, /* fatal= */ true, reason));
+        send(id, new Message.Refusal(settings.self(), bootId, /* fatal= */ true, reason));
     }
 }

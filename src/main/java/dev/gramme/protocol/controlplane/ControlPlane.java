@@ -25,7 +25,7 @@ import dev.gramme.protocol.controlplane.rollback.SavedMarks;
 import dev.gramme.protocol.controlplane.transition.PersistedTopology;
 import dev.gramme.protocol.controlplane.transition.RingStatus;
 import dev.gramme.protocol.membership.Swim;
-import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.StagedChange;
 import java.util.ArrayList;
@@ -71,7 +71,7 @@ public final class ControlPlane {
     private final RingAgreement ring;
     private final RingConfirmation ringConfirmation;
     private final RollbackCheck rollbackCheck;
-    private final LocalMemberRecord self;
+    private final LocalMemberDescriptor self;
     private final ClusterJoin clusterJoin;
     private final SizeFollowing sizeFollowing;
     private final ClockWatch clocks;
@@ -97,17 +97,17 @@ public final class ControlPlane {
             SavedMarks marks,
             @Nullable PersistedTopology persisted) {
         this.settings = settings;
-        this.accessKeys = new AccessKeyRegistry(settings.runId(), accessKeys);
+        this.accessKeys = new AccessKeyRegistry(settings.bootId(), accessKeys);
         this.mayLackKeys = accessKeys.mayLack();
         this.buckets = new BucketRegistry(this::replicas, buckets);
         this.ring = new RingAgreement(settings, persisted, this.buckets.table()::catalogue);
         this.ringConfirmation = new RingConfirmation(settings.self());
-        this.self = new LocalMemberRecord(settings);
+        this.self = new LocalMemberDescriptor(settings);
         this.clusterJoin = new ClusterJoin(settings.self(), ring);
         this.sizeFollowing = new SizeFollowing(settings, ring);
         this.clocks = new ClockWatch(
                 settings.self(),
-                settings.runId(),
+                settings.bootId(),
                 ring.topology().settled().memberIds().equals(Set.of(settings.self())));
         this.persistedBridges = persisted == null ? new TreeMap<>() : new TreeMap<>(persisted.bridges());
         this.rollbackCheck = new RollbackCheck(settings, marks, persisted == null, ring.topology());
@@ -169,7 +169,7 @@ public final class ControlPlane {
                 effects.add(buckets.draft(
                         draft, messages.swim().records(), ring.topology().members(), now));
             case ControlEvent.LearnBuckets agreed -> {
-                buckets.merge(new Message.BucketTable(agreed.buckets()), now, effects);
+                buckets.merge(new Message.CataloguePage(agreed.buckets()), now, effects);
                 effects.add(new ControlEffect.BucketSet(
                         agreed.request(), agreed.buckets().getFirst(), ""));
             }
@@ -211,7 +211,7 @@ public final class ControlPlane {
         Swim swim = messages.swim();
         clocks.advance(
                 ring.topology().settled().memberIds(),
-                id -> swim.records().get(id) instanceof MemberRecord known && known.wireFormat() < Formats.CLOCKS,
+                id -> swim.records().get(id) instanceof MemberDescriptor known && known.wireFormat() < Formats.CLOCKS,
                 id -> swim.isAlive(id) && swim.isReachable(id),
                 machine,
                 messages::send);
@@ -289,7 +289,7 @@ public final class ControlPlane {
         if (command instanceof ClusterCommand.Join join) {
             clusterJoin.begin(asked.request(), join, self.storedBytes(), messages.discovery(), now);
         } else {
-            SortedMap<NodeId, MemberRecord> records =
+            SortedMap<NodeId, MemberDescriptor> records =
                     new TreeMap<>(messages.swim().records());
             ClusterCommandOutcome answer = ring.administer(command, records, liveness(messages));
             effects.add(new ControlEffect.Administered(asked.request(), answer));
@@ -373,7 +373,7 @@ public final class ControlPlane {
     }
 
     private List<ControlEffect> compareAccessKeys(ControlMessageHandler messages, Now now) {
-        SortedMap<NodeId, MemberRecord> records = messages.swim().records();
+        SortedMap<NodeId, MemberDescriptor> records = messages.swim().records();
         Topology topology = ring.topology();
         boolean areKeysSaved = accessKeys.savedHash() == accessKeys.hash();
         return messages.keyAgreement()

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * The configuration of a node's control plane, the state machine that gossips with the other nodes about members, the
  * ring, bucket properties and access keys.
  *
- * @param runId a random number, new at each start: it tells two processes with one node id apart, and seeds all
+ * @param bootId a random number, new at each start: it tells two processes with one node id apart, and seeds all
  *     randomness
  * @param cluster name of the cluster; nodes with another name are refused
  * @param partitions Q, the number of equal ranges into which the hash ring is divided
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record ControlSettings(
         NodeId self,
-        long runId,
+        long bootId,
         String cluster,
         int partitions,
         int replicas,

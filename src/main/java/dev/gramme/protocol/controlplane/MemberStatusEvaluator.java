@@ -12,8 +12,8 @@ import dev.gramme.protocol.membership.Discovery;
 import dev.gramme.protocol.membership.MemberStatus;
 import dev.gramme.protocol.membership.MemberWarnings;
 import dev.gramme.protocol.membership.Swim;
-import dev.gramme.protocol.message.MemberRecord;
-import dev.gramme.protocol.message.MemberRecord.Standing;
+import dev.gramme.protocol.message.MemberDescriptor;
+import dev.gramme.protocol.message.MemberDescriptor.Standing;
 import dev.gramme.protocol.message.TransitionProgress;
 import java.util.ArrayList;
 import java.util.List;
@@ -86,12 +86,12 @@ public final class MemberStatusEvaluator {
     }
 
     private Standing standing(NodeId id) {
-        MemberRecord record = swim.records().get(id);
+        MemberDescriptor record = swim.records().get(id);
         return record == null ? Standing.IDLE : record.standing();
     }
 
     private Liveness liveness(NodeId id) {
-        MemberRecord record = swim.records().get(id);
+        MemberDescriptor record = swim.records().get(id);
         if (id.equals(settings.self())) {
             return new Liveness(Liveness.State.UP, swim.localRecord().writable());
         }
@@ -123,7 +123,7 @@ public final class MemberStatusEvaluator {
 
     /** Describes a node for operators. It has no record if this process has not heard of it yet. */
     private MemberState state(NodeId id, String bridge, String problem) {
-        MemberRecord record = swim.records().get(id);
+        MemberDescriptor record = swim.records().get(id);
         long lastHeardMillis = lastHeardMillis(id);
         return new MemberState(
                 id,
@@ -157,7 +157,7 @@ public final class MemberStatusEvaluator {
     }
 
     /** The weight by which the node is given partitions: the ring's if it is in the ring, otherwise its own setting. */
-    private int weight(NodeId id, @Nullable MemberRecord record) {
+    private int weight(NodeId id, @Nullable MemberDescriptor record) {
         return record == null || topology.members().contains(id)
                 ? ringMember(id).weight()
                 : record.weight();

@@ -26,7 +26,7 @@ import dev.gramme.protocol.controlplane.transition.StagedChanges;
 import dev.gramme.protocol.controlplane.transition.TopologyWriteTracker;
 import dev.gramme.protocol.controlplane.transition.TransitionRules;
 import dev.gramme.protocol.core.MetricEvent;
-import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.RingSnapshot;
 import dev.gramme.protocol.message.TransitionProgress;
 import java.util.ArrayList;
@@ -73,7 +73,7 @@ public final class RingAgreement {
 
     private final boolean isFirstRun;
     private ClusterIdentity identity;
-    private SortedMap<NodeId, MemberRecord> records = new TreeMap<>();
+    private SortedMap<NodeId, MemberDescriptor> records = new TreeMap<>();
     /** The addresses of the other members, which are stored with the ring so that a restarted node finds them. */
     private SortedMap<NodeId, String> bridges;
 
@@ -344,7 +344,7 @@ public final class RingAgreement {
         publishIfDurable();
     }
 
-    private SortedMap<NodeId, TransitionProgress> progressOf(SortedMap<NodeId, MemberRecord> known) {
+    private SortedMap<NodeId, TransitionProgress> progressOf(SortedMap<NodeId, MemberDescriptor> known) {
         SortedMap<NodeId, TransitionProgress> progress = new TreeMap<>();
         known.forEach((id, record) -> progress.put(id, record.progress()));
         progress.put(settings.self(), ownProgress());
@@ -352,7 +352,7 @@ public final class RingAgreement {
     }
 
     /** Must be called whenever a member's record changes; this node's own is among them. */
-    public void membersChanged(SortedMap<NodeId, MemberRecord> known) {
+    public void membersChanged(SortedMap<NodeId, MemberDescriptor> known) {
         records = Collections.unmodifiableSortedMap(new TreeMap<>(known));
         adoption.membersChanged(records);
         if (known.values().stream().anyMatch(record -> record.wireFormat() < Formats.CLUSTER_IDS)) {
@@ -381,7 +381,7 @@ public final class RingAgreement {
 
     /** Carries out any command but {@link ClusterCommand.Join}. */
     public ClusterCommandOutcome administer(
-            ClusterCommand command, SortedMap<NodeId, MemberRecord> known, SortedMap<NodeId, Liveness> liveness) {
+            ClusterCommand command, SortedMap<NodeId, MemberDescriptor> known, SortedMap<NodeId, Liveness> liveness) {
         ClusterCommandOutcome answer =
                 operations.clusterAdmin(rival, known, liveness).administer(command, this::offer);
         advance();
@@ -394,7 +394,7 @@ public final class RingAgreement {
      */
     @Nullable
     ClaimRequest claimRequest(
-            ClusterCommand command, SortedMap<NodeId, MemberRecord> known, SortedMap<NodeId, Liveness> liveness) {
+            ClusterCommand command, SortedMap<NodeId, MemberDescriptor> known, SortedMap<NodeId, Liveness> liveness) {
         return operations.clusterAdmin(rival, known, liveness).claimRequest(command);
     }
 
@@ -414,7 +414,7 @@ public final class RingAgreement {
         ringBootstrap.reset();
     }
 
-    public RingStatus status(SortedMap<NodeId, MemberRecord> known, SortedMap<NodeId, Liveness> liveness, Now now) {
+    public RingStatus status(SortedMap<NodeId, MemberDescriptor> known, SortedMap<NodeId, Liveness> liveness, Now now) {
         return operations.status(
                 rival, persister.error(), progressOf(known), liveness, ringBootstrap.waitingFor(known));
     }

@@ -3,7 +3,7 @@ package dev.gramme.protocol.controlplane;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Sites;
 import dev.gramme.model.ring.Topology;
-import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.MemberDescriptor;
 import java.util.Collection;
 import java.util.List;
 import java.util.SortedSet;
@@ -49,7 +49,7 @@ final class RingConfirmation {
     }
 
     /** @param records what the members say of themselves */
-    boolean isCurrent(Topology topology, Collection<MemberRecord> records) {
+    boolean isCurrent(Topology topology, Collection<MemberDescriptor> records) {
         return !isOutdated(topology, records) && isConfirmed(topology.settled().memberIds());
     }
 
@@ -57,7 +57,7 @@ final class RingConfirmation {
      * Whether a majority of the members in this node's site (data centre) has confirmed the ring. If a whole site was
      * removed by force, its members can still confirm each other, because they can't tell that from a cut link.
      */
-    boolean isCurrentInSite(Topology topology, Collection<MemberRecord> records, Sites sites) {
+    boolean isCurrentInSite(Topology topology, Collection<MemberDescriptor> records, Sites sites) {
         if (sites.areApart() && !siteHeard) {
             List<NodeId> near = sites.near(List.copyOf(topology.settled().memberIds()));
             siteHeard = 2 * silent(near).size() < near.size();
@@ -66,7 +66,7 @@ final class RingConfirmation {
     }
 
     /** Whether another member has completed the change to a later ring than the one by which this node reads. */
-    private boolean isOutdated(Topology topology, Collection<MemberRecord> records) {
+    private boolean isOutdated(Topology topology, Collection<MemberDescriptor> records) {
         return records.stream()
                 .anyMatch(record ->
                         record.progress().settled() > topology.readRing().version()

@@ -39,7 +39,7 @@ final class SizeFollowing implements SizeFollower.Out {
     }
 
     void begin(FollowTimings timings) {
-        follower = new SizeFollower(settings.self(), settings.runId(), timings);
+        follower = new SizeFollower(settings.self(), settings.bootId(), timings);
     }
 
     List<ControlEffect> observed(PodObservation observation, ControlMessageHandler messages, Now now) {

@@ -11,8 +11,8 @@ import dev.gramme.protocol.controlplane.identity.Disputes;
 import dev.gramme.protocol.controlplane.rollback.RollbackCheck;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.membership.Swim;
-import dev.gramme.protocol.message.MemberRecord;
-import dev.gramme.protocol.message.MemberRecord.Standing;
+import dev.gramme.protocol.message.MemberDescriptor;
+import dev.gramme.protocol.message.MemberDescriptor.Standing;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -56,12 +56,12 @@ final class ViewPublisher {
         SortedMap<NodeId, Liveness> alone = new TreeMap<>();
         topology.members().forEach(id -> alone.put(id, Liveness.DOWN));
         alone.put(settings.self(), Liveness.UP);
-        SortedMap<NodeId, Long> ownRunId = new TreeMap<>();
-        ownRunId.put(settings.self(), settings.runId());
+        SortedMap<NodeId, Long> ownBootId = new TreeMap<>();
+        ownBootId.put(settings.self(), settings.bootId());
         boolean current = ringConfirmation.isCurrent(topology, List.of()) && rollbackCheck.isPassed();
         this.sites = sitesOf(topology);
         this.view = new ClusterView(
-                topology, alone, new TreeSet<>(), new TreeMap<>(), ownRunId, current, sites, rollbackCheck.isPassed());
+                topology, alone, new TreeSet<>(), new TreeMap<>(), ownBootId, current, sites, rollbackCheck.isPassed());
     }
 
     private Sites sitesOf(Topology topology) {
@@ -91,7 +91,7 @@ final class ViewPublisher {
     }
 
     void publishView(Topology topology, ClusterTime time, ControlMessageHandler messages, List<ControlEffect> effects) {
-        SortedMap<NodeId, MemberRecord> records = messages.swim().records();
+        SortedMap<NodeId, MemberDescriptor> records = messages.swim().records();
         MemberStatusEvaluator members = messages.members(topology);
         SortedMap<NodeId, Liveness> liveness = members.livenessForRouting();
         // Proposers delete expired values and forget old requests, so strict requests also wait for the time.
@@ -116,20 +116,20 @@ final class ViewPublisher {
         lastDisputes = disputes;
         SortedSet<NodeId> outsiders = members.nonMembers();
         SortedMap<NodeId, Integer> olderFormats = olderFormats(records);
-        SortedMap<NodeId, Long> runIds = runIds(messages);
+        SortedMap<NodeId, Long> bootIds = bootIds(messages);
         if (seemsSame
                 && outsiders.equals(view.nonMembers())
                 && olderFormats.equals(view.olderFormats())
-                && runIds.equals(view.runIds())) {
+                && bootIds.equals(view.bootIds())) {
             return;
         }
         liveness.forEach((id, verdict) -> countLivenessChange(id, verdict, records.get(id), effects));
         view = new ClusterView(
-                topology, liveness, outsiders, olderFormats, runIds, current, sites, rollbackCheck.isPassed());
+                topology, liveness, outsiders, olderFormats, bootIds, current, sites, rollbackCheck.isPassed());
         effects.add(new ControlEffect.PublishView(view));
     }
 
-    private SortedMap<NodeId, Integer> olderFormats(SortedMap<NodeId, MemberRecord> records) {
+    private SortedMap<NodeId, Integer> olderFormats(SortedMap<NodeId, MemberDescriptor> records) {
         SortedMap<NodeId, Integer> olderFormats = new TreeMap<>();
         records.forEach((id, record) -> {
             if (record.wireFormat() < MessageCodec.FORMAT && !id.equals(settings.self())) {
@@ -140,21 +140,21 @@ final class ViewPublisher {
     }
 
     /** A node that is not admitted has the run id 0. */
-    private SortedMap<NodeId, Long> runIds(ControlMessageHandler messages) {
-        SortedMap<NodeId, Long> runIds = new TreeMap<>();
+    private SortedMap<NodeId, Long> bootIds(ControlMessageHandler messages) {
+        SortedMap<NodeId, Long> bootIds = new TreeMap<>();
         Swim swim = messages.swim();
         swim.records().forEach((id, record) -> {
             // If a node has been down since this one started, another cluster's node may be using its name.
-            boolean hasBeenUp = view.runId(id) != 0 || swim.isAlive(id) || swim.silenceNanos(id) >= 0;
-            runIds.put(id, hasBeenUp && !messages.admission().isInDispute(record.runId()) ? record.runId() : 0);
+            boolean hasBeenUp = view.bootId(id) != 0 || swim.isAlive(id) || swim.silenceNanos(id) >= 0;
+            bootIds.put(id, hasBeenUp && !messages.admission().isInDispute(record.bootId()) ? record.bootId() : 0);
         });
-        runIds.put(settings.self(), settings.runId());
-        return runIds;
+        bootIds.put(settings.self(), settings.bootId());
+        return bootIds;
     }
 
     /** Counts members that come up or go down. A member that announced its own restart is not counted as down. */
     private void countLivenessChange(
-            NodeId id, Liveness verdict, @Nullable MemberRecord record, List<ControlEffect> effects) {
+            NodeId id, Liveness verdict, @Nullable MemberDescriptor record, List<ControlEffect> effects) {
         Liveness before = view.liveness().getOrDefault(id, Liveness.DOWN);
         if (verdict.isReadable() && !before.isReadable()) {
             effects.add(new ControlEffect.Observed(MetricEvent.MEMBER_UP, 1));

@@ -5,11 +5,11 @@ import dev.gramme.model.document.DocumentState;
 import dev.gramme.model.request.Action;
 import dev.gramme.model.request.ClientWrite;
 import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.Quorum;
 import dev.gramme.model.request.SharedChange;
-import dev.gramme.model.request.Terms;
 import dev.gramme.model.request.WriteMode;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.Ring;
@@ -43,8 +43,8 @@ public record PutRequest(ReplyTarget replyTarget, ClientWrite write, int partiti
         // Terms mark a put as one for a strong bucket, also for a coordinator that has not heard of the bucket yet.
         ClientWrite marked = bucket.policy() == ConflictPolicy.STRONG
                         && write instanceof PutCommand put
-                        && !(put.mode() instanceof Terms)
-                ? put.withMode(Terms.NONE)
+                        && !(put.mode() instanceof Preconditions)
+                ? put.withMode(Preconditions.NONE)
                 : write;
         int needed = write.options().quorum() == Quorum.LOCAL
                 ? event.cluster().sites().majorityOf(ring.owners(partition))
@@ -94,7 +94,7 @@ public record PutRequest(ReplyTarget replyTarget, ClientWrite write, int partiti
 
     /** Whether the bucket is strong. The node that forwards the put may know that before this one. */
     public boolean isStrong() {
-        return write instanceof PutCommand put && put.mode() instanceof Terms;
+        return write instanceof PutCommand put && put.mode() instanceof Preconditions;
     }
 
     /** Whether this is a read of a strong key: see {@code StrongRead}. */

@@ -57,7 +57,7 @@ public record ClusterState(ClusterView view, Catalogue buckets, PurgeFences purg
      */
     public ReplicaStatus statusFor(long strictRing, ReplicaStatus ofPartition) {
         return ofPartition == ReplicaStatus.OK && strictRing != 0 && !view.isDiskChecked()
-                ? ReplicaStatus.LACKING
+                ? ReplicaStatus.INCOMPLETE
                 : ofPartition;
     }
 

@@ -25,7 +25,7 @@ public enum ExchangeStatus {
             case OVERLOADED -> BUSY;
             case STORAGE_FULL -> FULL;
             case STORAGE_BROKEN -> BROKEN;
-            case NOT_OWNER, LACKING, DAMAGED, OUTDATED, NOT_COLLECTING -> REFUSED;
+            case NOT_OWNER, INCOMPLETE, DAMAGED, OUTDATED, NOT_COLLECTING -> REFUSED;
         };
     }
 

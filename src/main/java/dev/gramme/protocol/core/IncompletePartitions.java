@@ -71,12 +71,12 @@ public interface IncompletePartitions {
         return isDamaged(partition) && !isIncomplete(partition);
     }
 
-    /** Returns {@code OK} for an intact copy, and otherwise {@code DAMAGED} or {@code LACKING}. */
+    /** Returns {@code OK} for an intact copy, and otherwise {@code DAMAGED} or {@code INCOMPLETE}. */
     default ReplicaStatus statusOf(int partition) {
         if (isDamaged(partition)) {
             return ReplicaStatus.DAMAGED;
         }
-        return isIncomplete(partition) ? ReplicaStatus.LACKING : ReplicaStatus.OK;
+        return isIncomplete(partition) ? ReplicaStatus.INCOMPLETE : ReplicaStatus.OK;
     }
 
     /**

@@ -8,7 +8,7 @@ import dev.gramme.protocol.message.ReplicaStatus;
  * The answer of one node to a read: its state of the key, that is, the siblings and their causal context.
  *
  * @param hinted whether part of the state comes from hints for others
- * @param status {@code OK}, {@code LACKING} or {@code DAMAGED}
+ * @param status {@code OK}, {@code INCOMPLETE} or {@code DAMAGED}
  * @param fence how recent the state is, by a number that grows with each purge of tombstones. A state from before a
  *     purge may hold a value that was deleted
  */

@@ -4,7 +4,7 @@
  * <p><b>Read errors.</b> An I/O error says nothing about the bytes on the disk. Shared storage may fail on all nodes at
  * once and recover a moment later, whereas a bad sector never recovers, and one node can't tell the two apart. So the
  * store keeps the file and retries. {@link BadSectorRepair} sets it aside only when each other owner, as a
- * {@link Witness}, has read its own complete copy. The partition is then rebuilt as after any loss.
+ * {@link CopyWitness}, has read its own complete copy. The partition is then rebuilt as after any loss.
  *
  * <p><b>Guarantee.</b> Read errors never cost more than one copy of a partition at a time, and never the only one. An
  * owner refuses to vouch from its first error until it is rebuilt, so two owners can't rely on each other. Without

@@ -7,7 +7,7 @@ import dev.gramme.protocol.coordinator.dispatch.Coordinator;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.core.pending.PendingRequests;
-import dev.gramme.protocol.damage.Witness;
+import dev.gramme.protocol.damage.CopyWitness;
 import dev.gramme.protocol.index.IndexUpkeep;
 import dev.gramme.protocol.message.BulkRequest;
 import dev.gramme.protocol.message.IndexRequest;
@@ -49,7 +49,7 @@ final class DataMessageHandler {
     private final Coordinator coordinator;
     private final PartitionHandoffs handoffs;
     private final Exchanges exchanges;
-    private final Witness witness;
+    private final CopyWitness witness;
     private final TombstonePurge purge;
     private final IndexUpkeep indexes;
     private final Notices notices;
@@ -64,7 +64,7 @@ final class DataMessageHandler {
             Coordinator coordinator,
             PartitionHandoffs handoffs,
             Exchanges exchanges,
-            Witness witness,
+            CopyWitness witness,
             TombstonePurge purge,
             IndexUpkeep indexes,
             Notices notices,
@@ -120,7 +120,7 @@ final class DataMessageHandler {
             case ShardMessage about -> throw misrouted(about);
             case Message.Control control -> throw misrouted(control);
             case Message.Fragment fragment -> throw misrouted(fragment);
-            case Message.Load load -> throw misrouted(load);
+            case Message.ReportMessage load -> throw misrouted(load);
             case TransactionMessage about -> throw misrouted(about);
         }
     }
@@ -171,7 +171,7 @@ final class DataMessageHandler {
             }
             case Message.Control control -> throw misrouted(control);
             case Message.Fragment fragment -> throw misrouted(fragment);
-            case Message.Load load -> throw misrouted(load);
+            case Message.ReportMessage load -> throw misrouted(load);
             case TransactionMessage about -> throw misrouted(about);
         }
     }

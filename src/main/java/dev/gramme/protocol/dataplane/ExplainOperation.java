@@ -72,7 +72,12 @@ public final class ExplainOperation {
             if (node.equals(self)) {
                 ReadResult own = local.read(partition, key, context.cluster());
                 if (own == null || own.incomplete()) {
-                    pending.set(node, own == null ? "storage_broken" : "lacking", null, false, context);
+                    pending.set(
+                            node,
+                            answerOf(own == null ? ReplicaStatus.STORAGE_BROKEN : own.status()),
+                            null,
+                            false,
+                            context);
                 } else {
                     pending.set(node, "ok", own.state(), own.hinted(), context);
                 }
@@ -107,7 +112,7 @@ public final class ExplainOperation {
         public void replied(Message.KeyReply message, EventContext context) {
             if (message instanceof Message.ReplicaGetReply reply) {
                 boolean ok = reply.status() == ReplicaStatus.OK;
-                pending.set(node, lowerCase(reply.status()), ok ? reply.state() : null, ok && reply.hinted(), context);
+                pending.set(node, answerOf(reply.status()), ok ? reply.state() : null, ok && reply.hinted(), context);
             }
             finishIfAnswered(pending, context, effects);
         }
@@ -148,6 +153,11 @@ public final class ExplainOperation {
     private static Liveness.State liveness(NodeId node, EventContext context) {
         ClusterView view = context.cluster().view();
         return view.liveness().getOrDefault(node, Liveness.DOWN).state();
+    }
+
+    /** The API calls any copy that may have lost data "lacking". */
+    private static String answerOf(ReplicaStatus status) {
+        return status == ReplicaStatus.INCOMPLETE || status == ReplicaStatus.DAMAGED ? "lacking" : lowerCase(status);
     }
 
     private static String lowerCase(Enum<?> constant) {

@@ -27,7 +27,7 @@ import dev.gramme.protocol.core.WriteWaiters;
 import dev.gramme.protocol.core.pending.PendingRequests;
 import dev.gramme.protocol.core.reads.DiskReads;
 import dev.gramme.protocol.damage.BadSectorRepair;
-import dev.gramme.protocol.damage.Witness;
+import dev.gramme.protocol.damage.CopyWitness;
 import dev.gramme.protocol.dataplane.reads.KeyLoads;
 import dev.gramme.protocol.dataplane.reads.ParkedEvents;
 import dev.gramme.protocol.dataplane.reads.PlaneReads;
@@ -88,7 +88,7 @@ final class PlaneComponents {
     final TombstonePurge purge;
     private final BulkCopies bulkCopies;
     private final BadSectorRepair badSectors;
-    private final Witness witness;
+    private final CopyWitness witness;
     private final PendingRequests requests = new PendingRequests();
 
     // Work that follows from writes: indexes, change streams and abandoned transactions.
@@ -174,7 +174,7 @@ final class PlaneComponents {
                 PartitionHandoffs.of(settings, loopPartitions, stores, exchanges, bulkCopies, requests, budgets);
         this.partitionHandoffs.topologyChanged(topology);
         this.badSectors = new BadSectorRepair(self, loopPartitions, store.unreadableFiles(), requests);
-        this.witness = new Witness(self, store, incompletePartitions, budgets.of(BackgroundWork.EXCHANGES));
+        this.witness = new CopyWitness(self, store, incompletePartitions, budgets.of(BackgroundWork.EXCHANGES));
 
         // Requests of operators. A snapshot consults the sweep for abandoned transactions.
         this.sweep = new Sweep(store::read);

@@ -3,9 +3,9 @@ package dev.gramme.protocol.dataplane;
 import dev.gramme.model.request.Action;
 import dev.gramme.model.request.ClientWrite;
 import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
-import dev.gramme.model.request.Terms;
 import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.MetricEvent;
 
@@ -95,7 +95,7 @@ public final class StaleRequestGuard {
     boolean refuses(ClientWrite write) {
         // Terms is the mode of a put to a strong key. A strong read also travels as such a put, and is no write.
         boolean isStrong = write instanceof PutCommand put
-                && put.mode() instanceof Terms
+                && put.mode() instanceof Preconditions
                 && !(put.action() instanceof Action.Read);
         return refused == Refused.ALL_WRITES || (isStrong && refused == Refused.STRONG_WRITES);
     }

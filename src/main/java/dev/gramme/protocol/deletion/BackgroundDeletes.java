@@ -24,11 +24,11 @@ import java.util.function.Consumer;
 /**
  * The entry point for bulk deletes that run in the background, such as that of a whole bucket. It begins them with a
  * {@link DeleteRun} at this node, and shows and cancels those of all nodes through their <i>records</i>: the progress
- * of each delete, which its node saves regularly in a replicated key ({@link DeleteRecords}). It also reads those
+ * of each delete, which its node saves regularly in a replicated key ({@link DeleteJobs}). It also reads those
  * records regularly, and takes over a delete whose record has stopped changing. Not thread-safe.
  */
 public final class BackgroundDeletes {
-    /** The key whose siblings are the {@linkplain DeleteRecords records}. */
+    /** The key whose siblings are the {@linkplain DeleteJobs records}. */
     public static final Key RECORDS = Key.of("gramme-deletes", "records");
 
     /** The most deletes that can run in the cluster at the same time. */
@@ -51,7 +51,7 @@ public final class BackgroundDeletes {
     private final DeletionSettings settings;
     private final InternalClient client;
     private final BackgroundBudget budget;
-    private final DeleteRecords records;
+    private final DeleteJobs records;
     private final SortedMap<String, DeleteRun> runs = new TreeMap<>();
     private final SortedMap<String, Watched> watched = new TreeMap<>();
 
@@ -63,7 +63,7 @@ public final class BackgroundDeletes {
         this.settings = settings;
         this.client = new InternalClient(client);
         this.budget = budget;
-        this.records = new DeleteRecords(this.client, settings.requestMillis());
+        this.records = new DeleteJobs(this.client, settings.requestMillis());
     }
 
     /** Begins to look for deletes that this node must carry on. */
@@ -83,7 +83,7 @@ public final class BackgroundDeletes {
                 failed -> client.after(settings.retryMillis(), this::checkRecords));
     }
 
-    private void takeOverIfAbandoned(DeleteRecords.Entry entry, Now now) {
+    private void takeOverIfAbandoned(DeleteJobs.Entry entry, Now now) {
         BackgroundDelete delete = entry.delete();
         if (delete.isOver()) {
             if (entry.versions().size() > 1) {
@@ -123,7 +123,7 @@ public final class BackgroundDeletes {
      */
     public void begin(String id, KeyRange range, int r, Consumer<DeleteAnswer> then) {
         withRecords(then, entries -> {
-            DeleteRecords.Entry known = entries.get(id);
+            DeleteJobs.Entry known = entries.get(id);
             int running = countOthersRunning(id, entries);
             if (known != null) {
                 then.accept(repeated(latest(known), range));
@@ -138,7 +138,7 @@ public final class BackgroundDeletes {
         });
     }
 
-    private int countOthersRunning(String id, SortedMap<String, DeleteRecords.Entry> entries) {
+    private int countOthersRunning(String id, SortedMap<String, DeleteJobs.Entry> entries) {
         // Other requests may have begun deletes since the records were read.
         Set<String> ids = new TreeSet<>(beginning);
         runs.forEach((other, run) -> {
@@ -156,7 +156,7 @@ public final class BackgroundDeletes {
     }
 
     /** Returns the progress of this node's own run, unless the stored record overrides it, as after a cancellation. */
-    private BackgroundDelete latest(DeleteRecords.Entry known) {
+    private BackgroundDelete latest(DeleteJobs.Entry known) {
         DeleteRun own = runs.get(known.delete().id());
         return own == null || own.isStopped() || known.delete().overrides(own.delete()) ? known.delete() : own.delete();
     }
@@ -178,10 +178,10 @@ public final class BackgroundDeletes {
     }
 
     /** Returns the oldest deletes that are over, so that the new one can take their place. */
-    private static List<DeleteRecords.Entry> forgotten(SortedMap<String, DeleteRecords.Entry> entries) {
-        List<DeleteRecords.Entry> over = new ArrayList<>(entries.values());
+    private static List<DeleteJobs.Entry> forgotten(SortedMap<String, DeleteJobs.Entry> entries) {
+        List<DeleteJobs.Entry> over = new ArrayList<>(entries.values());
         over.removeIf(entry -> !entry.delete().isOver());
-        over.sort(Comparator.comparing(DeleteRecords.Entry::delete, NEWEST_FIRST));
+        over.sort(Comparator.comparing(DeleteJobs.Entry::delete, NEWEST_FIRST));
         return over.subList(Math.min(over.size(), MAX_OVER), over.size());
     }
 
@@ -190,7 +190,7 @@ public final class BackgroundDeletes {
      * over.
      */
     private void beginUnlessOver(
-            String id, KeyRange range, int r, List<DeleteRecords.Entry> replaced, Consumer<DeleteAnswer> then) {
+            String id, KeyRange range, int r, List<DeleteJobs.Entry> replaced, Consumer<DeleteAnswer> then) {
         records.readLasting(
                 id,
                 (over, now) -> {
@@ -203,8 +203,7 @@ public final class BackgroundDeletes {
                 failed -> then.accept(refused(failed)));
     }
 
-    private void begin(
-            String id, KeyRange range, int r, List<DeleteRecords.Entry> replaced, Consumer<DeleteAnswer> then) {
+    private void begin(String id, KeyRange range, int r, List<DeleteJobs.Entry> replaced, Consumer<DeleteAnswer> then) {
         // The beginning of the delete is defined by the time and by each member's last dot, the id of its latest write.
         // Only versions from before it are deleted.
         client.list(new ListCommand.Dots(0), (outcome, now) -> {
@@ -224,7 +223,7 @@ public final class BackgroundDeletes {
         });
     }
 
-    private void save(BackgroundDelete delete, List<DeleteRecords.Entry> replaced, Consumer<DeleteAnswer> then) {
+    private void save(BackgroundDelete delete, List<DeleteJobs.Entry> replaced, Consumer<DeleteAnswer> then) {
         records.write(delete, replaced, (outcome, now) -> {
             if (outcome instanceof PutOutcome.Written) {
                 run(delete, now);
@@ -247,14 +246,14 @@ public final class BackgroundDeletes {
     }
 
     /** Reads the records for {@code action}, or tells {@code then} why they can't be read. */
-    private void withRecords(Consumer<DeleteAnswer> then, Consumer<SortedMap<String, DeleteRecords.Entry>> action) {
+    private void withRecords(Consumer<DeleteAnswer> then, Consumer<SortedMap<String, DeleteJobs.Entry>> action) {
         records.read((entries, now) -> action.accept(entries), failed -> then.accept(refused(failed)));
     }
 
     /** Tells how far a delete has got. */
     public void find(String id, Consumer<DeleteAnswer> then) {
         withRecords(then, entries -> {
-            DeleteRecords.Entry known = entries.get(id);
+            DeleteJobs.Entry known = entries.get(id);
             then.accept(known == null ? new DeleteAnswer.Unknown() : new DeleteAnswer.Found(latest(known)));
         });
     }
@@ -273,7 +272,7 @@ public final class BackgroundDeletes {
     /** Ends a delete. If another node carries it out, that one stops when it saves its record next. */
     public void cancel(String id, Consumer<DeleteAnswer> then) {
         withRecords(then, entries -> {
-            DeleteRecords.Entry known = entries.get(id);
+            DeleteJobs.Entry known = entries.get(id);
             DeleteRun own = runs.get(id);
             if (known == null) {
                 then.accept(new DeleteAnswer.Unknown());

@@ -51,7 +51,7 @@ final class DeleteRun {
     private final int partitions;
     private final DeletionSettings settings;
     private final InternalClient client;
-    private final DeleteRecords records;
+    private final DeleteJobs records;
     private final BackgroundBudget budget;
     /** The progress so far. Both chains replace it, and the stored record lags behind it until the next save. */
     private BackgroundDelete delete;
@@ -70,7 +70,7 @@ final class DeleteRun {
             int partitions,
             DeletionSettings settings,
             InternalClient client,
-            DeleteRecords records,
+            DeleteJobs records,
             BackgroundBudget budget,
             BackgroundDelete delete) {
         this.self = self;
@@ -153,16 +153,16 @@ final class DeleteRun {
             return null;
         }
         boolean isAll = earlier.size() == versions.siblings().size();
-        CausalContext seen = isAll ? versions.context() : DeleteRecords.contextOf(earlier);
+        CausalContext seen = isAll ? versions.context() : DeleteJobs.contextOf(earlier);
         // Every node that repeats this delete computes the same idempotency key.
-        Bytes idempotencyKey = DeleteRecords.idempotencyKey(delete.id(), Bytes.EMPTY, seen);
+        Bytes idempotencyKey = DeleteJobs.idempotencyKey(delete.id(), Bytes.EMPTY, seen);
         RequestOptions options = RequestOptions.DEFAULT
                 .withTimeoutMillis(settings.requestMillis())
                 .withPreferred(found.fastest());
         PutCommand command = new PutCommand(
                         Key.of(delete.range().bucket(), name, partitions),
                         seen,
-                        DeleteRecords.latestTime(earlier),
+                        DeleteJobs.latestTime(earlier),
                         Content.delete().withIdempotencyKey(idempotencyKey),
                         options)
                 .withRequestTime(HybridLogicalClock.firstOf(dateOfTombstones(now)), 0);
@@ -222,7 +222,7 @@ final class DeleteRun {
         }
         records.read(
                 (entries, at) -> {
-                    DeleteRecords.Entry known = entries.get(delete.id());
+                    DeleteJobs.Entry known = entries.get(delete.id());
                     if (known != null && known.delete().overrides(delete)) {
                         delete = known.delete();
                         stop();
@@ -239,7 +239,7 @@ final class DeleteRun {
      *
      * @param known the stored record that the new one replaces; empty if there is none
      */
-    private void saveUnlessOver(List<DeleteRecords.Entry> known) {
+    private void saveUnlessOver(List<DeleteJobs.Entry> known) {
         records.readLasting(
                 delete.id(),
                 (over, at) -> {
@@ -255,7 +255,7 @@ final class DeleteRun {
                 failed -> saveLater());
     }
 
-    private void save(List<DeleteRecords.Entry> known) {
+    private void save(List<DeleteJobs.Entry> known) {
         delete = delete.savedBy(self);
         if (delete.isOver()) {
             records.writeOver(delete, known, (outcome, now) -> {

@@ -25,7 +25,7 @@
  *
  * <h2>Where a delete is kept</h2>
  *
- * <p>All members can read the {@linkplain DeleteRecords records} of all deletes, because these are the siblings of one
+ * <p>All members can read the {@linkplain DeleteJobs records} of all deletes, because these are the siblings of one
  * key in the store. One node runs a delete, and saves its progress every second. If it stops doing so, another one
  * continues from there. For a moment two nodes may do the same work, which does no harm: deleting a version twice is
  * the same as once.

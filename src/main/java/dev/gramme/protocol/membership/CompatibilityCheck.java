@@ -4,8 +4,8 @@ import dev.gramme.model.ring.RingMember;
 import dev.gramme.model.text.Objection;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.codec.RingSnapshotCodec;
-import dev.gramme.protocol.message.MemberRecord;
-import dev.gramme.protocol.message.Message.Exchange;
+import dev.gramme.protocol.message.MemberDescriptor;
+import dev.gramme.protocol.message.Message.Sync;
 import dev.gramme.protocol.message.RingSnapshot;
 import dev.gramme.protocol.message.Rumour;
 import java.util.Optional;
@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 
 /**
  * Checks, when another node introduces itself, that it belongs to this cluster and that its <em>record</em>, the
- * description of itself that gossip will spread, is valid. The introduction is an {@link Exchange} message. A node that
+ * description of itself that gossip will spread, is valid. The introduction is an {@link Sync} message. A node that
  * fails a check is refused with the text that the check returns.
  *
  * <p>A record has an <em>incarnation</em>, a counter that starts at the node's wall-clock time. The node raises it to
@@ -32,10 +32,10 @@ public final class CompatibilityCheck {
     private static final int MAX_ADDRESS = 300;
 
     /**
-     * No clock is this far ahead. It is lower than {@link MemberRecord#MAX_INCARNATION}, which messages can carry, so
+     * No clock is this far ahead. It is lower than {@link MemberDescriptor#MAX_INCARNATION}, which messages can carry, so
      * that a node beyond it is refused with a reason.
      */
-    private static final long MAX_INCARNATION = MemberRecord.MAX_INCARNATION / 2;
+    private static final long MAX_INCARNATION = MemberDescriptor.MAX_INCARNATION / 2;
 
     private final String cluster;
     private final int partitions;
@@ -46,14 +46,14 @@ public final class CompatibilityCheck {
     }
 
     /** Returns why the sender can't be a member of this cluster, as text for its operator; empty if it can. */
-    public Optional<Objection> objection(Exchange exchange) {
-        if (!exchange.cluster().equals(cluster)) {
-            return Objection.of("it belongs to cluster '" + exchange.cluster() + "', and this node to cluster '"
-                    + cluster + "'. Correct its cluster name, or its list of members or seeds");
+    public Optional<Objection> objection(Sync sync) {
+        if (!sync.cluster().equals(cluster)) {
+            return Objection.of("it belongs to cluster '" + sync.cluster() + "', and this node to cluster '" + cluster
+                    + "'. Correct its cluster name, or its list of members or seeds");
         }
-        if (exchange.partitions() != partitions) {
-            return Objection.of("it has Q = " + exchange.partitions() + " partitions, and this cluster has "
-                    + partitions + ". Q can't change: start the node with the cluster's Q and an empty data directory");
+        if (sync.partitions() != partitions) {
+            return Objection.of("it has Q = " + sync.partitions() + " partitions, and this cluster has " + partitions
+                    + ". Q can't change: start the node with the cluster's Q and an empty data directory");
         }
         return Optional.empty();
     }
@@ -67,7 +67,7 @@ public final class CompatibilityCheck {
      * @param isListed whether the sender is among this node's configured members
      */
     public static Optional<Objection> objectionToReplicas(
-            int theirs, MemberRecord sender, RingSnapshot mine, boolean isListed) {
+            int theirs, MemberDescriptor sender, RingSnapshot mine, boolean isListed) {
         boolean isOlder = sender.wireFormat() < Formats.PLACEMENT;
         if (isOlder && RingSnapshotCodec.changesPlacement(mine)) {
             return Objection.of("its version (" + sender.program()
@@ -84,7 +84,7 @@ public final class CompatibilityCheck {
     }
 
     /** Returns what is impossible in a member's record, as text for its operator; empty if nothing is. */
-    public static Optional<Objection> objection(MemberRecord record) {
+    public static Optional<Objection> objection(MemberDescriptor record) {
         if (!isAddress(record.bridge())) {
             return Objection.of("its address is '" + record.bridge()
                     + "', which is not a host:port that other nodes can connect to");

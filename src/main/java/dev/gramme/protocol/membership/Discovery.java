@@ -179,7 +179,7 @@ public final class Discovery {
         for (int i = 0; i < count; i++) {
             NodeId id = unknown.get(nextMember++ % unknown.size());
             unanswered.merge(id, 1, Integer::sum);
-            out.exchange(id, /* everything= */ false);
+            out.sync(id, /* everything= */ false);
             String before = formerAddresses.get(id);
             if (before != null) {
                 out.contact(before, /* everything= */ false);
@@ -199,7 +199,7 @@ public final class Discovery {
             if (nowNanos >= retry.atNanos()) {
                 // If this one can't be sent either, {@link #undeliverable} schedules the next try.
                 retries.put(id, new Retry(retry.tries(), Long.MAX_VALUE));
-                out.exchange(id, /* everything= */ false);
+                out.sync(id, /* everything= */ false);
             }
         });
     }

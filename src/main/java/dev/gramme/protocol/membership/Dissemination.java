@@ -2,7 +2,7 @@ package dev.gramme.protocol.membership;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.codec.GossipCodec;
-import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.Rumour;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -64,7 +64,7 @@ final class Dissemination {
     }
 
     /** Whether this record, or a newer one of the same member, is still to be sent. */
-    boolean isQueued(MemberRecord record) {
+    boolean isQueued(MemberDescriptor record) {
         QueuedRumour queued = bySubject.get(new Subject(record.id(), ""));
         return queued != null && queued.rumour().incarnation() >= record.incarnation();
     }

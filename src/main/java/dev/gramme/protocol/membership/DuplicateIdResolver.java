@@ -1,7 +1,7 @@
 package dev.gramme.protocol.membership;
 
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.Rumour;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -31,7 +31,7 @@ final class DuplicateIdResolver {
         final long rival;
 
         @Nullable
-        MemberRecord record;
+        MemberDescriptor record;
 
         long sequence;
         long pingedNanos;
@@ -59,13 +59,13 @@ final class DuplicateIdResolver {
         this.out = out;
     }
 
-    /** Returns what is known about the process with run id {@code runId} that calls itself {@code from}. */
-    SenderKind senderKind(NodeId from, long runId) {
-        MemberRecord record = members.membershipTable().record(from);
+    /** Returns what is known about the process with run id {@code bootId} that calls itself {@code from}. */
+    SenderKind senderKind(NodeId from, long bootId) {
+        MemberDescriptor record = members.membershipTable().record(from);
         if (record == null) {
             return SenderKind.UNKNOWN;
         }
-        return record.runId() == runId ? SenderKind.MEMBER : SenderKind.RIVAL;
+        return record.bootId() == bootId ? SenderKind.MEMBER : SenderKind.RIVAL;
     }
 
     /**
@@ -77,10 +77,10 @@ final class DuplicateIdResolver {
      * stays a RIVAL, and is sent the earlier record, to choose a higher incarnation. The message goes to its current
      * address, because the known one is out of date.
      */
-    SenderKind takePlace(MemberRecord record) {
+    SenderKind takePlace(MemberDescriptor record) {
         members.readmit(record.id());
         members.learn(new Rumour.Alive(record));
-        SenderKind senderKind = senderKind(record.id(), record.runId());
+        SenderKind senderKind = senderKind(record.id(), record.bootId());
         if (senderKind == SenderKind.RIVAL) {
             out.contact(record.bridge(), /* everything= */ true);
         }
@@ -93,7 +93,7 @@ final class DuplicateIdResolver {
      * @param rival the run id of the process
      * @param record the record of the process; null if it has not arrived yet
      */
-    void rivalSpoke(NodeId id, long rival, @Nullable MemberRecord record, long nowNanos) {
+    void rivalSpoke(NodeId id, long rival, @Nullable MemberDescriptor record, long nowNanos) {
         Dispute dispute = disputes.get(id);
         if (dispute == null || dispute.rival != rival) {
             dispute = new Dispute(rival);
@@ -104,19 +104,19 @@ final class DuplicateIdResolver {
     }
 
     /** Handles the answer to a ping. Returns false if the ping was not sent by this resolver. */
-    boolean answered(NodeId from, long runId, long sequence) {
+    boolean answered(NodeId from, long bootId, long sequence) {
         Dispute dispute = disputes.get(from);
         if (dispute == null || dispute.sequence != sequence) {
             return false;
         }
         disputes.remove(from);
-        if (runId != dispute.rival) {
+        if (bootId != dispute.rival) {
             out.refuse(from, dispute.rival, Swim.ALREADY_RUNNING);
         } else if (dispute.record != null) {
             acceptRival(dispute.record);
         } else {
             // The rival answers at the member's address, but its record has not arrived.
-            out.exchange(from, /* everything= */ false);
+            out.sync(from, /* everything= */ false);
         }
         return true;
     }
@@ -156,9 +156,9 @@ final class DuplicateIdResolver {
         gossipSender.pingUnknown(id, dispute.sequence);
     }
 
-    private void acceptRival(MemberRecord rival) {
+    private void acceptRival(MemberDescriptor rival) {
         if (takePlace(rival) == SenderKind.MEMBER) {
-            out.exchange(rival.id(), /* everything= */ true);
+            out.sync(rival.id(), /* everything= */ true);
         }
     }
 

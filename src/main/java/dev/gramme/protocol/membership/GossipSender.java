@@ -76,9 +76,9 @@ final class GossipSender {
     }
 
     private Gossip gossip(List<Rumour> rumours) {
-        long runId = members.localRecord().runId();
+        long bootId = members.localRecord().bootId();
         return new Gossip(
-                runId, ringHash, bucketsHash, members.membershipTable().hash(), rumours);
+                bootId, ringHash, bucketsHash, members.membershipTable().hash(), rumours);
     }
 
     void ping(NodeId to, long sequence) {

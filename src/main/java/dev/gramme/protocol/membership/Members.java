@@ -1,8 +1,8 @@
 package dev.gramme.protocol.membership;
 
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.protocol.message.MemberRecord;
-import dev.gramme.protocol.message.MemberRecord.Standing;
+import dev.gramme.protocol.message.MemberDescriptor;
+import dev.gramme.protocol.message.MemberDescriptor.Standing;
 import dev.gramme.protocol.message.Rumour;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,13 +48,13 @@ final class Members {
     private final SortedMap<NodeId, Long> unknownSince = new TreeMap<>();
 
     private final RemovedMembers removedMembers;
-    private MemberRecord localRecord;
+    private MemberDescriptor localRecord;
     private boolean isYielding;
     private long nowNanos;
     private long changes;
     private long changedNanos;
 
-    Members(MemberRecord localRecord, Timings timings, LocalHealth health, SplittableRandom random, long nowNanos) {
+    Members(MemberDescriptor localRecord, Timings timings, LocalHealth health, SplittableRandom random, long nowNanos) {
         this.localRecord = localRecord;
         this.timings = timings;
         this.health = health;
@@ -69,7 +69,7 @@ final class Members {
         nowNanos = now;
     }
 
-    MemberRecord localRecord() {
+    MemberDescriptor localRecord() {
         return localRecord;
     }
 
@@ -100,7 +100,7 @@ final class Members {
     }
 
     boolean isRestarting(NodeId id) {
-        MemberRecord record = membershipTable.record(id);
+        MemberDescriptor record = membershipTable.record(id);
         return record != null && record.standing() == Standing.LEAVING_FOR_RESTART;
     }
 
@@ -115,7 +115,7 @@ final class Members {
     }
 
     /** Announces {@code next} as this node's record, with a higher incarnation than before. */
-    void updateLocalRecord(MemberRecord next) {
+    void updateLocalRecord(MemberDescriptor next) {
         localRecord = next.withIncarnation(localRecord.incarnation() + 1);
         announce();
     }
@@ -173,7 +173,7 @@ final class Members {
     }
 
     private boolean isNear(NodeId id) {
-        return membershipTable.record(id) instanceof MemberRecord record
+        return membershipTable.record(id) instanceof MemberDescriptor record
                 && record.zone().equals(localRecord.zone());
     }
 
@@ -181,10 +181,10 @@ final class Members {
      * Announces an incarnation above that of an earlier run of this node. Otherwise the others would keep the older
      * record.
      */
-    private void supersedePreviousRun(MemberRecord record) {
+    private void supersedePreviousRun(MemberDescriptor record) {
         boolean above = record.incarnation() >= localRecord.incarnation()
                 && CompatibilityCheck.isRefutable(new Rumour.Alive(record));
-        if (record.runId() != localRecord.runId() && above && !isYielding) {
+        if (record.bootId() != localRecord.bootId() && above && !isYielding) {
             localRecord = localRecord.withIncarnation(record.incarnation() + 1);
             announce();
         }
@@ -207,9 +207,9 @@ final class Members {
         removedMembers.readmit(id);
     }
 
-    private void learn(MemberRecord record) {
+    private void learn(MemberDescriptor record) {
         NodeId id = record.id();
-        MemberRecord before = membershipTable.record(id);
+        MemberDescriptor before = membershipTable.record(id);
         boolean valid = CompatibilityCheck.objection(record).isEmpty();
         boolean room = before != null || membershipTable.size() < MAX_MEMBERS;
         if (!valid || !room || removedMembers.covers(new Rumour.Alive(record)) || !membershipTable.learn(record)) {
@@ -220,7 +220,7 @@ final class Members {
             unknownSince.remove(id);
         }
         if (before == null
-                || before.runId() != record.runId()
+                || before.bootId() != record.bootId()
                 || !before.bridge().equals(record.bridge())) {
             reachability.startConnecting(id, nowNanos);
         }
@@ -231,7 +231,7 @@ final class Members {
 
     private void learn(Rumour.Accused accused) {
         NodeId id = accused.member();
-        MemberRecord record = membershipTable.record(id);
+        MemberDescriptor record = membershipTable.record(id);
         if (record != null && accused.incarnation() < record.incarnation()) {
             return;
         }
@@ -294,7 +294,7 @@ final class Members {
      * @param down whether the member is down; otherwise it is suspected
      */
     void accuse(NodeId id, boolean down) {
-        MemberRecord record = membershipTable.record(id);
+        MemberDescriptor record = membershipTable.record(id);
         if (record != null && isAlive(id)) {
             learn(new Rumour.Accused(id, record.incarnation(), down, localRecord.id()));
         }
@@ -330,7 +330,7 @@ final class Members {
      */
     List<NodeId> forget(Predicate<NodeId> kept) {
         List<NodeId> forgotten = new ArrayList<>();
-        for (MemberRecord record : membershipTable.records().values()) {
+        for (MemberDescriptor record : membershipTable.records().values()) {
             if (!isAlive(record.id())
                     && removedMembers.isDownLongEnough(
                             reachability.peer(record.id()).downNanos(nowNanos))

@@ -17,15 +17,15 @@ public interface MembershipEffects {
      *
      * @param everything whether to send all that is known of members, or only this node's description of itself
      */
-    void exchange(NodeId to, boolean everything);
+    void sync(NodeId to, boolean everything);
 
-    /** Does the same as {@link #exchange} with the unknown node that listens at {@code address} (host:port). */
+    /** Does the same as {@link #sync} with the unknown node that listens at {@code address} (host:port). */
     void contact(String address, boolean everything);
 
     /**
      * Refuses a process that uses the id of another one.
      *
-     * @param runId the random number that the refused process chose at its start, which tells the two apart
+     * @param bootId the random number that the refused process chose at its start, which tells the two apart
      */
-    void refuse(NodeId id, long runId, String reason);
+    void refuse(NodeId id, long bootId, String reason);
 }

@@ -2,7 +2,7 @@ package dev.gramme.protocol.membership;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Hashes;
-import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.Rumour;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -23,23 +23,23 @@ import org.jspecify.annotations.Nullable;
  * incarnation, "down" overrides "suspect", and "suspect" overrides "alive".
  */
 final class MembershipTable {
-    private static final Comparator<MemberRecord> RECORDS =
-            Comparator.comparingLong(MemberRecord::incarnation).thenComparingLong(MemberRecord::runId);
+    private static final Comparator<MemberDescriptor> RECORDS =
+            Comparator.comparingLong(MemberDescriptor::incarnation).thenComparingLong(MemberDescriptor::bootId);
 
     private static final Comparator<Rumour.Accused> ACCUSATIONS =
             Comparator.comparingLong(Rumour.Accused::incarnation).thenComparing(Rumour.Accused::down);
 
-    private final SortedMap<NodeId, MemberRecord> records = new TreeMap<>();
+    private final SortedMap<NodeId, MemberDescriptor> records = new TreeMap<>();
     private final SortedMap<NodeId, Rumour.Accused> accusations = new TreeMap<>();
     private long hash;
 
     /** All records by id; a live, unmodifiable view. */
-    SortedMap<NodeId, MemberRecord> records() {
+    SortedMap<NodeId, MemberDescriptor> records() {
         return Collections.unmodifiableSortedMap(records);
     }
 
     @Nullable
-    MemberRecord record(NodeId id) {
+    MemberDescriptor record(NodeId id) {
         return records.get(id);
     }
 
@@ -48,8 +48,8 @@ final class MembershipTable {
     }
 
     /** Adds a record. Returns false if it is not newer than the known one. */
-    boolean learn(MemberRecord record) {
-        MemberRecord before = records.get(record.id());
+    boolean learn(MemberDescriptor record) {
+        MemberDescriptor before = records.get(record.id());
         if (before != null && RECORDS.compare(record, before) <= 0) {
             return false;
         }
@@ -80,7 +80,7 @@ final class MembershipTable {
         if (accused == null) {
             return null;
         }
-        MemberRecord record = records.get(id);
+        MemberDescriptor record = records.get(id);
         return record != null && accused.incarnation() >= record.incarnation() ? accused : null;
     }
 
@@ -94,7 +94,7 @@ final class MembershipTable {
 
     /** The highest incarnation in any rumour about the member; 0 if there was none. */
     long highestIncarnation(NodeId id) {
-        MemberRecord record = records.get(id);
+        MemberDescriptor record = records.get(id);
         Rumour.Accused accused = accusations.get(id);
         return Math.max(record == null ? 0 : record.incarnation(), accused == null ? 0 : accused.incarnation());
     }
@@ -108,7 +108,7 @@ final class MembershipTable {
     /** Returns the whole table as rumours, for a node that may know nothing yet. */
     List<Rumour> allRumours() {
         List<Rumour> all = new ArrayList<>();
-        for (MemberRecord record : records.values()) {
+        for (MemberDescriptor record : records.values()) {
             all.add(new Rumour.Alive(record));
             Rumour.Accused accused = accusation(record.id());
             if (accused != null) {
@@ -130,12 +130,12 @@ final class MembershipTable {
     }
 
     private long recordHash(NodeId id) {
-        MemberRecord record = records.get(id);
+        MemberDescriptor record = records.get(id);
         if (record == null) {
             return 0;
         }
         long name = Hashes.fnv(Hashes.FNV_BASIS, id.name());
-        long recordHash = mix(mix(name ^ record.incarnation()) + record.runId());
+        long recordHash = mix(mix(name ^ record.incarnation()) + record.bootId());
         Rumour.Accused accused = accusation(id);
         return accused == null ? recordHash : mix(recordHash + 2 * accused.incarnation() + (accused.down() ? 1 : 0));
     }

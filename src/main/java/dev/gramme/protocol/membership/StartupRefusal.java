@@ -28,7 +28,7 @@ public final class StartupRefusal {
     /** The last refusal must be younger than this. */
     private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private final long runId;
+    private final long bootId;
     private final long startedNanos;
     private final long youngNanos;
 
@@ -38,14 +38,14 @@ public final class StartupRefusal {
     private long firstNanos;
     private long latestNanos;
 
-    public StartupRefusal(long runId, Timings timings, long nowNanos) {
-        this.runId = runId;
+    public StartupRefusal(long bootId, Timings timings, long nowNanos) {
+        this.bootId = bootId;
         startedNanos = nowNanos;
         youngNanos = TimeUnit.MILLISECONDS.toNanos(timings.joiningNodeMillis());
     }
 
     public void handle(Refusal refusal, long nowNanos) {
-        if (refusal.fatal() && refusal.runId() == runId) {
+        if (refusal.fatal() && refusal.bootId() == bootId) {
             if (reason.isEmpty() && nowNanos - startedNanos < youngNanos) {
                 reason = "refused by node " + refusal.from() + ": " + refusal.reason();
                 firstNanos = nowNanos;

@@ -2,7 +2,7 @@ package dev.gramme.protocol.membership;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.message.Gossip;
-import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.Rumour;
 import java.util.List;
@@ -80,7 +80,7 @@ public final class Swim {
     private long nextForgetNanos;
 
     /** @param localRecord this node's record, with an incarnation above those of earlier runs */
-    public Swim(MemberRecord localRecord, Timings timings, long seed, MembershipEffects out, long nowNanos) {
+    public Swim(MemberDescriptor localRecord, Timings timings, long seed, MembershipEffects out, long nowNanos) {
         this.timings = timings;
         this.out = out;
         this.nowNanos = nowNanos;
@@ -90,7 +90,7 @@ public final class Swim {
         members = new Members(localRecord, timings, health, random.split(), nowNanos);
         gossipSender = new GossipSender(members, out, timings.lifeguard());
         probes = new MemberProbes(
-                timings, health, MembershipTable.mix(localRecord.runId()) >>> 24, members, gossipSender);
+                timings, health, MembershipTable.mix(localRecord.bootId()) >>> 24, members, gossipSender);
         duplicateIdResolver = new DuplicateIdResolver(timings, members, probes, gossipSender, out);
         nextProbeNanos = nowNanos + random.nextLong(Timings.nanos(timings.periodMillis()));
         nextRetryNanos = nextProbeNanos;
@@ -179,7 +179,7 @@ public final class Swim {
                         members.downOrRestarting(),
                         id -> members.membershipTable().record(id) != null);
         if (away != null) {
-            out.exchange(away, /* everything= */ false);
+            out.sync(away, /* everything= */ false);
         }
     }
 
@@ -213,10 +213,10 @@ public final class Swim {
      *
      * @param urgent whether to inform several members at once
      */
-    public void updateLocalRecord(MemberRecord next, boolean urgent) {
+    public void updateLocalRecord(MemberDescriptor next, boolean urgent) {
         members.updateLocalRecord(next);
         if (urgent) {
-            boolean farewell = next.standing() == MemberRecord.Standing.LEAVING_FOR_RESTART;
+            boolean farewell = next.standing() == MemberDescriptor.Standing.LEAVING_FOR_RESTART;
             gossipSender.spread(farewell ? FAREWELL_FANOUT : URGENT_FANOUT);
         }
     }
@@ -226,12 +226,12 @@ public final class Swim {
         members.setYielding(whether);
     }
 
-    public MemberRecord localRecord() {
+    public MemberDescriptor localRecord() {
         return members.localRecord();
     }
 
     /** Returns the records of all known members, this node included; a live view. */
-    public SortedMap<NodeId, MemberRecord> records() {
+    public SortedMap<NodeId, MemberDescriptor> records() {
         return members.membershipTable().records();
     }
 
@@ -292,9 +292,9 @@ public final class Swim {
         return gossipSender.introduction(to);
     }
 
-    /** Returns what is known about the process with run id {@code runId} that calls itself {@code from}. */
-    public SenderKind senderKind(NodeId from, long runId) {
-        return duplicateIdResolver.senderKind(from, runId);
+    /** Returns what is known about the process with run id {@code bootId} that calls itself {@code from}. */
+    public SenderKind senderKind(NodeId from, long bootId) {
+        return duplicateIdResolver.senderKind(from, bootId);
     }
 
     /**
@@ -302,10 +302,10 @@ public final class Swim {
      *
      * @return what the process is taken for now
      */
-    public SenderKind introduce(MemberRecord record) {
-        SenderKind senderKind = senderKind(record.id(), record.runId());
+    public SenderKind introduce(MemberDescriptor record) {
+        SenderKind senderKind = senderKind(record.id(), record.bootId());
         if (senderKind == SenderKind.RIVAL && members.isAlive(record.id())) {
-            duplicateIdResolver.rivalSpoke(record.id(), record.runId(), record, nowNanos);
+            duplicateIdResolver.rivalSpoke(record.id(), record.bootId(), record, nowNanos);
             return SenderKind.RIVAL;
         }
         return duplicateIdResolver.takePlace(record);
@@ -330,27 +330,27 @@ public final class Swim {
         }
         if (wasDown && members.membershipTable().status(from) == MemberStatus.DOWN) {
             // The member does not know that this node takes it for down.
-            out.exchange(from, /* everything= */ false);
+            out.sync(from, /* everything= */ false);
         } else if (gossip.membersHash() != membersHash()
                 && nowNanos >= nextExchangeNanos
                 && nowNanos - members.changedNanos() >= QUIET_NANOS) {
             // A member with the same digest does not delay this. Otherwise two halves of a cluster, each in agreement
             // with itself, would never tell each other.
             nextExchangeNanos = nowNanos + Timings.nanos(timings.exchangeMillis());
-            out.exchange(from, /* everything= */ true);
+            out.sync(from, /* everything= */ true);
         }
     }
 
     /** Handles a message of the membership protocol. */
     public void receive(NodeId from, Message.Control message, Gossip gossip) {
-        switch (senderKind(from, gossip.runId())) {
+        switch (senderKind(from, gossip.bootId())) {
             case MEMBER -> handleGossip(from, gossip);
-            case UNKNOWN -> out.exchange(from, /* everything= */ false);
+            case UNKNOWN -> out.sync(from, /* everything= */ false);
             case RIVAL -> {
                 boolean answers = message instanceof Message.Ack ack
-                        && duplicateIdResolver.answered(from, gossip.runId(), ack.sequence());
+                        && duplicateIdResolver.answered(from, gossip.bootId(), ack.sequence());
                 if (!answers) {
-                    duplicateIdResolver.rivalSpoke(from, gossip.runId(), null, nowNanos);
+                    duplicateIdResolver.rivalSpoke(from, gossip.bootId(), null, nowNanos);
                 }
                 return;
             }
@@ -360,12 +360,12 @@ public final class Swim {
             case Message.PingRequest asked -> probes.handleRequest(from, asked.sequence(), asked.target(), nowNanos);
             case Message.Nack nack -> probes.nacked(from, nack.sequence());
             case Message.Ack ack -> {
-                duplicateIdResolver.answered(from, gossip.runId(), ack.sequence());
+                duplicateIdResolver.answered(from, gossip.bootId(), ack.sequence());
                 probes.acked(from, ack.sequence(), nowNanos);
             }
             case Message.Rumours ignored -> {}
-            case Message.Exchange ignored -> {}
-            case Message.BucketTable ignored -> {}
+            case Message.Sync ignored -> {}
+            case Message.CataloguePage ignored -> {}
             case Message.DiskMarks ignored -> {}
             case Message.Refusal ignored -> {}
             case Message.Clock ignored -> {}
@@ -384,8 +384,8 @@ public final class Swim {
             case Message.Ack ignored -> handleSendFailure(to);
             case Message.Nack ignored -> handleSendFailure(to);
             case Message.Rumours ignored -> handleSendFailure(to);
-            case Message.BucketTable ignored -> handleSendFailure(to);
-            case Message.Exchange ignored -> {}
+            case Message.CataloguePage ignored -> handleSendFailure(to);
+            case Message.Sync ignored -> {}
             case Message.DiskMarks ignored -> {}
             case Message.Refusal ignored -> {}
             case Message.Clock ignored -> {}

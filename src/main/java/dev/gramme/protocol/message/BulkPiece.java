@@ -11,7 +11,7 @@ import java.util.List;
  * <p>A <i>fence</i> is a number that grows with each purge of a partition's tombstones. Data from before a purge could
  * bring deleted values back, so each piece says how recent it is.
  *
- * @param status {@link ReplicaStatus#LACKING} if the answering node may have lost part of the partition, or has too
+ * @param status {@link ReplicaStatus#INCOMPLETE} if the answering node may have lost part of the partition, or has too
  *     little of it for a bulk copy to pay off
  * @param copy identifies the copy; the next request repeats it
  * @param parts the data, opaque here, as version 15 of the on-disk format encodes it

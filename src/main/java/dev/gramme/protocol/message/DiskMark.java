@@ -5,20 +5,20 @@ package dev.gramme.protocol.message;
  * then tells the other members. A disk that lacks a mark which a member remembers has gone back in time.
  *
  * @param generation rises each time the node finds that its disk lacks a mark, and rebuilds its data
- * @param runId of the process that made the mark
+ * @param bootId of the process that made the mark
  * @param count rises within that process
  */
-public record DiskMark(long generation, long runId, long count) {
+public record DiskMark(long generation, long bootId, long count) {
     /** Stands for no mark. It precedes the history of every disk. */
     public static final DiskMark NONE = new DiskMark(0, 0, 0);
 
     public boolean isOfSameRun(DiskMark other) {
-        return generation == other.generation && runId == other.runId;
+        return generation == other.generation && bootId == other.bootId;
     }
 
     /** Whether one process made both marks, and {@code other} was not the later one. */
     public boolean covers(DiskMark other) {
-        return runId == other.runId
+        return bootId == other.bootId
                 && (generation == other.generation ? count >= other.count : generation > other.generation);
     }
 }

@@ -11,7 +11,7 @@ import dev.gramme.model.version.PurgeFence;
  */
 public sealed interface ListReply extends Message.KeyReply {
     /**
-     * {@link ReplicaStatus#LACKING} if the answering node may have lost part of the partition: its page counts only for
+     * {@link ReplicaStatus#INCOMPLETE} if the answering node may have lost part of the partition: its page counts only for
      * want of a better one. {@link ReplicaStatus#OVERLOADED} while that node builds its index of key names.
      */
     ReplicaStatus status();

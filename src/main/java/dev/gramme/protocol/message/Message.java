@@ -43,7 +43,7 @@ public sealed interface Message
                 Message.KeyReply,
                 Message.PartitionRequest,
                 Message.Control,
-                Message.Load,
+                Message.ReportMessage,
                 Message.Fragment,
                 IndexRequest,
                 ShardMessage,
@@ -110,14 +110,14 @@ public sealed interface Message
     /**
      * Two members tell each other how far their disks have come.
      *
-     * @param runId the sender's
-     * @param receiverRunId shows the receiver that the message was sent after its start
+     * @param bootId the sender's
+     * @param receiverBootId shows the receiver that the message was sent after its start
      * @param own the sender's latest mark; none until it has checked the one that the receiver remembers
      * @param remembered the latest mark that the sender knows of the receiver's disk
      * @param isSaved whether a mark of the same run as {@code remembered} is on the sender's disk
      */
     record DiskMarks(
-            long runId, long receiverRunId, DiskMark own, DiskMark remembered, boolean isSaved, boolean isAnswer)
+            long bootId, long receiverBootId, DiskMark own, DiskMark remembered, boolean isSaved, boolean isAnswer)
             implements Control {}
 
     /** A message by which members compare their clocks. */
@@ -141,7 +141,7 @@ public sealed interface Message
     }
 
     /** A message about the load or the health of a node, which no loop handles. */
-    sealed interface Load extends Message {}
+    sealed interface ReportMessage extends Message {}
 
     /**
      * A part of a large encoded message. The transport joins the parts, so no loop sees one.
@@ -178,25 +178,25 @@ public sealed interface Message
     }
 
     /** Asks a node for its request counts and its backlog of background work, for operators to see. */
-    record LoadRequest(long id) implements Load {}
+    record LoadRequest(long id) implements ReportMessage {}
 
-    record LoadReport(long id, NodeLoad load) implements Load {}
+    record LoadReport(long id, NodeLoad load) implements ReportMessage {}
 
     /** Asks a node what it knows about a topic, for operators to see. */
-    record ReportRequest(long id, String topic) implements Load {}
+    record ReportRequest(long id, String topic) implements ReportMessage {}
 
     /** @param json empty if the node has no such report */
-    record Report(long id, Bytes json) implements Load {}
+    record Report(long id, Bytes json) implements ReportMessage {}
 
     /**
      * Asks an owner to coordinate a put. {@code command.options().timeoutMillis()} is what is left of the deadline.
      *
      * @param fence the sender's fence when it began the request ({@link dev.gramme.protocol.core.PurgeFences})
-     * @param runId the run of the receiver for which the request is meant, as in {@link MemberRecord#runId}; 0 if the
+     * @param bootId the run of the receiver for which the request is meant, as in {@link MemberDescriptor#bootId}; 0 if the
      *     sender does not know it. A node that has restarted since does not carry the put out, because it can't know
      *     whether it has already done so
      */
-    record CoordinatePut(long id, PutCommand command, PurgeFence fence, long runId) implements KeyRequest {
+    record CoordinatePut(long id, PutCommand command, PurgeFence fence, long bootId) implements KeyRequest {
         @Override
         public Key key() {
             return command.key();
@@ -398,7 +398,7 @@ public sealed interface Message
      * @param accessKeys null if they are left out
      * @param provenance null unless the receiver is known to understand it
      */
-    record Exchange(
+    record Sync(
             String cluster,
             int partitions,
             int replicas,
@@ -406,12 +406,12 @@ public sealed interface Message
             int answersToFollow,
             Gossip gossip,
             @Nullable RingSnapshot ring,
-            @Nullable BucketTable buckets,
+            @Nullable CataloguePage buckets,
             @Nullable AccessKeyTable accessKeys,
             @Nullable Provenance provenance)
             implements WithGossip {
 
-        public Exchange(
+        public Sync(
                 String cluster,
                 int partitions,
                 int replicas,
@@ -419,19 +419,19 @@ public sealed interface Message
                 int answersToFollow,
                 Gossip gossip,
                 @Nullable RingSnapshot ring,
-                @Nullable BucketTable buckets,
+                @Nullable CataloguePage buckets,
                 @Nullable AccessKeyTable accessKeys) {
             this(cluster, partitions, replicas, lineage, answersToFollow, gossip, ring, buckets, accessKeys, null);
         }
 
-        public Exchange withProvenance(@Nullable Provenance next) {
-            return new Exchange(
+        public Sync withProvenance(@Nullable Provenance next) {
+            return new Sync(
                     cluster, partitions, replicas, lineage, answersToFollow, gossip, ring, buckets, accessKeys, next);
         }
 
         /** @param keys null to leave them out */
-        public Exchange withAccessKeys(@Nullable AccessKeyTable keys) {
-            return new Exchange(
+        public Sync withAccessKeys(@Nullable AccessKeyTable keys) {
+            return new Sync(
                     cluster, partitions, replicas, lineage, answersToFollow, gossip, ring, buckets, keys, provenance);
         }
     }
@@ -443,8 +443,8 @@ public sealed interface Message
      *     segments by the hash of their names, and sends a hash of each segment, so that only those that differ are
      *     exchanged
      */
-    record BucketTable(List<BucketProperties> buckets, List<Long> segments) implements Control {
-        public BucketTable(List<BucketProperties> buckets) {
+    record CataloguePage(List<BucketProperties> buckets, List<Long> segments) implements Control {
+        public CataloguePage(List<BucketProperties> buckets) {
             this(buckets, List.of());
         }
 
@@ -459,8 +459,8 @@ public sealed interface Message
      * that arrives late, or is meant for another process with the same id, stops no node. If possible, the transport
      * sends it over the connection on which the refused message arrived.
      *
-     * @param runId the run id of the refused process, as in its {@link Gossip}
+     * @param bootId the run id of the refused process, as in its {@link Gossip}
      * @param fatal whether a new process that no member has accepted stops and shows {@code reason}
      */
-    record Refusal(NodeId from, long runId, boolean fatal, String reason) implements Control {}
+    record Refusal(NodeId from, long bootId, boolean fatal, String reason) implements Control {}
 }

@@ -40,7 +40,7 @@ public record Provenance(
         return facts.contains(fact);
     }
 
-    public Provenance judging(long runId, String reason) {
-        return new Provenance(clusterId, ringVersion, ringHash, facts, runId, reason);
+    public Provenance judging(long bootId, String reason) {
+        return new Provenance(clusterId, ringVersion, ringHash, facts, bootId, reason);
     }
 }

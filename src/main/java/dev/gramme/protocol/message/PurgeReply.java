@@ -15,10 +15,11 @@ public sealed interface PurgeReply extends Message.KeyReply {
      *
      * @param fence the current fence of the answering node
      * @param purgedFence the fence of its last purge
-     * @param runId of the answering process; no two runs of a node have the same
+     * @param bootId of the answering process; no two runs of a node have the same
      * @param keys those that could be purged, by their index in the request
      */
-    record Keys(long id, ReplicaStatus status, PurgeFence fence, PurgeFence purgedFence, long runId, List<Integer> keys)
+    record Keys(
+            long id, ReplicaStatus status, PurgeFence fence, PurgeFence purgedFence, long bootId, List<Integer> keys)
             implements PurgeReply {
         public Keys {
             keys = List.copyOf(keys);

@@ -33,16 +33,22 @@ public sealed interface PurgeRequest extends Message.PartitionRequest {
      * answers with {@link PurgeReply.Done} once that is true and on its disk, and not before.
      *
      * @param purgedFence the highest purged fence of any owner
-     * @param runId to an owner, the id of its process that confirmed the keys, so that a restart is noticed; to others
+     * @param bootId to an owner, the id of its process that confirmed the keys, so that a restart is noticed; to others
      *     0
      * @param isInternal whether the round purges nothing that a client wrote, so that older backups can still be
      *     restored
      */
     record Raise(
-            long id, int partition, long ring, PurgeFence fence, PurgeFence purgedFence, long runId, boolean isInternal)
+            long id,
+            int partition,
+            long ring,
+            PurgeFence fence,
+            PurgeFence purgedFence,
+            long bootId,
+            boolean isInternal)
             implements PurgeRequest {
-        public Raise(long id, int partition, long ring, PurgeFence fence, PurgeFence purgedFence, long runId) {
-            this(id, partition, ring, fence, purgedFence, runId, false);
+        public Raise(long id, int partition, long ring, PurgeFence fence, PurgeFence purgedFence, long bootId) {
+            this(id, partition, ring, fence, purgedFence, bootId, false);
         }
     }
 

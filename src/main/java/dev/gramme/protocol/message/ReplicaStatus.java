@@ -19,7 +19,7 @@ public enum ReplicaStatus {
      * The node may have lost part of the partition, for example with a disk. The answer is true but may lack something,
      * so it does not count towards a quorum.
      */
-    LACKING,
+    INCOMPLETE,
     /**
      * The request began before a purge of tombstones that the node has carried out or agreed to, so it could bring a
      * deleted value back. Nothing was written.
@@ -27,6 +27,6 @@ public enum ReplicaStatus {
     OUTDATED,
     /** The node is configured never to purge tombstones. */
     NOT_COLLECTING,
-    /** Like {@link #LACKING}, but the loss is certain, so a key that the answer lacks may well have existed. */
+    /** Like {@link #INCOMPLETE}, but the loss is certain, so a key that the answer lacks may well have existed. */
     DAMAGED
 }

@@ -10,7 +10,7 @@ public sealed interface Rumour {
     long incarnation();
 
     /** The member's own record (SWIM: "alive"). */
-    record Alive(MemberRecord record) implements Rumour {
+    record Alive(MemberDescriptor record) implements Rumour {
         @Override
         public NodeId member() {
             return record.id();

@@ -8,7 +8,7 @@ import dev.gramme.model.version.VersionSet;
  * state of a key, to promise that it accepts no lower <i>ballot</i> (the number of a proposal), or to accept a new
  * state. The owner answers only once everything that the vote says is on its disk.
  *
- * @param status {@link ReplicaStatus#LACKING} for an owner that may lack part of the partition. It grants a request
+ * @param status {@link ReplicaStatus#INCOMPLETE} for an owner that may lack part of the partition. It grants a request
  *     only if a ring change is making it a new owner
  * @param isGranted whether the owner has done as it was asked
  * @param ballot of the request if it is granted, or else a ballot that the next one must exceed

@@ -185,6 +185,6 @@ final class ListResponder {
 
     /** Unlike its keys, the buckets of a lost partition are listed, so that operators see what is left. */
     private ReplicaStatus statusOfSizes(int partition) {
-        return incompletePartitions.isIncomplete(partition) ? ReplicaStatus.LACKING : ReplicaStatus.OK;
+        return incompletePartitions.isIncomplete(partition) ? ReplicaStatus.INCOMPLETE : ReplicaStatus.OK;
     }
 }

@@ -83,12 +83,12 @@ public final class Acceptor {
     }
 
     /**
-     * Returns why this node can't propose in the partition now; {@link ReplicaStatus#OK} if it can. {@code LACKING}
+     * Returns why this node can't propose in the partition now; {@link ReplicaStatus#OK} if it can. {@code INCOMPLETE}
      * means that its replica is incomplete, because it is still being rebuilt or received.
      */
     public ReplicaStatus status(int partition) {
         if (incompletePartitions.isIncomplete(partition)) {
-            return ReplicaStatus.LACKING;
+            return ReplicaStatus.INCOMPLETE;
         }
         return stateView.isWritable() ? ReplicaStatus.OK : ReplicaStatus.STORAGE_FULL;
     }
@@ -139,7 +139,7 @@ public final class Acceptor {
             return abstain(request, ReplicaStatus.NOT_OWNER);
         }
         if (!cluster.view().isDiskChecked()) {
-            return abstain(request, ReplicaStatus.LACKING);
+            return abstain(request, ReplicaStatus.INCOMPLETE);
         }
         VersionSet held;
         try {
@@ -148,7 +148,8 @@ public final class Acceptor {
             return abstain(request, ReplicaStatus.STORAGE_BROKEN);
         }
         // Check this after the read: if the read has hit lost data, the partition is marked as incomplete by now.
-        ReplicaStatus status = incompletePartitions.isIncomplete(partition) ? ReplicaStatus.LACKING : ReplicaStatus.OK;
+        ReplicaStatus status =
+                incompletePartitions.isIncomplete(partition) ? ReplicaStatus.INCOMPLETE : ReplicaStatus.OK;
         // An incomplete owner may have forgotten votes, so it abstains. Only a node that is gaining the partition in a
         // ring change votes all the same, and the proposer decides whether that counts (Majority.counts).
         if (status != ReplicaStatus.OK && cluster.view().topology().settled().owns(self, partition)) {

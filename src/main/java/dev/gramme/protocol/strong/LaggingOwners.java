@@ -9,7 +9,7 @@ import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.coordinator.CoordinatorContext;
 import dev.gramme.protocol.coordinator.Operation;
 import dev.gramme.protocol.core.EventContext;
-import dev.gramme.protocol.core.Patience;
+import dev.gramme.protocol.core.RetryTimeout;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.VoteRequest;
 import java.util.HashMap;
@@ -101,7 +101,7 @@ final class LaggingOwners {
         public void progressed(NodeId node, EventContext event) {
             long millis = context.limits().replicaTimeoutMillis()
                     + event.cluster().sites().roundTripMillis();
-            endNanos = event.nanosIn(Patience.millis(millis, sizeBytes));
+            endNanos = event.nanosIn(RetryTimeout.millis(millis, sizeBytes));
         }
 
         @Override

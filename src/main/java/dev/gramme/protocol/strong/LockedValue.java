@@ -37,9 +37,9 @@ public record LockedValue(Version version, int sizeBytes) {
                 Bytes.EMPTY);
     }
 
-    public static LockedValue decode(Content shown) {
-        Version version = Decision.versionOf(StateCodec.decode(shown.value()));
-        String size = shown.metadata().get(SIZE);
+    public static LockedValue decode(Content returnedValue) {
+        Version version = StrongKeyMachine.versionOf(StateCodec.decode(returnedValue.value()));
+        String size = returnedValue.metadata().get(SIZE);
         return new LockedValue(version, size == null ? version.content().value().size() : Integer.parseInt(size));
     }
 

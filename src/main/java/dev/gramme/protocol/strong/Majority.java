@@ -96,7 +96,7 @@ record Majority(Topology topology, int partition, List<List<NodeId>> quorums) {
     /** Says for a client why an owner has not voted. */
     static String troubleOf(ReplicaStatus status) {
         return switch (status) {
-            case LACKING, DAMAGED, OK -> "is still rebuilding its replica, or has just started";
+            case INCOMPLETE, DAMAGED, OK -> "is still rebuilding its replica, or has just started";
             case STORAGE_FULL -> "has a full disk";
             case STORAGE_BROKEN -> "can't use its disk";
             case OVERLOADED -> "is overloaded";

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param votes the number of owners that the outcome reports as having acknowledged
  */
 record Outcomes(NodeId proposer, int votes) {
-    /** @param isShown whether the outcome includes the content of the version */
-    PutOutcome written(Version version, boolean isShown) {
+    /** @param returnsValue whether the outcome includes the content of the version */
+    PutOutcome written(Version version, boolean returnsValue) {
         Content content = version.content();
         int hints = 0;
         int siblings = 1;
@@ -32,7 +32,7 @@ record Outcomes(NodeId proposer, int votes) {
                 hints,
                 siblings,
                 content.expiresMillis(),
-                isShown ? content : null);
+                returnsValue ? content : null);
     }
 
     /**
@@ -43,7 +43,7 @@ record Outcomes(NodeId proposer, int votes) {
      * @param time hybrid logical time of the key's version
      */
     PutOutcome withResult(@Nullable Bytes result, long time) {
-        Content shown = Content.value(Objects.requireNonNullElse(result, Bytes.EMPTY), "");
-        return written(new Version(Decision.OUTDATED, time, shown), result != null);
+        Content returnedValue = Content.value(Objects.requireNonNullElse(result, Bytes.EMPTY), "");
+        return written(new Version(StrongKeyMachine.OUTDATED, time, returnedValue), result != null);
     }
 }

@@ -3,8 +3,8 @@ package dev.gramme.protocol.strong;
 import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.encoding.ContextCodec;
+import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.PutCommand;
-import dev.gramme.model.request.Terms;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.ReplacedWrite;
 import java.util.ArrayList;
@@ -172,17 +172,17 @@ final class RecentRequests {
     /** The digest of a refused request includes its conditions. */
     private static int digest(PutCommand command, Result result) {
         CRC32C crc = command.action().checksum();
-        if (result != Result.DONE && command.mode() instanceof Terms terms) {
+        if (result != Result.DONE && command.mode() instanceof Preconditions preconditions) {
             ByteWriter conditions = new ByteWriter(64);
             ContextCodec.writeContext(conditions, command.seen());
-            write(terms.match(), conditions);
-            write(terms.noneMatch(), conditions);
+            write(preconditions.match(), conditions);
+            write(preconditions.noneMatch(), conditions);
             crc.update(conditions.array(), 0, conditions.size());
         }
         return (int) crc.getValue() & DIGEST_MASK;
     }
 
-    private static void write(Terms.@Nullable Tags tags, ByteWriter out) {
+    private static void write(Preconditions.@Nullable Tags tags, ByteWriter out) {
         out.flag(tags != null);
         if (tags != null) {
             tags.dots().forEach(dot -> out.int64(dot.actor()).int64(dot.counter()));

@@ -4,9 +4,9 @@ import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.item.ProposedItemWrite;
 import dev.gramme.model.request.Action;
 import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
-import dev.gramme.model.request.Terms;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
@@ -49,19 +49,19 @@ final class RepeatedWrite {
                 new PutOutcome.Failed(Failure.CONDITION_FAILED, before + "its condition did not hold");
             case CHANGE_REFUSED ->
                 new PutOutcome.Failed(Failure.CHANGE_REFUSED, before + "the value did not allow the change");
-            case DONE -> outcomeOfSuccess((Terms) command.mode());
+            case DONE -> outcomeOfSuccess((Preconditions) command.mode());
         };
     }
 
-    private PutOutcome outcomeOfSuccess(Terms terms) {
+    private PutOutcome outcomeOfSuccess(Preconditions preconditions) {
         if (hasWrittenCurrentVersion()) {
-            return outcomes.written(current, terms.isShown());
+            return outcomes.written(current, preconditions.returnsValue());
         }
         // The write's own version is not the current one. Either it was a renewal, which only extended the expiry of
         // the version in its If-Match, or its version was replaced. A replaced one is reported with the placeholder
         // OUTDATED as its dot (its id and ETag), which no later condition matches.
-        Terms.Tags match = terms.match();
-        Dot dot = match != null && match.dots().contains(current.dot()) ? current.dot() : Decision.OUTDATED;
+        Preconditions.Tags match = preconditions.match();
+        Dot dot = match != null && match.dots().contains(current.dot()) ? current.dot() : StrongKeyMachine.OUTDATED;
         long expires = earlier.answer().size() == Long.BYTES ? new ByteReader(earlier.answer()).int64("expiry") : 0;
         Content onlyExpiry = Content.value(Bytes.EMPTY, "").withExpiry(Math.max(0, expires));
         return outcomes.written(new Version(dot, current.time(), onlyExpiry), false);

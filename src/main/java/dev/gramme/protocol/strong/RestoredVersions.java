@@ -43,7 +43,7 @@ public final class RestoredVersions {
      * @param isSuccessor whether the two versions are known not to be rivals
      */
     public static boolean replaces(Action.Restore restore, Version current, boolean isSuccessor, long wallMillis) {
-        Version backedUp = Decision.versionOf(restore.state());
+        Version backedUp = StrongKeyMachine.versionOf(restore.state());
         // Positive if the backup's version was written later. It wins then, and also if it is the same write with a
         // later expiry, unless it may be a proposal that lost against the current version.
         long lead = writtenTime(backedUp) - writtenTime(current);
@@ -72,7 +72,7 @@ public final class RestoredVersions {
         if (writtenTime(current) <= there.committedTime()) {
             return true;
         }
-        Version backedUp = Decision.versionOf(backup);
+        Version backedUp = StrongKeyMachine.versionOf(backup);
         Bytes backedUpWrite = backedUp.content().idempotencyKey();
         // A state that is still undecided remembers the write that made it. If the backup's does not, its version was
         // decided earlier, or was written by a transaction under Gramme 0.4, which left no trace of that.

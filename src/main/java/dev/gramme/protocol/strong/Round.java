@@ -181,28 +181,28 @@ final class Round extends Operation {
         if (endIfUnwanted(event)) {
             return;
         }
-        Decision decision = new Decision(
+        StrongKeyMachine machine = new StrongKeyMachine(
                 latest,
                 event.cluster().bucket(key.bucket()),
                 context.self(),
                 majority.size(),
                 acceptor::mint,
                 event.now().wallMillis());
-        while (outcomes.size() < Math.min(writes.size(), MAX_COMMANDS) && !decision.isFull()) {
+        while (outcomes.size() < Math.min(writes.size(), MAX_COMMANDS) && !machine.isFull()) {
             StrongWrite next = writes.get(outcomes.size());
             // A key is "crowded" if it holds too many changes that its change stream has not published. If the write
             // can wait, awaitsTrim hands it back to the LocalProposer until those are removed (trimmed).
-            if (decision.isCrowded() && next.awaitsTrim(event)) {
+            if (machine.isCrowded() && next.awaitsTrim(event)) {
                 writes.remove(outcomes.size());
             } else {
-                outcomes.add(next.carryOut(decision, event));
+                outcomes.add(next.carryOut(machine, event));
             }
         }
         if (endIfUnwanted(event)) {
             return;
         }
         List<StrongWrite> taken = List.copyOf(writes.subList(0, outcomes.size()));
-        VersionSet proposal = decision.proposal(ballot);
+        VersionSet proposal = machine.proposal(ballot);
         event.out().count(MetricEvent.STRONG_PROPOSED);
         VoteRequest accept = new VoteRequest.Accept(id, key, majority.ring(), proposal);
         boolean isPrepared = phase == Phase.PREPARING;

@@ -5,7 +5,7 @@ import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.coordinator.Operation;
 import dev.gramme.protocol.core.Backoff;
 import dev.gramme.protocol.core.EventContext;
-import dev.gramme.protocol.core.Patience;
+import dev.gramme.protocol.core.RetryTimeout;
 
 /**
  * The timers of a {@link Round}, in which this node (the <em>proposer</em>) gets the replicas (<em>owners</em>) of a
@@ -69,7 +69,7 @@ final class RoundTimers {
 
     /** Lengthens all further waits by the time that it may take to exchange this state with the other owners. */
     void allowTimeFor(VersionSet state, EventContext event) {
-        slowMillis = Patience.millis(2L * event.cluster().sites().roundTripMillis(), StateCodec.sizeHint(state));
+        slowMillis = RetryTimeout.millis(2L * event.cluster().sites().roundTripMillis(), StateCodec.sizeHint(state));
     }
 
     void pollOpened(EventContext event) {

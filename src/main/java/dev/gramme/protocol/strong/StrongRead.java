@@ -2,9 +2,9 @@ package dev.gramme.protocol.strong;
 
 import dev.gramme.model.request.Action;
 import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
-import dev.gramme.model.request.Terms;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
@@ -113,7 +113,7 @@ final class StrongRead extends Operation {
             CoordinatorContext context) {
         event.out().count(MetricEvent.GET_COORDINATED);
         PutCommand read = new PutCommand(
-                command.key(), CausalContext.EMPTY, 0, new Action.Read(), command.options(), 0, Terms.NONE);
+                command.key(), CausalContext.EMPTY, 0, new Action.Read(), command.options(), 0, Preconditions.NONE);
         PutRequest request = PutRequest.of(new ReplyTarget.Reader(requester), read, event);
         if (!look(request, proposer, event, context)) {
             Coordinator.put(request, event, context);
@@ -153,7 +153,9 @@ final class StrongRead extends Operation {
         // Clocks differ, so an expired value must be deleted before a client hears that it is gone.
         if (!cast.vote().isGranted()
                 || !Register.of(own).isAtRest()
-                || Decision.versionOf(own).content().isExpired(event.now().wallMillis())) {
+                || StrongKeyMachine.versionOf(own)
+                        .content()
+                        .isExpired(event.now().wallMillis())) {
             return false;
         }
         ownDigest = StateDigest.of(own);
@@ -186,7 +188,7 @@ final class StrongRead extends Operation {
         if (!acceptor.leads(own) || !unsent.encode().equals(Register.of(own).changes())) {
             return false;
         }
-        changes = unsent.oldest(Decision.versionOf(own), trim.maxBytes());
+        changes = unsent.oldest(StrongKeyMachine.versionOf(own), trim.maxBytes());
         // A publisher reads many keys at once, and reserves memory only for the changes that it is shown.
         own = VersionSet.EMPTY;
         return true;
@@ -213,8 +215,8 @@ final class StrongRead extends Operation {
             over = true;
             request.answer(
                     changes == null
-                            ? Decision.found(own, context.self(), agreeing.size())
-                            : Decision.found(changes, context.self(), agreeing.size()),
+                            ? StrongKeyMachine.found(own, context.self(), agreeing.size())
+                            : StrongKeyMachine.found(changes, context.self(), agreeing.size()),
                     event);
         }
     }

@@ -33,7 +33,7 @@ final class StrongWrite extends Operation {
 
     /**
      * A busy key remembers its requests only briefly. From this time on it may have forgotten that another proposer has
-     * applied the same command, so {@link Decision#carryOutLate} must rule that out first.
+     * applied the same command, so {@link StrongKeyMachine#carryOutLate} must rule that out first.
      */
     private final long lateNanos;
 
@@ -147,7 +147,7 @@ final class StrongWrite extends Operation {
         return command;
     }
 
-    PutOutcome carryOut(Decision decision, EventContext event) {
+    PutOutcome carryOut(StrongKeyMachine machine, EventContext event) {
         // A fence is a number that rises with each purge of tombstones, and a restore carries the one from when it
         // began. If there has been a purge since, the restore could bring back a value whose tombstone is gone.
         if (command.action() instanceof Action.Restore restore
@@ -158,7 +158,7 @@ final class StrongWrite extends Operation {
         if (proposer.refusalIfLost(request) instanceof PutOutcome.Failed lost) {
             return lost;
         }
-        return event.nanos() < lateNanos ? decision.carryOut(command) : decision.carryOutLate(command);
+        return event.nanos() < lateNanos ? machine.carryOut(command) : machine.carryOutLate(command);
     }
 
     /** Whether the receiver of the answer may at once read other keys, as a listing does, and so need the disk. */

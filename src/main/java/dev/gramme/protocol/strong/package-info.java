@@ -2,7 +2,7 @@
  * Strong buckets: linearizable keys. Each write replaces exactly the one before it, so conditions hold, and each read
  * returns the latest write. A key is unavailable without a majority of its owners. The Dynamo paper has no such keys.
  *
- * <p>{@code Decision} computes what requests do to a key, and the owners agree on the result as follows: {@code Round}
+ * <p>{@code StrongKeyMachine} computes what requests do to a key, and the owners agree on the result as follows: {@code Round}
  * proposes, {@code Acceptor} votes, and {@code StrongRead} reads. {@code LocalProposer} is the entry point for the
  * coordinator. The tests' package {@code strong.model} shows that none of the rules can be left out.
  *

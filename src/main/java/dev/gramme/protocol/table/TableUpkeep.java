@@ -48,25 +48,25 @@ public final class TableUpkeep {
     private final Supplier<ClusterView> view;
     private final InternalClient client;
     private final DeletedTables deletedTables;
-    private final long runId;
+    private final long bootId;
 
     private long scans;
     /** The last bucket that {@link #finishChanges} has compared; empty to begin with the first again. */
     private String comparedUpTo = "";
 
     /**
-     * @param runId changes whenever this node restarts
+     * @param bootId changes whenever this node restarts
      * @param deletes its callbacks must never run concurrently with those of {@code client}
      */
     public TableUpkeep(
             NodeId self,
-            long runId,
+            long bootId,
             TableAgreement.Node node,
             Supplier<ClusterView> view,
             LocalClient client,
             BackgroundDeletes deletes) {
         this.self = self;
-        this.runId = runId;
+        this.bootId = bootId;
         this.node = node;
         this.view = view;
         this.client = new InternalClient(client);
@@ -102,7 +102,7 @@ public final class TableUpkeep {
     }
 
     private void scan(LongConsumer done) {
-        String id = self.name() + '/' + runId + '/' + ++scans;
+        String id = self.name() + '/' + bootId + '/' + ++scans;
         new ExpiryScan(self, id, node, view, client, done).nextTable();
     }
 

@@ -77,19 +77,19 @@ final class PurgeParticipant {
         this.sender = sender;
     }
 
-    /** @param runId changes whenever this node restarts */
-    void handle(NodeId from, PurgeRequest request, long runId, EventContext event) {
+    /** @param bootId changes whenever this node restarts */
+    void handle(NodeId from, PurgeRequest request, long bootId, EventContext event) {
         switch (request) {
             case PurgeRequest.Ask ask -> {
                 // Without keys, the request only asks for fences, which even a node that does not purge tells.
                 boolean takesPart = !limits.isOff() || ask.keys().isEmpty();
                 sender.send(
                         from,
-                        takesPart ? confirm(from, ask, runId, event) : refusal(ask, ReplicaStatus.NOT_COLLECTING));
+                        takesPart ? confirm(from, ask, bootId, event) : refusal(ask, ReplicaStatus.NOT_COLLECTING));
             }
             case PurgeRequest.Raise raise -> {
                 if (!limits.isOff()) {
-                    raise(new Awaited(from, raise, event.nanosIn(2 * PurgeRounds.RETRY_MILLIS)), runId, event);
+                    raise(new Awaited(from, raise, event.nanosIn(2 * PurgeRounds.RETRY_MILLIS)), bootId, event);
                 }
             }
             case PurgeRequest.Commit commit -> commit(from, commit, event);
@@ -111,7 +111,7 @@ final class PurgeParticipant {
                 && settled.members().containsKey(from);
     }
 
-    private PurgeReply.Keys confirm(NodeId from, PurgeRequest.Ask ask, long runId, EventContext event) {
+    private PurgeReply.Keys confirm(NodeId from, PurgeRequest.Ask ask, long bootId, EventContext event) {
         int partition = ask.partition();
         ClusterView view = event.cluster().view();
         Ring settled = view.topology().settled();
@@ -125,7 +125,7 @@ final class PurgeParticipant {
             return refusal(ask, ReplicaStatus.NOT_OWNER);
         }
         if (purgeStore.isIncomplete(partition) && !asksForFence) {
-            return refusal(ask, ReplicaStatus.LACKING);
+            return refusal(ask, ReplicaStatus.INCOMPLETE);
         }
         List<Integer> keys = new ArrayList<>();
         int count = Math.min(ask.keys().size(), PurgeRound.KEYS_PER_ROUND);
@@ -136,14 +136,14 @@ final class PurgeParticipant {
             }
         }
         return new PurgeReply.Keys(
-                ask.id(), ReplicaStatus.OK, fences.fence(partition), fences.purgedFence(partition), runId, keys);
+                ask.id(), ReplicaStatus.OK, fences.fence(partition), fences.purgedFence(partition), bootId, keys);
     }
 
     private static PurgeReply.Keys refusal(PurgeRequest.Ask ask, ReplicaStatus status) {
         return new PurgeReply.Keys(ask.id(), status, PurgeFence.NONE, PurgeFence.NONE, 0, List.of());
     }
 
-    private void raise(Awaited asked, long runId, EventContext event) {
+    private void raise(Awaited asked, long bootId, EventContext event) {
         NodeId from = asked.from;
         PurgeRequest.Raise raise = asked.raise;
         int partition = raise.partition();
@@ -155,7 +155,7 @@ final class PurgeParticipant {
         fences.observe(partition, /* fence= */ PurgeFence.NONE, raise.purgedFence());
         boolean owner = view.topology().settled().owns(self, partition);
         if (fences.isUnpromised(partition, raise.purgedFence())
-                || (owner && (raise.runId() != runId || purgeStore.isIncomplete(partition)))) {
+                || (owner && (raise.bootId() != bootId || purgeStore.isIncomplete(partition)))) {
             // This node has missed an earlier purge. Or it is an owner that has restarted or lost data since it
             // confirmed the keys, and may no longer hold them.
             sender.send(from, promiseReply(raise, ReplicaStatus.NOT_OWNER, PurgeFence.NONE));
@@ -176,13 +176,13 @@ final class PurgeParticipant {
      * Makes the awaited promises that hold by now, because the older requests are over and the hints delivered. Waiting
      * for the leader to ask again would slow rounds down so much that purges could not keep up with deletes.
      */
-    void tick(long runId, EventContext event) {
+    void tick(long bootId, EventContext event) {
         if (!awaited.isEmpty()) {
             List<Awaited> all = List.copyOf(awaited.values());
             awaited.clear();
             for (Awaited each : all) {
                 if (event.nanos() - each.untilNanos < 0) {
-                    raise(each, runId, event);
+                    raise(each, bootId, event);
                 }
             }
         }

@@ -190,7 +190,7 @@ final class PurgeRound {
                         participantsHash,
                         fence,
                         purgedFence,
-                        owner == null ? 0 : owner.runId(),
+                        owner == null ? 0 : owner.bootId(),
                         isInternal && view.understands(member, Formats.INTERNAL_PURGES));
             }
             case COMMITTING, COMMITTED, GIVEN_UP ->

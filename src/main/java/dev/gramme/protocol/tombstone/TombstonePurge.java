@@ -61,7 +61,7 @@ public final class TombstonePurge {
     /**
      * Differs in each run of the process, so that a restart in the middle of a round is noticed; 0 until first used.
      */
-    private long runId;
+    private long bootId;
 
     public TombstonePurge(
             NodeId self,
@@ -138,14 +138,14 @@ public final class TombstonePurge {
      */
     private void run(EventContext event, Runnable step) {
         current = event;
-        if (runId == 0) {
-            runId = event.out().nextId(RequestOrigin.BACKGROUND);
+        if (bootId == 0) {
+            bootId = event.out().nextId(RequestOrigin.BACKGROUND);
         }
         adoptTopology(event);
         step.run();
         while (!ownReplies.isEmpty() || !ownRequests.isEmpty()) {
             if (!ownRequests.isEmpty()) {
-                participant.handle(self, ownRequests.remove(), runId, event);
+                participant.handle(self, ownRequests.remove(), bootId, event);
             } else {
                 rounds.replied(self, ownReplies.remove(), event);
             }
@@ -172,7 +172,7 @@ public final class TombstonePurge {
         run(event, () -> {
             journal.tick(event);
             discovery.tick(event);
-            participant.tick(runId, event);
+            participant.tick(bootId, event);
             if (!limits.isOff()) {
                 rounds.tick(event);
                 // If a member has purges disabled, the pass pauses before it tries again, and so do recent deletes.
@@ -183,7 +183,7 @@ public final class TombstonePurge {
     }
 
     public void handle(NodeId from, PurgeRequest request, EventContext event) {
-        run(event, () -> participant.handle(from, request, runId, event));
+        run(event, () -> participant.handle(from, request, bootId, event));
     }
 
     public void replied(NodeId from, PurgeReply reply, EventContext event) {

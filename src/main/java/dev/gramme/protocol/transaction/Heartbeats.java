@@ -36,8 +36,8 @@ final class Heartbeats {
     /** Extra time for a sender that the failure detector trusts. Taking over from a busy node only adds load. */
     private static final int BUSY_MILLIS = 4_500;
 
-    /** The last list from one node. {@code runId} identifies its process then, and changes with a restart. */
-    private record Heard(Map<Bytes, List<Attempt>> byTransaction, long lapseNanos, long runId) {}
+    /** The last list from one node. {@code bootId} identifies its process then, and changes with a restart. */
+    private record Heard(Map<Bytes, List<Attempt>> byTransaction, long lapseNanos, long bootId) {}
 
     private final NodeId self;
     private final Transactions.Node node;
@@ -124,7 +124,7 @@ final class Heartbeats {
     private boolean hasLapsed(NodeId sender, Heard last) {
         ClusterView view = node.view();
         // The sender is up, and has not restarted since, which would have ended its work.
-        boolean isTrusted = view.isReadable(sender) && view.runId(sender) == last.runId;
+        boolean isTrusted = view.isReadable(sender) && view.bootId(sender) == last.bootId;
         return node.hasPassed(last.lapseNanos + (isTrusted ? BUSY_MILLIS * EventContext.NANOS_PER_MILLI : 0));
     }
 
@@ -134,7 +134,7 @@ final class Heartbeats {
                 new Heard(
                         working.attempts().stream().collect(Collectors.groupingBy(Attempt::transaction)),
                         node.nanosIn(LAPSE_MILLIS + node.view().sites().roundTripMillis()),
-                        node.view().runId(from)));
+                        node.view().bootId(from)));
     }
 
     /** All members are told, because a client may repeat its request at any of them. */

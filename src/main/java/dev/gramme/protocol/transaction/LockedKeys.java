@@ -12,8 +12,8 @@ import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Invariants;
 import dev.gramme.model.version.Version;
 import dev.gramme.protocol.core.InternalClient;
-import dev.gramme.protocol.strong.Decision;
 import dev.gramme.protocol.strong.LockedValue;
+import dev.gramme.protocol.strong.StrongKeyMachine;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -79,7 +79,7 @@ final class LockedKeys {
     void locked(Key key, PutOutcome.Written lock) {
         Invariants.check(
                 key.equals(inKeyOrder.get(held.size()).key()), "keys are locked in order, which prevents deadlocks");
-        held.put(key, new Held(lock.dot(), LockedValue.decode(Objects.requireNonNull(lock.shown()))));
+        held.put(key, new Held(lock.dot(), LockedValue.decode(Objects.requireNonNull(lock.returnedValue()))));
     }
 
     /** Returns the keys whose values are needed, and have not come with their locks. */
@@ -110,7 +110,7 @@ final class LockedKeys {
 
     /** Returns the size of the key's stored value. */
     int oldBytes(Key key) {
-        return held.containsKey(key) ? heldAt(key).value.sizeBytes() : Steps.UNKNOWN_BYTES;
+        return held.containsKey(key) ? heldAt(key).value.sizeBytes() : TransactionClient.UNKNOWN_BYTES;
     }
 
     /** Returns the size of the needed values among the locked keys, whether or not they have been read yet. */
@@ -129,8 +129,8 @@ final class LockedKeys {
                 .mapToLong(operation ->
                         InternalClient.sizeBytes(operation.command().action()) + readBytes(operation))
                 .sum();
-        long shown = (long) inKeyOrder.size() * LockedValue.MAX_UNASKED_BYTES;
-        return Math.max(shown, readBytes()) + 2 * Math.min(written, Transaction.MAX_BYTES);
+        long returnedValue = (long) inKeyOrder.size() * LockedValue.MAX_UNASKED_BYTES;
+        return Math.max(returnedValue, readBytes()) + 2 * Math.min(written, Transaction.MAX_BYTES);
     }
 
     /**
@@ -146,9 +146,10 @@ final class LockedKeys {
         for (Transaction.Operation operation : transaction.operations()) {
             Held key = heldAt(operation.key());
             BucketProperties bucket = bucketOf(operation.key(), buckets);
-            Decision decision = Decision.onLockedValue(key.value.version(), bucket, self, key.lock);
+            StrongKeyMachine decision = StrongKeyMachine.onLockedValue(key.value.version(), bucket, self, key.lock);
             outcomes.add(decision.carryOut(operation.command()));
-            Content after = Decision.versionOf(decision.proposal(Ballot.NONE)).content();
+            Content after =
+                    StrongKeyMachine.versionOf(decision.proposal(Ballot.NONE)).content();
             writes.add(new TransactionRecord.Release(
                     operation.key(), new Action.Release(key.lock, operation.writes() ? after : null)));
         }

@@ -3,8 +3,8 @@ package dev.gramme.protocol.transaction;
 import dev.gramme.model.request.Action;
 import dev.gramme.model.request.ByteBudget;
 import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.PutOutcome;
-import dev.gramme.model.request.Terms;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.HybridLogicalClock;
@@ -42,9 +42,9 @@ final class Locking {
     private final LockedKeys keys;
     private final Transactions.Node node;
     /** Sends commands that time out shortly after the client's deadline. */
-    private final Steps untilDeadline;
+    private final TransactionClient untilDeadline;
     /** Sends cleanup commands, which get at least the default timeout however late it is. */
-    private final Steps beyondDeadline;
+    private final TransactionClient beyondDeadline;
 
     private final ByteBudget.Share memory;
     private final long deadlineNanos;
@@ -58,8 +58,8 @@ final class Locking {
     Locking(
             LockedKeys keys,
             Transactions.Node node,
-            Steps untilDeadline,
-            Steps beyondDeadline,
+            TransactionClient untilDeadline,
+            TransactionClient beyondDeadline,
             ByteBudget.Share memory,
             long deadlineNanos,
             Listener listener) {
@@ -104,8 +104,9 @@ final class Locking {
         Action lock = new Action.Lock(keys.transaction().name(), attempt, mayWait);
         SortedMap<Key, PutOutcome> outcomes = new TreeMap<>();
         for (Transaction.Operation operation : next) {
-            Terms terms = new Terms(asksForValues && LockedKeys.needsValue(operation), null, null);
-            untilDeadline.send(operation.key(), lock, terms, beganTime, outcome -> {
+            Preconditions preconditions =
+                    new Preconditions(asksForValues && LockedKeys.needsValue(operation), null, null);
+            untilDeadline.send(operation.key(), lock, preconditions, beganTime, outcome -> {
                 outcomes.put(operation.key(), outcome);
                 if (outcomes.size() == next.size()) {
                     locksAnswered(outcomes);
@@ -122,7 +123,9 @@ final class Locking {
         for (Map.Entry<Key, PutOutcome> each : outcomes.entrySet()) {
             if (!(each.getValue() instanceof PutOutcome.Written lock)) {
                 // A real failure takes precedence over a key that is merely locked.
-                obstacle = obstacle == null || Steps.isRefused(obstacle, Failure.LOCKED) ? each.getValue() : obstacle;
+                obstacle = obstacle == null || TransactionClient.isRefused(obstacle, Failure.LOCKED)
+                        ? each.getValue()
+                        : obstacle;
             } else if (obstacle == null) {
                 keys.locked(each.getKey(), lock);
             } else {
@@ -131,7 +134,7 @@ final class Locking {
         }
         if (obstacle == null) {
             lock(keys.next());
-        } else if (Steps.isRefused(obstacle, Failure.LOCKED)) {
+        } else if (TransactionClient.isRefused(obstacle, Failure.LOCKED)) {
             // Give up if one of these releases fails. It could still arrive later, and drop a lock that this attempt
             // has taken again.
             untilDeadline.drop(tooEarly, keys::oldBytes, this::waitForNextKey, this::failAfter);

@@ -34,7 +34,7 @@ final class Recoveries {
     private final NodeId self;
     private final Transactions.Node node;
     private final Heartbeats heartbeats;
-    private final Steps steps;
+    private final TransactionClient steps;
 
     /** Separate from the budget of coordinators, which may be waiting for the very locks that recovery drops. */
     private final ByteBudget memory;
@@ -43,7 +43,7 @@ final class Recoveries {
     /** The reports that go to other nodes with the next tick. */
     private final Map<NodeId, List<LockedKey>> unsent = new TreeMap<>();
 
-    Recoveries(NodeId self, Transactions.Node node, Heartbeats heartbeats, Steps steps, ByteBudget memory) {
+    Recoveries(NodeId self, Transactions.Node node, Heartbeats heartbeats, TransactionClient steps, ByteBudget memory) {
         this.self = self;
         this.node = node;
         this.heartbeats = heartbeats;

@@ -50,7 +50,7 @@ final class Recovery {
     private final Key record;
     private final Transactions.Node node;
     private final Heartbeats heartbeats;
-    private final Steps steps;
+    private final TransactionClient steps;
     private final ByteBudget.Share memory;
     private final Runnable onMemoryFreed;
     private final Backoff pauses = new Backoff(FIRST_PAUSE_MILLIS, MAX_PAUSE_MILLIS);
@@ -83,7 +83,7 @@ final class Recovery {
             Bytes name,
             Transactions.Node node,
             Heartbeats heartbeats,
-            Steps steps,
+            TransactionClient steps,
             ByteBudget.Share memory,
             Runnable onMemoryFreed) {
         this.name = name;
@@ -177,7 +177,7 @@ final class Recovery {
         steps.release(
                 stored,
                 released,
-                key -> Steps.UNKNOWN_BYTES,
+                key -> TransactionClient.UNKNOWN_BYTES,
                 () -> steps.end(stored, this::dropLocks, this::failed),
                 this::failed);
     }
@@ -194,7 +194,7 @@ final class Recovery {
                         each.key(), each.lock().dot()))
                 .toList();
         released.clear();
-        steps.drop(drops, key -> Steps.UNKNOWN_BYTES, this::succeeded, this::failed);
+        steps.drop(drops, key -> TransactionClient.UNKNOWN_BYTES, this::succeeded, this::failed);
     }
 
     private void succeeded() {

@@ -60,7 +60,7 @@ final class StoredOutcome {
         out.count(written.acks()).count(written.hints()).count(written.siblings());
         out.int64(written.expiresMillis());
         ContextCodec.writeRanges(out, written.context());
-        out.optional(written.shown(), value -> StateCodec.writeContent(out, value));
+        out.optional(written.returnedValue(), value -> StateCodec.writeContent(out, value));
     }
 
     private static PutOutcome readWritten(ByteReader in) {

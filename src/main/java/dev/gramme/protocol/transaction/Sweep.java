@@ -21,7 +21,7 @@ import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.outbox.OutboxConsumer;
 import dev.gramme.protocol.outbox.ScanSchedule;
 import dev.gramme.protocol.outbox.ScanTarget;
-import dev.gramme.protocol.strong.Decision;
+import dev.gramme.protocol.strong.StrongKeyMachine;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -154,7 +154,8 @@ public final class Sweep implements OutboxConsumer, ScanTarget {
         Watched before = watched.get(key);
         if (before == null || !lock.equals(before.lock)) {
             TransactionRecord.State state = key.bucket().equals(Catalogue.TRANSACTIONS)
-                    ? TransactionRecord.stateOf(Decision.versionOf(set.state()).content())
+                    ? TransactionRecord.stateOf(
+                            StrongKeyMachine.versionOf(set.state()).content())
                     : null;
             watch(key, state == TransactionRecord.State.OPEN ? QUEUE_MILLIS : 0, event)
                     .seen(key, set.state(), event);

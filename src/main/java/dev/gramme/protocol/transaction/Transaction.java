@@ -3,10 +3,10 @@ package dev.gramme.protocol.transaction;
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.request.Action;
 import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
-import dev.gramme.model.request.Terms;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
@@ -33,14 +33,14 @@ public record Transaction(
     private static final int HASH_BYTES = 16;
 
     /**
-     * @param command as for a single key, with its conditions as {@link Terms}. Strong keys take all commands in this
+     * @param command as for a single key, with its conditions as {@link Preconditions}. Strong keys take all commands in this
      *     form, even reads
      * @param writes false if only the outcome of the command counts, as for a read or a check
      */
     public record Operation(PutCommand command, boolean writes) {
         public static Operation get(Key key) {
             PutCommand read = new PutCommand(key, CausalContext.EMPTY, 0, new Action.Read(), RequestOptions.DEFAULT);
-            return new Operation(read.withMode(Terms.NONE), false);
+            return new Operation(read.withMode(Preconditions.NONE), false);
         }
 
         public Key key() {

@@ -78,7 +78,7 @@ public record TransactionRecord(
         for (PutOutcome outcome : outcomes) {
             int bytes = switch (outcome) {
                 case PutOutcome.Written w ->
-                    w.shown() == null ? 0 : w.shown().value().size();
+                    w.returnedValue() == null ? 0 : w.returnedValue().value().size();
                 case PutOutcome.Failed failed -> failed.detail().length();
                 case PutOutcome.Indeterminate unknown -> 0;
             };

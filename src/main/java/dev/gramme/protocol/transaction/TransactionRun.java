@@ -9,7 +9,7 @@ import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Register;
 import dev.gramme.protocol.core.Backoff;
 import dev.gramme.protocol.core.EventContext;
-import dev.gramme.protocol.strong.Decision;
+import dev.gramme.protocol.strong.StrongKeyMachine;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -66,9 +66,9 @@ final class TransactionRun implements TransactionQueue.Entry, Locking.Listener {
     private final Transactions.Node node;
     private final Heartbeats heartbeats;
     /** Sends commands that time out shortly after the client's deadline. */
-    private final Steps untilDeadline;
+    private final TransactionClient untilDeadline;
     /** Sends the commit and the cleanup, which get at least the default timeout however late it is. */
-    private final Steps beyondDeadline;
+    private final TransactionClient beyondDeadline;
 
     private final ByteBudget.Share memory;
     private final Listener listener;
@@ -97,7 +97,7 @@ final class TransactionRun implements TransactionQueue.Entry, Locking.Listener {
             LockedKeys keys,
             Transactions.Node node,
             Heartbeats heartbeats,
-            Steps steps,
+            TransactionClient steps,
             ByteBudget.Share memory,
             Listener listener,
             Consumer<Transaction.Outcome> client) {
@@ -167,12 +167,13 @@ final class TransactionRun implements TransactionQueue.Entry, Locking.Listener {
      * OUTDATED} says that this run's record has been replaced since, it looks at what is there.
      */
     private void opened(PutOutcome outcome) {
-        if (outcome instanceof PutOutcome.Written written && !written.dot().equals(Decision.OUTDATED)) {
+        if (outcome instanceof PutOutcome.Written written && !written.dot().equals(StrongKeyMachine.OUTDATED)) {
             enter(RunState.LOCKING);
             attempt = written.dot();
             heartbeat = heartbeats.forCoordinator(transaction.name(), attempt);
             locking.lockAll(attempt);
-        } else if (outcome instanceof PutOutcome.Written || Steps.isRefused(outcome, Failure.CONDITION_FAILED)) {
+        } else if (outcome instanceof PutOutcome.Written
+                || TransactionClient.isRefused(outcome, Failure.CONDITION_FAILED)) {
             enter(RunState.AWAITING_EARLIER);
             pollEarlier();
         } else {
@@ -252,7 +253,7 @@ final class TransactionRun implements TransactionQueue.Entry, Locking.Listener {
                     new TransactionRecord.Stored(
                             record, written.dot(), written.time(), transaction.rememberedMillis(), result.record()),
                     result.outcomes());
-        } else if (Steps.isRefused(outcome, Failure.CONDITION_FAILED)) {
+        } else if (TransactionClient.isRefused(outcome, Failure.CONDITION_FAILED)) {
             // The record's key may have forgotten that an earlier copy of this write has succeeded.
             beyondDeadline.read(record, stored -> foundAfterRefusal(stored, result.outcomes()), this::leaveToOwners);
         } else {

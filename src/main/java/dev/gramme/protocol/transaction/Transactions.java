@@ -71,9 +71,9 @@ public final class Transactions {
     }
 
     private final NodeId self;
-    private final long runId;
+    private final long bootId;
     private final Node node;
-    private final Steps steps;
+    private final TransactionClient steps;
     private final Heartbeats heartbeats;
     private final Recoveries recoveries;
     private final TransactionQueue queue;
@@ -98,12 +98,12 @@ public final class Transactions {
 
     private boolean isTickScheduled;
 
-    /** @param runId identifies this process, and differs after each restart of the node */
-    public Transactions(NodeId self, long runId, LocalClient client, Node node, long heapBytes) {
+    /** @param bootId identifies this process, and differs after each restart of the node */
+    public Transactions(NodeId self, long bootId, LocalClient client, Node node, long heapBytes) {
         this.self = self;
-        this.runId = runId;
+        this.bootId = bootId;
         this.node = node;
-        this.steps = new Steps(
+        this.steps = new TransactionClient(
                 new InternalClient(client),
                 node,
                 this::nextIdempotencyKey,
@@ -121,7 +121,7 @@ public final class Transactions {
     private Bytes nextIdempotencyKey() {
         return new ByteWriter(32)
                 .text(self.name())
-                .int64(runId)
+                .int64(bootId)
                 .varint(++writes)
                 .toBytes();
     }
@@ -141,7 +141,11 @@ public final class Transactions {
         run(transaction, buckets, steps.through(client), then);
     }
 
-    private void run(Transaction transaction, Catalogue buckets, Steps ownSteps, Consumer<Transaction.Outcome> then) {
+    private void run(
+            Transaction transaction,
+            Catalogue buckets,
+            TransactionClient ownSteps,
+            Consumer<Transaction.Outcome> then) {
         Consumer<Transaction.Outcome> done = outcome -> {
             node.count(eventOf(outcome));
             then.accept(outcome);

@@ -254,16 +254,16 @@ final class PartitionTransfer {
             retrySoon(event);
             return false;
         }
-        // LACKING means that the source's own partition is incomplete. Its page counts only if all owners are read.
+        // INCOMPLETE means that the source's own partition is incomplete. Its page counts only if all owners are read.
         boolean usable = page.status() == ReplicaStatus.OK
-                || (sources.acceptsIncomplete() && page.status() == ReplicaStatus.LACKING);
+                || (sources.acceptsIncomplete() && page.status() == ReplicaStatus.INCOMPLETE);
         // Such a source has missed a purge, and may hold deleted values. The next request tells it so.
         boolean outdated = usable && page.fence().isOlderThan(fences(event).purgedFence(partition));
         if (!usable || nothingNew || outdated) {
             backOff(event);
             if (outdated) {
                 refused(ReplicaStatus.OUTDATED, event);
-            } else if (page.status() == ReplicaStatus.STORAGE_BROKEN || page.status() == ReplicaStatus.LACKING) {
+            } else if (page.status() == ReplicaStatus.STORAGE_BROKEN || page.status() == ReplicaStatus.INCOMPLETE) {
                 refused(page.status(), event);
             }
             return false;

@@ -86,7 +86,7 @@ final class SourceSelection {
         if (replacement.isEmpty()) {
             return false;
         }
-        acceptsIncomplete = reason == ReplicaStatus.LACKING;
+        acceptsIncomplete = reason == ReplicaStatus.INCOMPLETE;
         sources = replacement;
         refusals = 0;
         position = 0;
@@ -94,7 +94,7 @@ final class SourceSelection {
     }
 
     /**
-     * Returns the nodes to read instead; empty if there are none. An incomplete source (LACKING) is replaced by all
+     * Returns the nodes to read instead; empty if there are none. An incomplete source (INCOMPLETE) is replaced by all
      * remaining owners, and any other by the other owners. If a replacement can't read its store, the first sources are
      * tried again.
      */
@@ -104,7 +104,7 @@ final class SourceSelection {
         if (reason == ReplicaStatus.STORAGE_BROKEN && wereReplaced) {
             return firstSources;
         }
-        return reason == ReplicaStatus.LACKING ? remainingOwners : otherOwners;
+        return reason == ReplicaStatus.INCOMPLETE ? remainingOwners : otherOwners;
     }
 
     /** Moves on from a source that was read to the end. Returns false if it was the last one. */

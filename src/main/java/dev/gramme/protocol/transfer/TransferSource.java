@@ -203,7 +203,7 @@ public final class TransferSource {
     /** Marks a page as coming from an incomplete partition. It keeps its entries, which the receiver may still use. */
     private static Message.StatesPage lacking(Message.StatesPage page) {
         return new Message.StatesPage(
-                page.id(), ReplicaStatus.LACKING, page.entries(), page.complete(), page.fence(), page.purgedFence());
+                page.id(), ReplicaStatus.INCOMPLETE, page.entries(), page.complete(), page.fence(), page.purgedFence());
     }
 
     /** The reader runs on any thread. Its result is empty if the store can't be read. */

@@ -4,7 +4,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.protocol.controlplane.admin.ClusterSnapshot.MemberState;
-import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.MemberDescriptor;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -74,7 +74,7 @@ public final class ClusterLog {
     }
 
     private static State stateOf(MemberState member) {
-        if (member.standing() == MemberRecord.Standing.LEAVING_FOR_RESTART) {
+        if (member.standing() == MemberDescriptor.Standing.LEAVING_FOR_RESTART) {
             return State.RESTARTING;
         }
         return switch (member.liveness()) {

@@ -31,7 +31,7 @@ import org.jboss.logging.Logger;
  * out. It also answers such requests from other nodes. Thread-safe.
  *
  * <p>There are two kinds of report. The {@link NodeLoad} has messages of its own. Any other report is a <em>topic</em>,
- * which is asked for by name and travels as JSON. Despite its name, {@code Message.Load} covers the requests and
+ * which is asked for by name and travels as JSON. Despite its name, {@code Message.ReportMessage} covers the requests and
  * replies of both kinds.
  */
 public final class MemberReports implements ClusterLoad, ClusterReports {
@@ -46,7 +46,7 @@ public final class MemberReports implements ClusterLoad, ClusterReports {
     private final BiConsumer<NodeId, Message> transport;
     private final AtomicLong ids = new AtomicLong();
     private final Map<String, Supplier<? extends Record>> topics = new ConcurrentHashMap<>();
-    private final Map<Long, CompletableFuture<Optional<Message.Load>>> asked = new ConcurrentHashMap<>();
+    private final Map<Long, CompletableFuture<Optional<Message.ReportMessage>>> asked = new ConcurrentHashMap<>();
 
     /**
      * @param worker makes this node's reports, which may block
@@ -87,7 +87,9 @@ public final class MemberReports implements ClusterLoad, ClusterReports {
     }
 
     private <T> Uni<SortedMap<NodeId, Optional<T>>> askAll(
-            LongFunction<Message.Load> request, long timeoutMillis, Function<Message.Load, Optional<T>> decoder) {
+            LongFunction<Message.ReportMessage> request,
+            long timeoutMillis,
+            Function<Message.ReportMessage, Optional<T>> decoder) {
         SortedMap<NodeId, CompletableFuture<Optional<T>>> answers = new TreeMap<>();
         for (NodeId member : members.get()) {
             answers.put(
@@ -103,17 +105,17 @@ public final class MemberReports implements ClusterLoad, ClusterReports {
                 });
     }
 
-    private CompletableFuture<Optional<Message.Load>> askOne(
-            NodeId member, LongFunction<Message.Load> request, long timeoutMillis) {
+    private CompletableFuture<Optional<Message.ReportMessage>> askOne(
+            NodeId member, LongFunction<Message.ReportMessage> request, long timeoutMillis) {
         long id = ids.incrementAndGet();
-        CompletableFuture<Optional<Message.Load>> answer = new CompletableFuture<>();
+        CompletableFuture<Optional<Message.ReportMessage>> answer = new CompletableFuture<>();
         asked.put(id, answer);
         send(member, request.apply(id));
         return answer.completeOnTimeout(Optional.empty(), timeoutMillis, TimeUnit.MILLISECONDS)
                 .whenComplete((reply, failure) -> asked.remove(id));
     }
 
-    private void send(NodeId to, Message.Load message) {
+    private void send(NodeId to, Message.ReportMessage message) {
         if (to.equals(self)) {
             received(self, message);
         } else {
@@ -121,7 +123,7 @@ public final class MemberReports implements ClusterLoad, ClusterReports {
         }
     }
 
-    void received(NodeId from, Message.Load message) {
+    void received(NodeId from, Message.ReportMessage message) {
         switch (message) {
             case Message.LoadRequest request ->
                 worker.execute(() -> send(from, new Message.LoadReport(request.id(), ownLoad.get())));
@@ -133,7 +135,7 @@ public final class MemberReports implements ClusterLoad, ClusterReports {
     }
 
     /** A member that is down, or has an older version, must not hold up the others' reports. */
-    void undeliverable(Message.Load message) {
+    void undeliverable(Message.ReportMessage message) {
         if (message instanceof Message.LoadRequest request) {
             answer(request.id(), Optional.empty());
         } else if (message instanceof Message.ReportRequest request) {
@@ -141,8 +143,8 @@ public final class MemberReports implements ClusterLoad, ClusterReports {
         }
     }
 
-    private void answer(long id, Optional<Message.Load> reply) {
-        CompletableFuture<Optional<Message.Load>> answer = asked.get(id);
+    private void answer(long id, Optional<Message.ReportMessage> reply) {
+        CompletableFuture<Optional<Message.ReportMessage>> answer = asked.get(id);
         if (answer != null) {
             answer.complete(reply);
         }
@@ -158,7 +160,7 @@ public final class MemberReports implements ClusterLoad, ClusterReports {
         }
     }
 
-    private static <T extends Record> Optional<T> decode(Message.Load reply, Topic<T> topic) {
+    private static <T extends Record> Optional<T> decode(Message.ReportMessage reply, Topic<T> topic) {
         if (!(reply instanceof Message.Report report) || report.json().isEmpty()) {
             return Optional.empty();
         }

@@ -16,7 +16,7 @@ import dev.gramme.protocol.message.TransactionMessage;
  *
  * <p>A request about a key or a partition goes to the data loop of that partition. A reply goes back to the data loop
  * that sent the request, whose number is encoded in the request's id. Transactions, change streams
- * ({@link ShardMessage}) and the members' reports ({@code Message.Load}) have receivers of their own.
+ * ({@link ShardMessage}) and the members' reports ({@code Message.ReportMessage}) have receivers of their own.
  */
 public final class MessageRouter {
     private final DataLoops loops;
@@ -68,7 +68,7 @@ public final class MessageRouter {
             case TransactionMessage about -> transactions.received(from, about);
             case Message.Control about -> control.offer(new ControlEvent.Received(from, about), message);
             case Message.Fragment fragment -> throw new IllegalArgumentException("a fragment has left the transport");
-            case Message.Load load -> reports.received(from, load);
+            case Message.ReportMessage load -> reports.received(from, load);
         }
     }
 
@@ -94,7 +94,7 @@ public final class MessageRouter {
             }
             case Message.Control about -> control.offer(new ControlEvent.Undeliverable(to, about), message);
             case Message.Fragment fragment -> throw new IllegalArgumentException("a fragment has left the transport");
-            case Message.Load load -> reports.undeliverable(load);
+            case Message.ReportMessage load -> reports.undeliverable(load);
         }
     }
 }

@@ -43,7 +43,7 @@ public final class AtomicFile {
         Files.move(beside, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         Path directory = file.toAbsolutePath().getParent();
         if (directory != null) {
-            Disk.forceDirectory(directory);
+            Disk.fsyncRealDirectory(directory);
         }
     }
 

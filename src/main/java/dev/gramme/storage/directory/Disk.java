@@ -37,18 +37,18 @@ public interface Disk {
     default void delete(Path file) throws IOException {
         Path directory = file.toAbsolutePath().getParent();
         if (Files.deleteIfExists(file) && directory != null) {
-            forceDirectory(directory);
+            fsyncRealDirectory(directory);
         }
     }
 
-    /** Puts {@code file} in the place of {@code replaced}. {@link #forceNames} makes that durable. */
+    /** Puts {@code file} in the place of {@code replaced}. {@link #fsyncDirectory} makes that durable. */
     default void replace(Path file, Path replaced) throws IOException {
         Files.move(file, replaced, StandardCopyOption.ATOMIC_MOVE);
     }
 
     /** Makes the names of the files in {@code directory} durable. */
-    default void forceNames(Path directory) throws IOException {
-        forceDirectory(directory);
+    default void fsyncDirectory(Path directory) throws IOException {
+        fsyncRealDirectory(directory);
     }
 
     /** A file that is written at given positions, and fsynced. */
@@ -85,7 +85,7 @@ public interface Disk {
      * Makes the names in {@code directory} durable. Until then, a crash may undo that a file was created, renamed or
      * deleted.
      */
-    static void forceDirectory(Path directory) throws IOException {
+    static void fsyncRealDirectory(Path directory) throws IOException {
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);
         }

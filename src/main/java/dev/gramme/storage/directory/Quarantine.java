@@ -26,7 +26,7 @@ public final class Quarantine {
         force();
         Path parent = file.getParent();
         if (parent != null) {
-            Disk.forceDirectory(parent);
+            Disk.fsyncRealDirectory(parent);
         }
         return target;
     }
@@ -65,7 +65,7 @@ public final class Quarantine {
     }
 
     private void force() throws IOException {
-        Disk.forceDirectory(root);
-        Disk.forceDirectory(directory);
+        Disk.fsyncRealDirectory(root);
+        Disk.fsyncRealDirectory(directory);
     }
 }

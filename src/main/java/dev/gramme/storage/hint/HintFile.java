@@ -5,14 +5,14 @@ import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.StorageContext;
 import dev.gramme.storage.directory.DamageConfirmation;
 import dev.gramme.storage.directory.Disk;
+import dev.gramme.storage.file.BrokenFileException;
+import dev.gramme.storage.file.IndexKeys;
+import dev.gramme.storage.file.MemtableEntry;
+import dev.gramme.storage.file.StateFile;
+import dev.gramme.storage.file.StateKeys;
+import dev.gramme.storage.file.StateKeys.HintId;
+import dev.gramme.storage.file.StoreCopy;
 import dev.gramme.storage.memory.PackedMap;
-import dev.gramme.storage.record.BrokenFileException;
-import dev.gramme.storage.record.IndexKeys;
-import dev.gramme.storage.record.MemtableEntry;
-import dev.gramme.storage.record.RecordFile;
-import dev.gramme.storage.record.RecordKeys;
-import dev.gramme.storage.record.RecordKeys.HintId;
-import dev.gramme.storage.record.StoreCopy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,25 +47,25 @@ public final class HintFile {
     /**
      * Null while the file is closed. It is opened on demand, and closed after a failure so that a retry starts afresh.
      */
-    private volatile @Nullable RecordFile open;
+    private volatile @Nullable StateFile open;
     /** The valid version of the file; null if there is none, because the log has everything that is in the file. */
-    private volatile RecordFile.@Nullable Extent validExtent;
+    private volatile StateFile.@Nullable FileVersion validVersion;
 
     private volatile long liveBytes;
     private volatile long records;
 
     /**
-     * @param validExtent the version that counts, as the last checkpoint left it; null if there was none
+     * @param validVersion the version that counts, as the last checkpoint left it; null if there was none
      * @param onDamage receives a sentence if the file is missing, or after the damaged file was quarantined
      */
-    public HintFile(StorageContext context, RecordFile.@Nullable Extent validExtent, Consumer<String> onDamage)
+    public HintFile(StorageContext context, StateFile.@Nullable FileVersion validVersion, Consumer<String> onDamage)
             throws IOException {
         this.context = context;
         this.path = context.directory().hintsFile();
         this.onDamage = onDamage;
         Files.deleteIfExists(StoreCopy.of(path));
-        boolean isMissing = validExtent != null && Files.notExists(path);
-        this.validExtent = isMissing ? null : validExtent;
+        boolean isMissing = validVersion != null && Files.notExists(path);
+        this.validVersion = isMissing ? null : validVersion;
         if (isMissing) {
             onDamage.accept("the file " + path + " is missing");
         }
@@ -86,8 +86,8 @@ public final class HintFile {
      * {@code start}, from there on.
      */
     void first(HintId start, int limit, Predicate<HintId> filter, List<HintId> into) {
-        byte[] prefix = RecordKeys.prefix(start.owner(), start.partition());
-        byte[] from = RecordKeys.of(start);
+        byte[] prefix = StateKeys.prefix(start.owner(), start.partition());
+        byte[] from = StateKeys.of(start);
         List<HintId> read = query(file -> {
             List<HintId> found = new ArrayList<>();
             for (Iterator<byte[]> keys = file.keysFrom(from); found.size() < limit && keys.hasNext(); ) {
@@ -95,7 +95,7 @@ public final class HintFile {
                 if (!IndexKeys.startsWith(key, prefix)) {
                     break;
                 }
-                HintId id = RecordKeys.hint(key);
+                HintId id = StateKeys.hint(key);
                 if (filter.test(id)) {
                     found.add(id);
                 }
@@ -116,7 +116,7 @@ public final class HintFile {
     boolean forEachId(Runnable restart, Consumer<HintId> each) {
         return Boolean.TRUE.equals(query(file -> {
             restart.run();
-            file.keysFrom(new byte[0]).forEachRemaining(key -> each.accept(RecordKeys.hint(key)));
+            file.keysFrom(new byte[0]).forEachRemaining(key -> each.accept(StateKeys.hint(key)));
             return true;
         }));
     }
@@ -127,10 +127,10 @@ public final class HintFile {
      * @return null if there is no file, or if it was damaged and quarantined
      * @throws StoreBrokenException while the file is unavailable
      */
-    private <T> @Nullable T query(Function<RecordFile, @Nullable T> query) {
+    private <T> @Nullable T query(Function<StateFile, @Nullable T> query) {
         DamageConfirmation confirmation = new DamageConfirmation();
         for (int attempt = 1; ; attempt++) {
-            RecordFile file = existing();
+            StateFile file = existing();
             if (file == null) {
                 return null;
             }
@@ -150,7 +150,7 @@ public final class HintFile {
         }
     }
 
-    private synchronized void close(RecordFile file) {
+    private synchronized void close(StateFile file) {
         if (open == file) {
             open = null;
             file.abandon();
@@ -161,7 +161,7 @@ public final class HintFile {
      * Returns false if {@code file} was not open any more: then another thread had closed it, which explains the
      * failure.
      */
-    private synchronized boolean quarantine(RecordFile file, RuntimeException failure) {
+    private synchronized boolean quarantine(StateFile file, RuntimeException failure) {
         if (open != file) {
             return false;
         }
@@ -170,21 +170,21 @@ public final class HintFile {
     }
 
     /** Returns the file, opened if necessary; null if it has no valid version. */
-    private @Nullable RecordFile existing() {
-        RecordFile file = open;
+    private @Nullable StateFile existing() {
+        StateFile file = open;
         if (file != null) {
             return file;
         }
         synchronized (this) {
-            return validExtent != null ? openNow() : null;
+            return validVersion != null ? openNow() : null;
         }
     }
 
     /**
      * Returns the open file. It creates an empty one if there is no valid version, or if the old one proves damaged.
      */
-    private synchronized RecordFile openNow() {
-        RecordFile file = open;
+    private synchronized StateFile openNow() {
+        StateFile file = open;
         DamageConfirmation confirmation = new DamageConfirmation();
         for (int attempt = 1; file == null; attempt++) {
             try {
@@ -206,18 +206,18 @@ public final class HintFile {
     }
 
     /** @throws StoreBrokenException if the file can't be opened, or has lost its end */
-    private RecordFile openWhole() {
+    private StateFile openWhole() {
         try {
             context.directory().requireMounted();
         } catch (IOException vanished) {
             throw new BrokenFileException(path, "can't be opened", vanished);
         }
-        RecordFile.Extent expected = validExtent;
+        StateFile.FileVersion expected = validVersion;
         if (expected == null) {
             return openNew();
         }
-        RecordFile file = open(expected);
-        RecordFile.Extent found = file.extent();
+        StateFile file = open(expected);
+        StateFile.FileVersion found = file.fileVersion();
         if (found.isShorterThan(expected)) {
             file.abandon();
             throw new StoreBrokenException("the file " + path + " has lost its end: it has " + found
@@ -226,29 +226,29 @@ public final class HintFile {
         if (!found.equals(expected)) {
             // A copy has taken the file's place, or an older release has written it.
             file.force();
-            validExtent = found;
+            validVersion = found;
         }
         return file;
     }
 
-    private RecordFile openNew() {
+    private StateFile openNew() {
         try {
             // A file without a valid version may be left from a crash.
             context.disk().delete(path);
         } catch (IOException failure) {
             throw new StoreBrokenException(path + " could not be replaced: " + failure, failure);
         }
-        return open(RecordFile.Extent.UNKNOWN);
+        return open(StateFile.FileVersion.UNKNOWN);
     }
 
-    private RecordFile open(RecordFile.Extent version) {
-        return RecordFile.open(
+    private StateFile open(StateFile.FileVersion version) {
+        return StateFile.open(
                 path, context.disk().storeName(path), version, CACHE_MEGABYTES, RECORDS, context.buffers());
     }
 
     /** The valid version; null if there is none. */
-    public RecordFile.@Nullable Extent extent() {
-        return validExtent;
+    public StateFile.@Nullable FileVersion fileVersion() {
+        return validVersion;
     }
 
     /** Runs {@code action} while nothing else changes the file. */
@@ -272,7 +272,7 @@ public final class HintFile {
         } catch (IOException failure) {
             throw context.unavailableFiles().report(path, failure);
         }
-        validExtent = null;
+        validVersion = null;
         liveBytes = 0;
         records = 0;
         context.unavailableFiles().forget(path);
@@ -281,14 +281,14 @@ public final class HintFile {
 
     /** Writes these changes to the file, and fsyncs them. */
     synchronized void write(Iterable<PackedMap.Entry> changes) {
-        RecordFile file = openNow();
+        StateFile file = openNow();
         boolean stored = false;
         try {
             changes.forEach(change -> file.put(change.key(), new MemtableEntry(change.value())));
             // Keeps the commit from overwriting the version that the mark names. The hint file's number there follows
             // those of the partitions.
             context.marked().beforeCommit(context.partitions(), file);
-            validExtent = file.commit();
+            validVersion = file.commit();
             measure(file);
             context.unavailableFiles().used(path);
             stored = true;
@@ -300,9 +300,9 @@ public final class HintFile {
         }
     }
 
-    private void measure(RecordFile file) {
+    private void measure(StateFile file) {
         liveBytes = file.liveBytes();
-        records = file.extent().records();
+        records = file.fileVersion().records();
     }
 
     /** Estimates the file's size at the last checkpoint, without what was replaced. From any thread. */
@@ -317,7 +317,7 @@ public final class HintFile {
 
     /** Whether the file is open, and {@code times} as large as its live data. */
     public boolean isWorthCompacting(double times) {
-        RecordFile file = open;
+        StateFile file = open;
         return file != null && StoreCopy.isWorthwhile(file.bytes(), liveBytes, times);
     }
 
@@ -326,28 +326,30 @@ public final class HintFile {
      * meanwhile, or {@code pace} gave up.
      */
     public boolean compact(StoreCopy.Pace pace) throws IOException {
-        RecordFile file = open;
+        StateFile file = open;
         return file != null
-                && file.compact(context.disk(), pace, (extent, copy, copied) -> replace(file, extent, copy, copied));
+                && file.compact(
+                        context.disk(), pace, (fileVersion, copy, copied) -> replace(file, fileVersion, copy, copied));
     }
 
     /** Puts the copy in the file's place. Returns false if the file was closed or written since the copy began. */
-    private synchronized boolean replace(RecordFile file, RecordFile.Extent extent, Path copy, RecordFile.Extent copied)
+    private synchronized boolean replace(
+            StateFile file, StateFile.FileVersion fileVersion, Path copy, StateFile.FileVersion copied)
             throws IOException {
-        if (open != file || !file.extent().equals(extent)) {
+        if (open != file || !file.fileVersion().equals(fileVersion)) {
             return false;
         }
         close(file);
         context.disk().replace(copy, path);
         // Before the mark names a version of the copy.
-        context.disk().forceNames(context.directory().root());
-        validExtent = copied;
+        context.disk().fsyncDirectory(context.directory().root());
+        validVersion = copied;
         return true;
     }
 
     /** Closes the file, discarding uncommitted changes. */
     public synchronized void close() {
-        RecordFile file = open;
+        StateFile file = open;
         if (file != null) {
             close(file);
         }

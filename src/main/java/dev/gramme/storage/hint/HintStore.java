@@ -8,12 +8,12 @@ import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.hints.Hints;
 import dev.gramme.protocol.hints.Hints.Hint;
 import dev.gramme.protocol.replica.StoreBrokenException;
+import dev.gramme.storage.file.IndexKeys;
+import dev.gramme.storage.file.MemtableEntry;
+import dev.gramme.storage.file.StateKeys;
+import dev.gramme.storage.file.StateKeys.HintId;
 import dev.gramme.storage.memory.Cells;
 import dev.gramme.storage.memory.PackedMap;
-import dev.gramme.storage.record.IndexKeys;
-import dev.gramme.storage.record.MemtableEntry;
-import dev.gramme.storage.record.RecordKeys;
-import dev.gramme.storage.record.RecordKeys.HintId;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -136,7 +136,7 @@ public final class HintStore implements Hints {
 
     /** @param state null to record a removal, which hides the hint in the file */
     private void put(HintId id, @Nullable VersionSet state) {
-        if (recent.put(RecordKeys.of(id), MemtableEntry.of(state).bytes())) {
+        if (recent.put(StateKeys.of(id), MemtableEntry.of(state).bytes())) {
             recentEntries.incrementAndGet();
         }
     }
@@ -155,7 +155,7 @@ public final class HintStore implements Hints {
         if (!hasAny(id.owner(), id.partition())) {
             return Presence.ABSENT;
         }
-        byte[] record = RecordKeys.of(id);
+        byte[] record = StateKeys.of(id);
         byte[] newest = recent.get(record, MemtableEntry.HEADER_BYTES);
         try {
             boolean present = newest != null ? !new MemtableEntry(newest).isRemoval() : file.contains(record);
@@ -187,7 +187,7 @@ public final class HintStore implements Hints {
     }
 
     private @Nullable VersionSet read(HintId id) {
-        byte[] record = RecordKeys.of(id);
+        byte[] record = StateKeys.of(id);
         byte[] newest = recent.get(record, PackedMap.WHOLE);
         if (newest == null) {
             return file.read(record);
@@ -263,7 +263,7 @@ public final class HintStore implements Hints {
     private List<HintId> idsFrom(HintId start, int limit) {
         List<HintId> ids = recentIds(start, limit);
         // Adds the file's hints to ids, except those that a change in memory has replaced or removed.
-        file.first(start, limit, id -> recent.get(RecordKeys.of(id), 0) == null, ids);
+        file.first(start, limit, id -> recent.get(StateKeys.of(id), 0) == null, ids);
         return ids.stream().sorted().distinct().limit(limit).toList();
     }
 
@@ -295,13 +295,13 @@ public final class HintStore implements Hints {
 
     private List<HintId> recentIds(HintId start, int limit) {
         List<HintId> ids = new ArrayList<>();
-        byte[] prefix = RecordKeys.prefix(start.owner(), start.partition());
-        for (PackedMap.Entry entry : recent.entries(RecordKeys.of(start), false, MemtableEntry.HEADER_BYTES)) {
+        byte[] prefix = StateKeys.prefix(start.owner(), start.partition());
+        for (PackedMap.Entry entry : recent.entries(StateKeys.of(start), false, MemtableEntry.HEADER_BYTES)) {
             if (ids.size() == limit || !IndexKeys.startsWith(entry.key(), prefix)) {
                 break;
             }
             if (!new MemtableEntry(entry.value()).isRemoval()) {
-                ids.add(RecordKeys.hint(entry.key()));
+                ids.add(StateKeys.hint(entry.key()));
             }
         }
         return ids;
@@ -343,10 +343,10 @@ public final class HintStore implements Hints {
         }
         // Each put gets a higher stamp. Only entries up to this one leave memory afterwards. Later ones may have missed
         // the write.
-        long stamp = recent.stamp();
+        long sequenceNumber = recent.sequenceNumber();
         file.write(recent.entries(PackedMap.WHOLE));
         for (PackedMap.Entry entry : recent.entries(/* maxBytes= */ 0)) {
-            if (recent.remove(entry.key(), stamp)) {
+            if (recent.remove(entry.key(), sequenceNumber)) {
                 recentEntries.decrementAndGet();
             }
         }

@@ -3,7 +3,7 @@ package dev.gramme.storage.log;
 import dev.gramme.model.ring.Key;
 import dev.gramme.protocol.codec.StateDeltas;
 import dev.gramme.protocol.core.Mutation;
-import dev.gramme.storage.record.MemtableEntry;
+import dev.gramme.storage.file.MemtableEntry;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -11,7 +11,7 @@ import dev.gramme.protocol.codec.StateDeltas;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.message.KeyDigest;
 import dev.gramme.protocol.message.StateDelta;
-import dev.gramme.storage.record.MemtableEntry;
+import dev.gramme.storage.file.MemtableEntry;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;

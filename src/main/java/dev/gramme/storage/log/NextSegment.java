@@ -81,7 +81,7 @@ final class NextSegment {
                 created.file().write(ByteBuffer.allocate(bytes), 0);
                 created.file().force();
             }
-            Disk.forceDirectory(directory);
+            Disk.fsyncRealDirectory(directory);
             endMark.write(number);
             return created.bytes() > 0 ? created : new SpareSegments.Blank(created.file(), bytes, bytes);
         } catch (IOException failure) {

@@ -3,7 +3,7 @@ package dev.gramme.storage.log;
 import dev.gramme.storage.directory.Disk;
 import dev.gramme.storage.directory.LogEndMark;
 import dev.gramme.storage.directory.LogSalt;
-import dev.gramme.storage.record.UnavailableFiles;
+import dev.gramme.storage.file.UnavailableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -148,7 +148,7 @@ final class OpenSegment {
         if (isNew) {
             // The file's name must be durable before the end mark names it, or a crash could look like a lost segment.
             if (!isPrepared) {
-                Disk.forceDirectory(directory);
+                Disk.fsyncRealDirectory(directory);
                 endMark.write(segment);
                 nextSegment.created();
             }

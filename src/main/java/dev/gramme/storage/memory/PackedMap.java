@@ -39,11 +39,11 @@ public final class PackedMap {
 
     /** A copy of an entry. */
     @SuppressWarnings("ArrayRecordComponent")
-    public record Entry(byte[] key, byte[] value, long stamp) {}
+    public record Entry(byte[] key, byte[] value, long sequenceNumber) {}
 
     private final Cells cells;
     private int root = NONE;
-    private long lastStamp;
+    private long lastSequenceNumber;
     private volatile long bytes;
 
     public PackedMap(Cells cells) {
@@ -60,8 +60,8 @@ public final class PackedMap {
     }
 
     /** Each {@link #put} gives its entry the next stamp. This is the last one. */
-    public synchronized long stamp() {
-        return lastStamp;
+    public synchronized long sequenceNumber() {
+        return lastSequenceNumber;
     }
 
     /** Returns the first {@code maxBytes} of the key's value; null if there is none. */
@@ -71,9 +71,9 @@ public final class PackedMap {
     }
 
     /** As {@link #get}, but null if the key was put after that stamp. */
-    public synchronized byte @Nullable [] getUpTo(long stamp, byte[] key, int maxBytes) {
+    public synchronized byte @Nullable [] getUpTo(long sequenceNumber, byte[] key, int maxBytes) {
         int node = find(key);
-        return node == NONE || stamp(node) > stamp ? null : value(node, maxBytes);
+        return node == NONE || sequenceNumber(node) > sequenceNumber ? null : value(node, maxBytes);
     }
 
     /** Returns whether the key is new. */
@@ -92,9 +92,9 @@ public final class PackedMap {
         } else {
             cells.resize(node, size);
         }
-        lastStamp++;
-        cells.setInt(node, STAMP_HIGH, (int) (lastStamp >>> Integer.SIZE));
-        cells.setInt(node, STAMP_LOW, (int) lastStamp);
+        lastSequenceNumber++;
+        cells.setInt(node, STAMP_HIGH, (int) (lastSequenceNumber >>> Integer.SIZE));
+        cells.setInt(node, STAMP_LOW, (int) lastSequenceNumber);
         cells.setInt(node, VALUE_LENGTH, value.length);
         cells.write(node, KEY + key.length, value);
         bytes += footprint(node) - before;
@@ -106,9 +106,9 @@ public final class PackedMap {
     }
 
     /** Removes the key unless it was put again after that stamp. Returns whether it was removed. */
-    public synchronized boolean remove(byte[] key, long stamp) {
+    public synchronized boolean remove(byte[] key, long sequenceNumber) {
         int node = find(key);
-        if (node == NONE || stamp(node) > stamp) {
+        if (node == NONE || sequenceNumber(node) > sequenceNumber) {
             return false;
         }
         root = unlink(root, key);
@@ -177,7 +177,8 @@ public final class PackedMap {
             if (left < 0) {
                 return left;
             }
-            Entry entry = new Entry(cells.read(node, KEY, keyLength(node)), value(node, maxBytes), stamp(node));
+            Entry entry =
+                    new Entry(cells.read(node, KEY, keyLength(node)), value(node, maxBytes), sequenceNumber(node));
             batch.add(entry);
             left -= Math.max(BATCH_BYTES / BATCH_ENTRIES, entry.value.length);
         }
@@ -265,7 +266,7 @@ public final class PackedMap {
         return cells.read(node, KEY + keyLength(node), Math.min(maxBytes, cells.getInt(node, VALUE_LENGTH)));
     }
 
-    private long stamp(int node) {
+    private long sequenceNumber(int node) {
         return (long) cells.getInt(node, STAMP_HIGH) << Integer.SIZE
                 | Integer.toUnsignedLong(cells.getInt(node, STAMP_LOW));
     }

@@ -5,9 +5,9 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.model.version.Visibility;
 import dev.gramme.protocol.codec.StateCodec;
+import dev.gramme.storage.file.MemtableEntry;
+import dev.gramme.storage.file.StateKeys;
 import dev.gramme.storage.memory.PackedMap;
-import dev.gramme.storage.record.MemtableEntry;
-import dev.gramme.storage.record.RecordKeys;
 import dev.gramme.storage.run.Snapshot;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,14 +45,14 @@ final class BucketSizeScan implements LayeredRead<BucketPage> {
     BucketSizeScan(RecentStates memtable, String after) {
         this.after = after;
         for (PackedMap.Entry next : memtable.byToken().entries(/* maxBytes= */ 0)) {
-            String name = RecordKeys.bucket(next.key());
+            String name = StateKeys.bucket(next.key());
             if (name.compareTo(after) > 0) {
                 Recent bucket = recent.computeIfAbsent(name, b -> new Recent());
                 bucket.count++;
                 MemtableEntry entry =
                         bucket.samples.size() < SAMPLES ? memtable.get(next.key(), PackedMap.WHOLE) : null;
                 if (entry != null) {
-                    bucket.samples.add(RecordKeys.key(next.key()));
+                    bucket.samples.add(StateKeys.key(next.key()));
                     bucket.entries.add(entry);
                 }
             }
@@ -115,7 +115,7 @@ final class BucketSizeScan implements LayeredRead<BucketPage> {
     }
 
     private void sample(Key key, Snapshot file, Samples samples) {
-        VersionSet state = file.read(RecordKeys.of(key));
+        VersionSet state = file.read(StateKeys.of(key));
         int bytes = state == null ? 0 : StateCodec.sizeHint(state);
         bytesRead += bytes;
         samples.add(state == null ? Visibility.HIDDEN : Visibility.of(state), bytes);

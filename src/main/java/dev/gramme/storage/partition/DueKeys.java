@@ -1,9 +1,9 @@
 package dev.gramme.storage.partition;
 
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.storage.file.IndexKeys;
+import dev.gramme.storage.file.MemtableEntry;
 import dev.gramme.storage.memory.PackedMap;
-import dev.gramme.storage.record.IndexKeys;
-import dev.gramme.storage.record.MemtableEntry;
 import dev.gramme.storage.run.Deadlines;
 import dev.gramme.storage.run.EntryCursor;
 import dev.gramme.storage.run.RunEntry;

@@ -2,8 +2,8 @@ package dev.gramme.storage.partition;
 
 import dev.gramme.model.request.KeyPage;
 import dev.gramme.model.request.KeyRange;
+import dev.gramme.storage.file.IndexKeys;
 import dev.gramme.storage.memory.PackedMap;
-import dev.gramme.storage.record.IndexKeys;
 import dev.gramme.storage.run.Deadlines;
 import dev.gramme.storage.run.Section;
 import dev.gramme.storage.run.Snapshot;

@@ -4,8 +4,8 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.replica.BulkStore;
-import dev.gramme.storage.record.RecordFile;
-import dev.gramme.storage.record.StoreCopy;
+import dev.gramme.storage.file.StateFile;
+import dev.gramme.storage.file.StoreCopy;
 import dev.gramme.storage.run.FileCopy;
 import dev.gramme.storage.run.FileImport;
 import dev.gramme.storage.run.Progress;
@@ -121,8 +121,8 @@ final class IncomingFile implements BulkStore.Incoming {
         catchUp(complete);
         synchronized (files.lock(partition)) {
             catchUp(complete);
-            RecordFile.Extent own = files.known().extent(partition);
-            RecordFile.Extent extent = complete.finish(own == null ? RecordFile.Extent.UNKNOWN : own);
+            StateFile.FileVersion own = files.known().fileVersion(partition);
+            StateFile.FileVersion fileVersion = complete.finish(own == null ? StateFile.FileVersion.UNKNOWN : own);
             if (states.hidesFile(partition) || !conditions().equals(decided)) {
                 throw new IOException("the partition was dropped or purged meanwhile");
             }
@@ -130,7 +130,7 @@ final class IncomingFile implements BulkStore.Incoming {
                 throw new IOException("the node takes no writes now");
             }
             requireRoom(0);
-            files.writer().install(partition, path, extent);
+            files.writer().install(partition, path, fileVersion);
         }
     }
 

@@ -8,9 +8,9 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.model.version.Visibility;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.replica.ReplicaStore;
-import dev.gramme.storage.record.IndexKeys;
-import dev.gramme.storage.record.MemtableEntry;
-import dev.gramme.storage.record.RecordKeys;
+import dev.gramme.storage.file.IndexKeys;
+import dev.gramme.storage.file.MemtableEntry;
+import dev.gramme.storage.file.StateKeys;
 import dev.gramme.storage.run.EntryCursor;
 import dev.gramme.storage.run.RunEntry;
 import dev.gramme.storage.run.Section;
@@ -117,7 +117,7 @@ final class KeyPageScan implements LayeredRead<KeyPage> {
                         name,
                         entry.visibility(),
                         0,
-                        () -> file.read(RecordKeys.of(new Key(range.bucket(), name.key()))));
+                        () -> file.read(StateKeys.of(new Key(range.bucket(), name.key()))));
             }
             return range.contains(name)
                     ? new Found(name, entry.visibility(), entry.digest(), () -> file.state(entry))

@@ -3,7 +3,7 @@ package dev.gramme.storage.partition;
 import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.StorageContext;
 import dev.gramme.storage.directory.IncompletePartitionsFile;
-import dev.gramme.storage.record.RecordFile;
+import dev.gramme.storage.file.StateFile;
 import dev.gramme.storage.run.FileShape;
 import dev.gramme.storage.run.RunFile;
 import java.io.IOException;
@@ -36,7 +36,7 @@ public final class KnownFiles {
     private final IncompletePartitionsFile incomplete;
 
     /** By partition, the version of its file that counts. */
-    private final ConcurrentSkipListMap<Integer, RecordFile.Extent> extents;
+    private final ConcurrentSkipListMap<Integer, StateFile.FileVersion> fileVersions;
     /** By partition, the size of its file without the pages that were replaced; 0 if it has none. */
     private final AtomicLongArray bytes;
     /** By partition, the whole size of its file; 0 if the file was never opened. */
@@ -56,9 +56,11 @@ public final class KnownFiles {
      */
     private final AtomicBoolean hasNewNames = new AtomicBoolean(true);
 
-    /** @param extents by partition, how far its file went at the last checkpoint */
+    /** @param fileVersions by partition, how far its file went at the last checkpoint */
     KnownFiles(
-            StorageContext context, SortedMap<Integer, RecordFile.Extent> extents, IncompletePartitionsFile incomplete)
+            StorageContext context,
+            SortedMap<Integer, StateFile.FileVersion> fileVersions,
+            IncompletePartitionsFile incomplete)
             throws IOException {
         int partitions = context.partitions();
         this.context = context;
@@ -67,14 +69,14 @@ public final class KnownFiles {
         this.revisions = new AtomicIntegerArray(partitions);
         this.exports = new AtomicIntegerArray(partitions);
         this.shapes = new AtomicReferenceArray<>(partitions);
-        this.extents = new ConcurrentSkipListMap<>(extents.headMap(partitions));
+        this.fileVersions = new ConcurrentSkipListMap<>(fileVersions.headMap(partitions));
         this.bytes = new AtomicLongArray(partitions);
         this.fileBytes = new AtomicLongArray(partitions);
         this.mostBytes = new AtomicLongArray(partitions);
         for (int partition = 0; partition < partitions; partition++) {
             shapes.set(partition, FileShape.UNKNOWN);
             Path file = context.partitionFile(partition);
-            if (extents.containsKey(partition) && !Files.notExists(file)) {
+            if (fileVersions.containsKey(partition) && !Files.notExists(file)) {
                 setBytes(partition, Files.size(file));
             }
         }
@@ -87,7 +89,7 @@ public final class KnownFiles {
 
     /** Whether the partition has a file, or should have one. */
     public boolean has(int partition) {
-        return extents.containsKey(partition);
+        return fileVersions.containsKey(partition);
     }
 
     /**
@@ -98,12 +100,12 @@ public final class KnownFiles {
     }
 
     /** The version of the file that counts; null if none does. */
-    public RecordFile.@Nullable Extent extent(int partition) {
-        return extents.get(partition);
+    public StateFile.@Nullable FileVersion fileVersion(int partition) {
+        return fileVersions.get(partition);
     }
 
-    public SortedMap<Integer, RecordFile.Extent> extents() {
-        return new TreeMap<>(extents);
+    public SortedMap<Integer, StateFile.FileVersion> fileVersions() {
+        return new TreeMap<>(fileVersions);
     }
 
     /** The size of the partition's file; 0 if it was never opened, so that nobody knows how much of it was replaced. */
@@ -130,16 +132,16 @@ public final class KnownFiles {
     }
 
     /** The file was replaced by a copy, which was not opened yet. */
-    void compacted(int partition, long size, RecordFile.Extent extent) {
-        committed(partition, extent);
+    void compacted(int partition, long size, StateFile.FileVersion fileVersion) {
+        committed(partition, fileVersion);
         setBytes(partition, size);
         fileBytes.set(partition, 0);
         mostBytes.set(partition, 0);
         shapes.set(partition, FileShape.UNKNOWN);
     }
 
-    void committed(int partition, RecordFile.Extent extent) {
-        extents.put(partition, extent);
+    void committed(int partition, StateFile.FileVersion fileVersion) {
+        fileVersions.put(partition, fileVersion);
     }
 
     /** A commit to the file has failed. If it was the first, the partition still has no valid file. */
@@ -151,7 +153,7 @@ public final class KnownFiles {
 
     /** The file is gone. */
     void forget(int partition) {
-        extents.remove(partition);
+        fileVersions.remove(partition);
         shapes.set(partition, FileShape.UNKNOWN);
         bytes.set(partition, 0);
         fileBytes.set(partition, 0);
@@ -248,11 +250,11 @@ public final class KnownFiles {
     }
 
     /** Makes the names of new files durable. Until then, the log must keep what they hold. */
-    public void forceNames() throws IOException {
+    public void fsyncDirectory() throws IOException {
         if (hasNewNames.getAndSet(false)) {
             boolean forced = false;
             try {
-                context.disk().forceNames(context.directory().partitionsDirectory());
+                context.disk().fsyncDirectory(context.directory().partitionsDirectory());
                 forced = true;
             } finally {
                 if (!forced) {

@@ -1,10 +1,10 @@
 package dev.gramme.storage.partition;
 
 import dev.gramme.model.ring.Key;
+import dev.gramme.storage.file.MemtableEntry;
+import dev.gramme.storage.file.StateKeys;
 import dev.gramme.storage.memory.PackedMap;
 import dev.gramme.storage.partition.PartitionMemtable.Layer;
-import dev.gramme.storage.record.MemtableEntry;
-import dev.gramme.storage.record.RecordKeys;
 import java.util.function.Function;
 
 /**
@@ -54,7 +54,7 @@ final class LayeredReader {
 
     /** Returns a removal if the key is absent, and only the header of a stored state above {@code maxBytes}. */
     MemtableEntry entry(int partition, Key key, int maxBytes) {
-        byte[] record = RecordKeys.of(key);
+        byte[] record = StateKeys.of(key);
         return read(partition, layer -> {
             MemtableEntry newest = layer.states().get(record, PackedMap.WHOLE);
             return file -> {

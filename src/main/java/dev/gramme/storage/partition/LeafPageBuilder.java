@@ -4,7 +4,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.protocol.antientropy.MerkleTree;
 import dev.gramme.protocol.message.KeyDigest;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.storage.record.MemtableEntry;
+import dev.gramme.storage.file.MemtableEntry;
 import dev.gramme.storage.run.RunEntry;
 import dev.gramme.storage.run.Snapshot;
 import java.util.ArrayList;

@@ -22,7 +22,7 @@ import java.util.function.BiPredicate;
  *
  * <p>One rule of order matters here. A partition's <em>purged fence</em> records its last purge of tombstones, and
  * makes the node refuse older data. No file may forget a purged key before the {@link
- * dev.gramme.storage.CheckpointMark} on the disk has that fence. Otherwise a power failure could leave a file without
+ * dev.gramme.storage.CheckpointFile} on the disk has that fence. Otherwise a power failure could leave a file without
  * the tombstone and no trace of the purge, because the log may not have been fsynced that far. A fence without its
  * purge does no harm.
  *
@@ -185,7 +185,7 @@ public final class MemtableFlusher {
             return false;
         }
         // Not before the file is fsynced: if a failure closes the file, what was not committed is lost from it.
-        memtable.remove(layer, frozen.stamp());
+        memtable.remove(layer, frozen.sequenceNumber());
         if (losses != files.known().losses(partition)) {
             // The file was found damaged during the flush, and may lack states that readers have cached from the
             // memtable since. Make them drop their caches again.

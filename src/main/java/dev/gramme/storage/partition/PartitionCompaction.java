@@ -5,10 +5,10 @@ import dev.gramme.storage.StorageContext;
 import dev.gramme.storage.directory.DamageConfirmation;
 import dev.gramme.storage.directory.Disk;
 import dev.gramme.storage.directory.StoreFailure;
-import dev.gramme.storage.record.BrokenFileException;
-import dev.gramme.storage.record.ReadError;
-import dev.gramme.storage.record.RecordFile;
-import dev.gramme.storage.record.StoreCopy;
+import dev.gramme.storage.file.BrokenFileException;
+import dev.gramme.storage.file.ReadError;
+import dev.gramme.storage.file.StateFile;
+import dev.gramme.storage.file.StoreCopy;
 import dev.gramme.storage.run.FileCopy;
 import dev.gramme.storage.run.FileShape;
 import dev.gramme.storage.run.MergePolicy;
@@ -66,7 +66,7 @@ public final class PartitionCompaction {
     /**
      * By partition, the version of its last copy. Copying that again would free nothing, whatever the estimate says.
      */
-    private final Map<Integer, RecordFile.Extent> copies = new HashMap<>();
+    private final Map<Integer, StateFile.FileVersion> copies = new HashMap<>();
 
     /** Whether the last choice was a copy for space or a rebuild, so that a merge is next. */
     private boolean wasCopy;
@@ -173,7 +173,7 @@ public final class PartitionCompaction {
         long needed = known.bytes(partition);
         return (limit.isExceeded(bytes, needed)
                         || (known.hasShrunk(partition) && SpaceLimit.TIGHT.isExceeded(bytes, needed)))
-                && !Objects.equals(known.extent(partition), copies.get(partition));
+                && !Objects.equals(known.fileVersion(partition), copies.get(partition));
     }
 
     private long freeableBytes(int partition) {
@@ -285,7 +285,7 @@ public final class PartitionCompaction {
         Path path = StoreCopy.of(context.partitionFile(partition));
         boolean rebuilds = needsRebuild(partition);
         try (FileCopy copy = new FileCopy(path, context)) {
-            RecordFile.Extent began = file.extent();
+            StateFile.FileVersion began = file.fileVersion();
             try (Snapshot original = file.snapshot()) {
                 if (rebuilds || original.isOld()) {
                     copy.catchUp(original, progress);
@@ -301,8 +301,8 @@ public final class PartitionCompaction {
                     throw file.closed();
                 }
                 catchUp(copy, file, Progress.unpaced());
-                RecordFile.Extent ended = file.extent();
-                RecordFile.Extent copied = copy.finish(ended);
+                StateFile.FileVersion ended = file.fileVersion();
+                StateFile.FileVersion copied = copy.finish(ended);
                 files.writer().replace(partition, path, copied);
                 if (rebuilds) {
                     toRebuild.remove(partition);

@@ -9,7 +9,7 @@ import dev.gramme.storage.directory.Disk;
 import dev.gramme.storage.directory.IncompletePartitionsFile;
 import dev.gramme.storage.directory.SavedRing;
 import dev.gramme.storage.directory.StoreFailure;
-import dev.gramme.storage.record.RecordFile;
+import dev.gramme.storage.file.StateFile;
 import dev.gramme.storage.run.RunFile;
 import dev.gramme.storage.run.Snapshot;
 import java.io.IOException;
@@ -57,19 +57,19 @@ public final class PartitionFiles {
     private volatile Runnable onChange = () -> {};
 
     /**
-     * @param extents by partition, the valid version of its file, as the last checkpoint left it. The log has
+     * @param fileVersions by partition, the valid version of its file, as the last checkpoint left it. The log has
      *     everything that is in any other file
      * @param onDamage receives a sentence about each damaged file, after it was quarantined
      */
     public PartitionFiles(
             StorageContext context,
-            SortedMap<Integer, RecordFile.Extent> extents,
+            SortedMap<Integer, StateFile.FileVersion> fileVersions,
             IncompletePartitionsFile incomplete,
             Consumer<String> onDamage)
             throws IOException {
         this.context = context;
         this.onDamage = onDamage;
-        this.known = new KnownFiles(context, extents, incomplete);
+        this.known = new KnownFiles(context, fileVersions, incomplete);
         this.open = new OpenPartitionFiles(context.settings(), context.disk().maxOpenFiles(), known, this::changed);
         this.compaction = new PartitionCompaction(this, context, open, known);
         this.quarantine = new PartitionQuarantine(context, open, known, onDamage);
@@ -120,7 +120,7 @@ public final class PartitionFiles {
         onChange.run();
     }
 
-    /** Whether the file certainly has no state for this key, encoded by {@code RecordKeys}. It never waits. */
+    /** Whether the file certainly has no state for this key, encoded by {@code StateKeys}. It never waits. */
     boolean isSurelyAbsent(int partition, byte[] record) {
         RunFile file = open.get(partition);
         return file != null && file.isSurelyAbsent(record);
@@ -225,19 +225,19 @@ public final class PartitionFiles {
         }
         Path path = context.partitionFile(partition);
         reportMissing(partition);
-        RecordFile.Extent validExtent = known.extent(partition);
-        if (validExtent == null) {
+        StateFile.FileVersion validVersion = known.fileVersion(partition);
+        if (validVersion == null) {
             removeUnnamed(partition, path);
         }
         try {
-            file = tryOpen(partition, path, validExtent == null ? RecordFile.Extent.UNKNOWN : validExtent);
+            file = tryOpen(partition, path, validVersion == null ? StateFile.FileVersion.UNKNOWN : validVersion);
         } finally {
-            if (validExtent == null) {
+            if (validVersion == null) {
                 known.nameAdded();
             }
         }
-        if (validExtent != null && !file.extent().equals(validExtent)) {
-            useOtherVersion(partition, file, validExtent);
+        if (validVersion != null && !file.fileVersion().equals(validVersion)) {
+            useOtherVersion(partition, file, validVersion);
         }
         open.opened(partition, file);
         return file;
@@ -257,7 +257,7 @@ public final class PartitionFiles {
     }
 
     /** The caller holds the partition's lock. */
-    private RunFile tryOpen(int partition, Path path, RecordFile.Extent version) {
+    private RunFile tryOpen(int partition, Path path, StateFile.FileVersion version) {
         DamageConfirmation confirmation = new DamageConfirmation();
         for (int attempt = 1; ; attempt++) {
             try {
@@ -274,23 +274,23 @@ public final class PartitionFiles {
         }
     }
 
-    /** Continues with the version that the file has in place of {@code validExtent}: a copy's, or an older one. */
-    private void useOtherVersion(int partition, RunFile file, RecordFile.Extent validExtent) {
+    /** Continues with the version that the file has in place of {@code validVersion}: a copy's, or an older one. */
+    private void useOtherVersion(int partition, RunFile file, StateFile.FileVersion validVersion) {
         Path path = context.partitionFile(partition);
-        RecordFile.Extent found = file.extent();
-        if (found.isShorterThan(validExtent)) {
-            lostEnd(partition, path, file, validExtent);
+        StateFile.FileVersion found = file.fileVersion();
+        if (found.isShorterThan(validVersion)) {
+            lostEnd(partition, path, file, validVersion);
         }
         writer.force(partition, file);
         known.committed(partition, found);
     }
 
     /** Handles a file that opens at an older version than the valid one, as {@link OlderVersion} decides. */
-    private void lostEnd(int partition, Path path, RunFile file, RecordFile.Extent validExtent) {
+    private void lostEnd(int partition, Path path, RunFile file, StateFile.FileVersion validVersion) {
         OlderVersion older;
         boolean isUsable;
         try {
-            older = new OlderVersion(partition, file.endsBefore(validExtent), hasPurged.test(partition));
+            older = new OlderVersion(partition, file.endsBefore(validVersion), hasPurged.test(partition));
             isUsable = older.isUsable(
                     context.settings().node(),
                     SavedRing.read(context.directory()),
@@ -300,7 +300,7 @@ public final class PartitionFiles {
             throw context.unavailableFiles().report(path, unknown);
         }
         String what = "the file " + path + (older.isTruncated() ? " has lost its end" : " has a corrupt last commit")
-                + ": it has " + file.extent() + ", and should have at least " + validExtent;
+                + ": it has " + file.fileVersion() + ", and should have at least " + validVersion;
         if (!isUsable) {
             file.abandon();
             StoreBrokenException broken = new StoreBrokenException(what);
@@ -308,7 +308,7 @@ public final class PartitionFiles {
             throw broken;
         }
         try {
-            known.recordLoss(partition, () -> known.committed(partition, file.extent()));
+            known.recordLoss(partition, () -> known.committed(partition, file.fileVersion()));
         } catch (StoreBrokenException notMarked) {
             file.abandon();
             throw notMarked;
@@ -319,7 +319,7 @@ public final class PartitionFiles {
     /** Reports the partition's file as damaged if it should exist and does not. */
     public void reportMissing(int partition) {
         Path path = context.partitionFile(partition);
-        if (known.extent(partition) != null && isMissing(path)) {
+        if (known.fileVersion(partition) != null && isMissing(path)) {
             known.recordLoss(partition, () -> {
                 open.close(partition);
                 known.forget(partition);

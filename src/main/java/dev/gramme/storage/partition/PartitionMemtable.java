@@ -2,10 +2,10 @@ package dev.gramme.storage.partition;
 
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.PurgeFence;
+import dev.gramme.storage.file.MemtableEntry;
+import dev.gramme.storage.file.StateKeys;
 import dev.gramme.storage.memory.Cells;
 import dev.gramme.storage.memory.PackedMap;
-import dev.gramme.storage.record.MemtableEntry;
-import dev.gramme.storage.record.RecordKeys;
 import dev.gramme.storage.run.StateHeader;
 import java.util.ArrayList;
 import java.util.List;
@@ -126,7 +126,7 @@ public final class PartitionMemtable {
     }
 
     synchronized void set(Key key, MemtableEntry entry) {
-        top.states.put(RecordKeys.of(key), entry);
+        top.states.put(StateKeys.of(key), entry);
         countBytes();
     }
 
@@ -141,7 +141,7 @@ public final class PartitionMemtable {
             Key key, MemtableEntry entry, Layer seen, int revision, Supplier<@Nullable StateHeader> replaced) {
         // The replaced state is the file's only if no drop is involved and no flush was changing the file.
         boolean isOfFile = top == seen && !seen.hidesFile() && KnownFiles.isSettled(revision);
-        top.states.put(RecordKeys.of(key), entry, revision, isOfFile ? replaced : () -> null);
+        top.states.put(StateKeys.of(key), entry, revision, isOfFile ? replaced : () -> null);
         countBytes();
     }
 
@@ -157,7 +157,7 @@ public final class PartitionMemtable {
     /** Sets a state that is in the same log record as {@code drop}, and is undone with it. */
     synchronized void set(Drop drop, Key key, MemtableEntry entry) {
         set(key, entry);
-        drop.sameRecord = top.states.byToken().stamp();
+        drop.sameRecord = top.states.byToken().sequenceNumber();
     }
 
     synchronized void raisePurgedFence(PurgeFence purgedFence) {
@@ -165,10 +165,10 @@ public final class PartitionMemtable {
     }
 
     /** Removes the states of {@code layer} that were set up to that stamp. */
-    void remove(Layer layer, long stamp) {
+    void remove(Layer layer, long sequenceNumber) {
         for (PackedMap.Entry entry : layer.states.byToken().entries(/* maxBytes= */ 0)) {
             synchronized (this) {
-                layer.states.remove(entry.key(), stamp);
+                layer.states.remove(entry.key(), sequenceNumber);
                 countBytes();
             }
         }
@@ -204,7 +204,7 @@ public final class PartitionMemtable {
             Layer refused = top;
             Layer below = top.drop.below;
             for (PackedMap.Entry entry : refused.states.byToken().entries(PackedMap.WHOLE)) {
-                if (entry.stamp() > top.drop.sameRecord) {
+                if (entry.sequenceNumber() > top.drop.sameRecord) {
                     below.states.put(entry.key(), new MemtableEntry(entry.value()));
                 }
             }

@@ -4,8 +4,8 @@ import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.StorageContext;
 import dev.gramme.storage.directory.Disk;
 import dev.gramme.storage.directory.Quarantine;
-import dev.gramme.storage.record.RecordFile;
-import dev.gramme.storage.record.StoreCopy;
+import dev.gramme.storage.file.StateFile;
+import dev.gramme.storage.file.StoreCopy;
 import dev.gramme.storage.run.RunFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -26,7 +26,7 @@ public final class PartitionQuarantine {
     private final StorageContext context;
     private final OpenPartitionFiles open;
     private final KnownFiles known;
-    private final RecordSalvage salvage;
+    private final StateSalvage salvage;
     private final Consumer<String> onDamage;
 
     /** @param onDamage receives a sentence about each damaged file, after it was quarantined */
@@ -34,7 +34,7 @@ public final class PartitionQuarantine {
         this.context = context;
         this.open = open;
         this.known = known;
-        this.salvage = new RecordSalvage(context, RecordSalvage.MAX_NANOS);
+        this.salvage = new StateSalvage(context, StateSalvage.MAX_NANOS);
         this.onDamage = onDamage;
     }
 
@@ -92,16 +92,16 @@ public final class PartitionQuarantine {
 
     /** The caller holds the partition's lock. */
     private void replace(int partition, String what, boolean skipsUnreadable) {
-        RecordFile.Extent validExtent = known.extent(partition);
+        StateFile.FileVersion validVersion = known.fileVersion(partition);
         known.recordLoss(partition, () -> open.close(partition));
         Path path = context.partitionFile(partition);
         Path copy = StoreCopy.of(path.resolveSibling(path.getFileName() + ".whole"));
         // The version of the copy with the intact records. If it stays null, the partition is left without a file.
-        RecordFile.Extent whole = null;
-        if (validExtent != null) {
+        StateFile.FileVersion whole = null;
+        if (validVersion != null) {
             // The damaged file keeps its name meanwhile, and checkpoints note it as before. So a start after a crash
             // finds the damage again, and starts over.
-            whole = salvage.newFile(partition, path, known.bytes(partition), validExtent, copy, skipsUnreadable);
+            whole = salvage.newFile(partition, path, known.bytes(partition), validVersion, copy, skipsUnreadable);
         }
         try {
             Quarantine quarantine = context.directory().quarantine();

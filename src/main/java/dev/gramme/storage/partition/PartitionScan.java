@@ -1,9 +1,9 @@
 package dev.gramme.storage.partition;
 
 import dev.gramme.model.ring.Key;
+import dev.gramme.storage.file.MemtableEntry;
+import dev.gramme.storage.file.StateKeys;
 import dev.gramme.storage.memory.PackedMap;
-import dev.gramme.storage.record.MemtableEntry;
-import dev.gramme.storage.record.RecordKeys;
 import dev.gramme.storage.run.EntryCursor;
 import dev.gramme.storage.run.RunEntry;
 import dev.gramme.storage.run.Section;
@@ -67,7 +67,7 @@ final class PartitionScan<P> implements LayeredRead<P> {
             if (page.isFull()) {
                 return new PartitionScan<>(recent, false, after, newPage);
             }
-            Key key = RecordKeys.key(next.key());
+            Key key = StateKeys.key(next.key());
             if (page.endsBefore(key)) {
                 break;
             }
@@ -79,7 +79,7 @@ final class PartitionScan<P> implements LayeredRead<P> {
     }
 
     private static byte[] first(@Nullable Key after) {
-        return after == null ? new byte[0] : RecordKeys.after(after);
+        return after == null ? new byte[0] : StateKeys.after(after);
     }
 
     @Override
@@ -107,7 +107,7 @@ final class PartitionScan<P> implements LayeredRead<P> {
     /** The file's next wanted key; null if there is none. */
     private static @Nullable Stored next(EntryCursor cursor, PageBuilder<?> page) {
         for (RunEntry entry = cursor.next(); entry != null; entry = cursor.next()) {
-            Key key = RecordKeys.key(entry.name());
+            Key key = StateKeys.key(entry.name());
             if (page.endsBefore(key)) {
                 return null;
             }

@@ -3,7 +3,7 @@ package dev.gramme.storage.partition;
 import dev.gramme.storage.StorageContext;
 import dev.gramme.storage.directory.Disk;
 import dev.gramme.storage.directory.StoreFailure;
-import dev.gramme.storage.record.RecordFile;
+import dev.gramme.storage.file.StateFile;
 import dev.gramme.storage.run.Changes;
 import dev.gramme.storage.run.RunFile;
 import java.io.IOException;
@@ -74,7 +74,7 @@ public final class PartitionWriter {
             closeOnFailure(partition, () -> {
                 file.protectMarkedVersion(context.marked(), partition);
                 commit.run();
-                known.committed(partition, file.extent());
+                known.committed(partition, file.fileVersion());
                 open.opened(partition, file);
                 context.unavailableFiles().used(context.partitionFile(partition));
             });
@@ -104,8 +104,8 @@ public final class PartitionWriter {
      * Replaces the partition's file by one received from another node, whose states the log does not have. The caller
      * holds the partition's lock, so readers see these states only when the checkpoint's mark names the new file.
      */
-    void install(int partition, Path file, RecordFile.Extent extent) throws IOException {
-        replace(partition, file, extent);
+    void install(int partition, Path file, StateFile.FileVersion fileVersion) throws IOException {
+        replace(partition, file, fileVersion);
         try {
             writeMark();
         } catch (RuntimeException failure) {
@@ -134,7 +134,7 @@ public final class PartitionWriter {
     }
 
     /** Gives a finished copy the name of the partition's file. The caller holds the partition's lock. */
-    void replace(int partition, Path copy, RecordFile.Extent copied) throws IOException {
+    void replace(int partition, Path copy, StateFile.FileVersion copied) throws IOException {
         long size = Files.size(copy);
         // The old file stays open until it has lost its name, because the rename may take long.
         context.disk().replace(copy, context.partitionFile(partition));

@@ -5,9 +5,9 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.model.version.Visibility;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.replica.ReplicaStore;
+import dev.gramme.storage.file.MemtableEntry;
+import dev.gramme.storage.file.StateKeys;
 import dev.gramme.storage.memory.PackedMap;
-import dev.gramme.storage.record.MemtableEntry;
-import dev.gramme.storage.record.RecordKeys;
 import dev.gramme.storage.run.Deadlines;
 import dev.gramme.storage.run.Section;
 import dev.gramme.storage.run.Snapshot;
@@ -39,7 +39,7 @@ final class PurgeSearch implements LayeredRead<ReplicaStore.Candidates> {
 
     @Override
     public ReplicaStore.Candidates with(@Nullable Snapshot file) {
-        byte[] first = after == null ? new byte[0] : RecordKeys.after(after);
+        byte[] first = after == null ? new byte[0] : StateKeys.after(after);
         DueKeys due =
                 new DueKeys(first, new byte[0], Math.max(1, maxBytes / minEntryBytes), Deadlines.PURGE, wallMillis);
         due.searchFile(file, Section.PURGE_TIMES);
@@ -51,7 +51,7 @@ final class PurgeSearch implements LayeredRead<ReplicaStore.Candidates> {
         List<ReplicaStore.Entry> entries = new ArrayList<>();
         long bytes = 0;
         for (byte[] record : due.keys()) {
-            Key key = RecordKeys.key(record);
+            Key key = StateKeys.key(record);
             VersionSet state = read(record, file);
             entries.add(new ReplicaStore.Entry(key, state));
             bytes += key.sizeBytes() + StateCodec.sizeHint(state);
@@ -60,7 +60,7 @@ final class PurgeSearch implements LayeredRead<ReplicaStore.Candidates> {
             }
         }
         byte[] last = due.last();
-        return new ReplicaStore.Candidates(entries, last == null ? null : RecordKeys.key(last));
+        return new ReplicaStore.Candidates(entries, last == null ? null : StateKeys.key(last));
     }
 
     /** Returns the whole entry, or null if its header shows that all siblings are values that never expire. */

@@ -1,11 +1,11 @@
 package dev.gramme.storage.partition;
 
 import dev.gramme.model.version.Visibility;
+import dev.gramme.storage.file.IndexKeys;
+import dev.gramme.storage.file.MemtableEntry;
+import dev.gramme.storage.file.StateKeys;
 import dev.gramme.storage.memory.Cells;
 import dev.gramme.storage.memory.PackedMap;
-import dev.gramme.storage.record.IndexKeys;
-import dev.gramme.storage.record.MemtableEntry;
-import dev.gramme.storage.record.RecordKeys;
 import dev.gramme.storage.run.Changes;
 import dev.gramme.storage.run.StateHeader;
 import java.nio.ByteBuffer;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * as long as the file stays at the same {@linkplain KnownFiles#revision revision}, a counter of the changes to its
  * states.
  *
- * <p>A parameter {@code record} is a key encoded by {@link RecordKeys}. A <em>stamp</em> is the sequence number that
+ * <p>A parameter {@code record} is a key encoded by {@link StateKeys}. A <em>stamp</em> is the sequence number that
  * {@link #byToken} gives to each put.
  */
 final class RecentStates {
@@ -52,7 +52,7 @@ final class RecentStates {
         this.recordsByName = new PackedMap(memory);
     }
 
-    /** Maps {@link RecordKeys} to the bytes of a {@link MemtableEntry}. */
+    /** Maps {@link StateKeys} to the bytes of a {@link MemtableEntry}. */
     PackedMap byToken() {
         return byToken;
     }
@@ -118,8 +118,8 @@ final class RecentStates {
     }
 
     /** Removes a key unless it was set again after that stamp of {@link #byToken}. */
-    void remove(byte[] record, long stamp) {
-        if (byToken.remove(record, stamp)) {
+    void remove(byte[] record, long sequenceNumber) {
+        if (byToken.remove(record, sequenceNumber)) {
             namesOf(record).remove(IndexKeys.ofRecord(record));
         }
     }
@@ -133,7 +133,7 @@ final class RecentStates {
     }
 
     private PackedMap namesOf(byte[] record) {
-        return RecordKeys.hasSortKey(record) ? recordsByName : keysByName;
+        return StateKeys.hasSortKey(record) ? recordsByName : keysByName;
     }
 
     /** Keeps the present states for a flush, until {@link #thaw}. It copies only those that change meanwhile. */
@@ -151,13 +151,13 @@ final class RecentStates {
 
     /** The layer's states up to a stamp. */
     final class Frozen {
-        private final long stamp = byToken.stamp();
+        private final long sequenceNumber = byToken.sequenceNumber();
         private final boolean isEmpty = byToken.isEmpty();
         /** The frozen states of the keys that were written again since the freeze. */
         private final PackedMap overwritten = new PackedMap(memory);
 
-        long stamp() {
-            return stamp;
+        long sequenceNumber() {
+            return sequenceNumber;
         }
 
         /** @throws CancellationException if a drop has discarded the states, so that the file will lack them */
@@ -170,7 +170,7 @@ final class RecentStates {
 
         /** Saves the key's frozen state. Call this before the key is overwritten. */
         private void preserve(byte[] record) {
-            byte[] entry = byToken.getUpTo(stamp, record, PackedMap.WHOLE);
+            byte[] entry = byToken.getUpTo(sequenceNumber, record, PackedMap.WHOLE);
             if (entry != null) {
                 overwritten.put(record, entry);
             }
@@ -192,7 +192,7 @@ final class RecentStates {
 
                 @Override
                 public @Nullable MemtableEntry get(byte[] record, int maxBytes) {
-                    byte[] entry = byToken.getUpTo(stamp, record, maxBytes);
+                    byte[] entry = byToken.getUpTo(sequenceNumber, record, maxBytes);
                     entry = entry == null ? overwritten.get(record, maxBytes) : entry;
                     return entry == null ? null : new MemtableEntry(entry);
                 }

@@ -6,10 +6,10 @@ import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.message.KeyDigest;
 import dev.gramme.storage.PersistCallback;
+import dev.gramme.storage.file.MemtableEntry;
+import dev.gramme.storage.file.StateKeys;
 import dev.gramme.storage.memory.PackedMap;
 import dev.gramme.storage.partition.PartitionMemtable.Layer;
-import dev.gramme.storage.record.MemtableEntry;
-import dev.gramme.storage.record.RecordKeys;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -69,7 +69,7 @@ final class RepeatedChanges {
             // Not from the iterator, which may have read this entry before the last record.
             MemtableEntry entry = layer.states().get(next, PackedMap.WHOLE);
             if (entry != null) {
-                Key key = RecordKeys.key(next);
+                Key key = StateKeys.key(next);
                 VersionSet state = entry.state();
                 record.add(new Mutation.SetState(partition, key, state));
                 if (entry.isRemoval()) {

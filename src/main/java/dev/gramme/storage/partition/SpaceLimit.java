@@ -1,6 +1,6 @@
 package dev.gramme.storage.partition;
 
-import dev.gramme.storage.record.StoreCopy;
+import dev.gramme.storage.file.StoreCopy;
 
 /**
  * The threshold from which a partition's file is replaced by a copy of its live data, to free the space of overwritten

@@ -5,9 +5,9 @@ import static dev.gramme.model.version.Hashes.mix;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateDigest;
+import dev.gramme.storage.file.MemtableEntry;
+import dev.gramme.storage.file.StateKeys;
 import dev.gramme.storage.memory.PackedCache;
-import dev.gramme.storage.record.MemtableEntry;
-import dev.gramme.storage.record.RecordKeys;
 import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -147,7 +147,7 @@ final class StateCache {
     }
 
     private byte[] name(int partition, Key key) {
-        byte[] record = RecordKeys.of(key);
+        byte[] record = StateKeys.of(key);
         return ByteBuffer.wrap(Arrays.copyOf(record, record.length + Integer.BYTES))
                 .putInt(record.length, generations[partition])
                 .array();

@@ -5,7 +5,7 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.replica.ReplicaStore.Entry;
 import dev.gramme.protocol.replica.ReplicaStore.Page;
-import dev.gramme.storage.record.MemtableEntry;
+import dev.gramme.storage.file.MemtableEntry;
 import dev.gramme.storage.run.RunEntry;
 import dev.gramme.storage.run.Snapshot;
 import java.util.ArrayList;

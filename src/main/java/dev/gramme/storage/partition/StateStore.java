@@ -10,15 +10,15 @@ import dev.gramme.protocol.replica.ReplicaStore;
 import dev.gramme.protocol.replica.ReplicaStore.Page;
 import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.protocol.replica.UnreadableFiles;
-import dev.gramme.storage.CheckpointMark;
+import dev.gramme.storage.CheckpointFile;
 import dev.gramme.storage.PromisedFences;
 import dev.gramme.storage.StorageSettings;
+import dev.gramme.storage.file.MemtableEntry;
+import dev.gramme.storage.file.StateKeys;
 import dev.gramme.storage.memory.Cells;
 import dev.gramme.storage.memory.PackedMap;
 import dev.gramme.storage.partition.PartitionMemtable.Layer;
 import dev.gramme.storage.partition.StateCache.Decoded;
-import dev.gramme.storage.record.MemtableEntry;
-import dev.gramme.storage.record.RecordKeys;
 import java.util.Arrays;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -64,7 +64,7 @@ public final class StateStore implements ReplicaStore {
             PartitionFiles files,
             StorageSettings settings,
             Cells memory,
-            CheckpointMark mark,
+            CheckpointFile mark,
             BooleanSupplier writable) {
         this.files = files;
         this.settings = settings;
@@ -127,7 +127,7 @@ public final class StateStore implements ReplicaStore {
         if (trees.provesAbsent(partition, key)) {
             return absent(partition);
         }
-        byte[] record = RecordKeys.of(key);
+        byte[] record = StateKeys.of(key);
         PartitionMemtable memtable = memtables[partition];
         while (true) {
             Layer top = memtable.top();
@@ -162,7 +162,7 @@ public final class StateStore implements ReplicaStore {
         if (top.hidesFile()) {
             return false;
         }
-        byte[] record = RecordKeys.of(key);
+        byte[] record = StateKeys.of(key);
         MemtableEntry newest = top.states().get(record, PackedMap.WHOLE);
         if (newest == null && files.isSurelyAbsent(partition, record)) {
             // A removal entry, which caches the key's absence.
@@ -238,7 +238,7 @@ public final class StateStore implements ReplicaStore {
         if (trees.provesAbsent(partition, key)) {
             return 0;
         }
-        byte[] record = RecordKeys.of(key);
+        byte[] record = StateKeys.of(key);
         PartitionMemtable memtable = memtables[partition];
         while (true) {
             Layer top = memtable.top();

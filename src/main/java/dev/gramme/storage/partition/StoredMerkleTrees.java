@@ -5,10 +5,10 @@ import dev.gramme.protocol.antientropy.MerkleTree;
 import dev.gramme.protocol.antientropy.MerkleTrees;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.replica.StoreBrokenException;
+import dev.gramme.storage.file.MemtableEntry;
+import dev.gramme.storage.file.StateKeys;
 import dev.gramme.storage.memory.PackedMap;
 import dev.gramme.storage.partition.PartitionMemtable.Layer;
-import dev.gramme.storage.record.MemtableEntry;
-import dev.gramme.storage.record.RecordKeys;
 import dev.gramme.storage.run.Snapshot;
 import dev.gramme.storage.run.StateHeader;
 import java.util.ArrayList;
@@ -168,7 +168,7 @@ public final class StoredMerkleTrees implements MerkleTrees {
     private void addChanges(MerkleTree tree, Layer top, ToLongFunction<byte[]> digestInFile) {
         for (PackedMap.Entry entry : top.states().byToken().entries(MemtableEntry.HEADER_BYTES)) {
             long digest = new MemtableEntry(entry.value()).digest();
-            change(tree, RecordKeys.key(entry.key()), digestInFile.applyAsLong(entry.key()), digest);
+            change(tree, StateKeys.key(entry.key()), digestInFile.applyAsLong(entry.key()), digest);
         }
     }
 

@@ -1,8 +1,8 @@
 package dev.gramme.storage.run;
 
-import dev.gramme.storage.record.IndexKeys;
-import dev.gramme.storage.record.MemtableEntry;
-import dev.gramme.storage.record.RecordKeys;
+import dev.gramme.storage.file.IndexKeys;
+import dev.gramme.storage.file.MemtableEntry;
+import dev.gramme.storage.file.StateKeys;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.SortedMap;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A few megabytes of states and removals, which a {@link FileCopy} collects in memory and then writes to the new
  * partition file as one sorted run. The writer needs the keys both in token order and in the order of bucket and name.
- * A {@code record} is a key as {@link RecordKeys} encodes it, token first. Not thread-safe.
+ * A {@code record} is a key as {@link StateKeys} encodes it, token first. Not thread-safe.
  */
 public final class Batch implements Changes {
     /** About the memory of an entry's objects. */
@@ -41,7 +41,7 @@ public final class Batch implements Changes {
     @Override
     public Iterator<byte[]> byName(boolean withSortKey) {
         return byName.values().stream()
-                .filter(record -> RecordKeys.hasSortKey(record) == withSortKey)
+                .filter(record -> StateKeys.hasSortKey(record) == withSortKey)
                 .iterator();
     }
 

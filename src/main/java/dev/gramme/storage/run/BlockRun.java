@@ -1,7 +1,7 @@
 package dev.gramme.storage.run;
 
-import dev.gramme.storage.record.RecordFile;
-import dev.gramme.storage.record.RecordFormat;
+import dev.gramme.storage.file.StateFile;
+import dev.gramme.storage.file.StateFormat;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -26,7 +26,7 @@ final class BlockRun implements Run {
 
     static final byte[] SUMMARY = {0x7F};
 
-    private final RecordFile store;
+    private final StateFile store;
     private final long id;
     /** A merge empties the map while older snapshots still read from this root. */
     private final RootReference<byte[], byte[]> root;
@@ -37,7 +37,7 @@ final class BlockRun implements Run {
     private final AtomicLongArray filterHandles;
 
     /** @param filterHandles of those first filters that are in the cache already */
-    BlockRun(RecordFile store, long id, FilterCache cache, long... filterHandles) {
+    BlockRun(StateFile store, long id, FilterCache cache, long... filterHandles) {
         this.store = store;
         this.id = id;
         this.cache = cache;
@@ -105,7 +105,7 @@ final class BlockRun implements Run {
     }
 
     private IllegalStateException lacks(byte[] key) {
-        return new IllegalStateException("run " + id + " lacks its page for key " + RecordFormat.fingerprint(key));
+        return new IllegalStateException("run " + id + " lacks its page for key " + StateFormat.fingerprint(key));
     }
 
     @Override

@@ -1,6 +1,6 @@
 package dev.gramme.storage.run;
 
-import dev.gramme.storage.record.MemtableEntry;
+import dev.gramme.storage.file.MemtableEntry;
 import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * from the memtable (the changes in memory) or from a file that is being copied. The flush goes through them several
  * times, and must find the same ones each time.
  *
- * <p>Each change is identified by its {@code record}: the key as {@code RecordKeys} encodes it. The iterators return
+ * <p>Each change is identified by its {@code record}: the key as {@code StateKeys} encodes it. The iterators return
  * these, and may include keys for which {@link #get} returns null.
  */
 public interface Changes {

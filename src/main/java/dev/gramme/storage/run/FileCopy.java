@@ -2,8 +2,8 @@ package dev.gramme.storage.run;
 
 import dev.gramme.model.version.Invariants;
 import dev.gramme.storage.StorageContext;
-import dev.gramme.storage.record.MemtableEntry;
-import dev.gramme.storage.record.RecordFile;
+import dev.gramme.storage.file.MemtableEntry;
+import dev.gramme.storage.file.StateFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +23,7 @@ public final class FileCopy implements AutoCloseable {
     private static final int BATCH_BYTES = 2 << 20;
 
     /** The versions of an unfinished copy are negative, so that none can be mistaken for a version of the original. */
-    private static final RecordFile.Extent UNFINISHED = new RecordFile.Extent(Integer.MIN_VALUE, 0, 0);
+    private static final StateFile.FileVersion UNFINISHED = new StateFile.FileVersion(Integer.MIN_VALUE, 0, 0);
 
     private final Path path;
     private final RunFile copy;
@@ -37,7 +37,7 @@ public final class FileCopy implements AutoCloseable {
         this.path = path;
         // MVStore would add to the rest of an earlier attempt.
         Files.deleteIfExists(path);
-        this.copy = RunFile.open(path, RecordFile.Extent.UNKNOWN, context, RunFile.Guard.NONE);
+        this.copy = RunFile.open(path, StateFile.FileVersion.UNKNOWN, context, RunFile.Guard.NONE);
         copy.store().countOnFrom(UNFINISHED);
     }
 
@@ -96,15 +96,15 @@ public final class FileCopy implements AutoCloseable {
     }
 
     /** Completes and fsyncs the copy. Returns its version, which is later than {@code original}. */
-    public RecordFile.Extent finish(RecordFile.Extent original) {
+    public StateFile.FileVersion finish(StateFile.FileVersion original) {
         flush();
         copy.store().countOnFrom(original);
         copy.commit(manifest -> manifest);
         copy.store().pointHeaderAtLastCommit();
-        RecordFile.Extent extent = copy.store().extent();
+        StateFile.FileVersion fileVersion = copy.store().fileVersion();
         isFinished = true;
         copy.abandon();
-        return extent;
+        return fileVersion;
     }
 
     @Override

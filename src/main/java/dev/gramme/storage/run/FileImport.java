@@ -5,9 +5,9 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.replica.BulkStore;
-import dev.gramme.storage.record.IndexKeys;
-import dev.gramme.storage.record.MemtableEntry;
-import dev.gramme.storage.record.RecordKeys;
+import dev.gramme.storage.file.IndexKeys;
+import dev.gramme.storage.file.MemtableEntry;
+import dev.gramme.storage.file.StateKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -108,12 +108,12 @@ public final class FileImport {
                 continue;
             }
             Key key = entry.section() == Section.STATES
-                    ? RecordKeys.key(entry.name())
+                    ? StateKeys.key(entry.name())
                     : IndexKeys.key(entry.name(), file.partitions());
             if (keeps.test(key, whole.state(entry))) {
                 keys++;
             } else {
-                copy.add(RecordKeys.of(key), MemtableEntry.of(null));
+                copy.add(StateKeys.of(key), MemtableEntry.of(null));
             }
         }
         return false;

@@ -38,7 +38,7 @@ public final class FilterCache {
 
     /** Returns a handle, which consists of the filter's position and length. */
     long add(byte[] filter) {
-        long stamp = lock.writeLock();
+        long sequenceNumber = lock.writeLock();
         try {
             long left = arrayBytes - end % arrayBytes;
             long position = left < filter.length ? end + left : end;
@@ -50,21 +50,21 @@ public final class FilterCache {
             end = position + filter.length;
             return position << LENGTH_BITS | filter.length;
         } finally {
-            lock.unlockWrite(stamp);
+            lock.unlockWrite(sequenceNumber);
         }
     }
 
     Answer ask(long handle, long token) {
-        long stamp = lock.tryOptimisticRead();
+        long sequenceNumber = lock.tryOptimisticRead();
         Answer answer = probe(handle, token);
-        if (lock.validate(stamp)) {
+        if (lock.validate(sequenceNumber)) {
             return answer;
         }
-        stamp = lock.readLock();
+        sequenceNumber = lock.readLock();
         try {
             return probe(handle, token);
         } finally {
-            lock.unlockRead(stamp);
+            lock.unlockRead(sequenceNumber);
         }
     }
 

@@ -6,9 +6,9 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Invariants;
 import dev.gramme.model.version.Visibility;
 import dev.gramme.protocol.antientropy.MerkleTree;
-import dev.gramme.storage.record.IndexKeys;
-import dev.gramme.storage.record.MemtableEntry;
-import dev.gramme.storage.record.RecordKeys;
+import dev.gramme.storage.file.IndexKeys;
+import dev.gramme.storage.file.MemtableEntry;
+import dev.gramme.storage.file.StateKeys;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A run stores the Merkle leaves and the sizes of buckets as differences from what the file already has ({@link
  * Sums}). So a change that is flushed again after a replay of the log adds nothing to them.
  *
- * <p>A parameter {@code record} is a key encoded by {@link RecordKeys}, and a <em>header</em> is the digest and
+ * <p>A parameter {@code record} is a key encoded by {@link StateKeys}, and a <em>header</em> is the digest and
  * visibility of a state: {@code VISIBLE} if all siblings are values, {@code HIDDEN} if none is, and {@code UNCERTAIN}
  * if they are mixed or can expire. A <em>removal marker</em> hides a key's entry in older runs. A digest of 0 means
  * that there is no state. The methods that make a section's entry return null if the run needs none.
@@ -74,7 +74,7 @@ final class Flush {
         // the flags for the later sections.
         run.addAll(entries(
                 changes.byToken(),
-                (record, header) -> RecordKeys.hasSortKey(record) ? header(record, header) : state(record)));
+                (record, header) -> StateKeys.hasSortKey(record) ? header(record, header) : state(record)));
         run.addAll(entries(changes.byName(true), (record, header) -> state(record)));
         run.addAll(entries(changes.byName(false), this::name));
         if (hasPurgeTimes) {
@@ -156,7 +156,7 @@ final class Flush {
         if (replaced.digest() != 0) {
             addedWeight -= stored == null ? key.length + replaced.bytes() : stored.weight();
         }
-        Key decoded = RecordKeys.key(record);
+        Key decoded = StateKeys.key(record);
         count(decoded, replaced, -1);
         count(decoded, StateHeader.of(entry), 1);
         return entry;
@@ -219,7 +219,7 @@ final class Flush {
     }
 
     private @Nullable RunEntry itemTimes(byte[] record, MemtableEntry change) {
-        String bucket = RecordKeys.bucket(record);
+        String bucket = StateKeys.bucket(record);
         if (!bucket.startsWith(TableBuckets.PREFIX)) {
             return null;
         }

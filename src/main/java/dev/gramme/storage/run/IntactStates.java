@@ -4,8 +4,8 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.Token;
 import dev.gramme.protocol.antientropy.MerkleTree;
 import dev.gramme.protocol.replica.StoreBrokenException;
-import dev.gramme.storage.record.MemtableEntry;
-import dev.gramme.storage.record.RecordKeys;
+import dev.gramme.storage.file.MemtableEntry;
+import dev.gramme.storage.file.StateKeys;
 import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -71,7 +71,7 @@ public final class IntactStates {
         try {
             RunEntry newest = newest(readable);
             MemtableEntry state = newest.isRemoval() ? null : MemtableEntry.of(file.state(newest));
-            boolean belongsHere = RecordKeys.key(newest.name()).token().partition(partitions) == partition;
+            boolean belongsHere = StateKeys.key(newest.name()).token().partition(partitions) == partition;
             // A state that was altered in memory, before it was written, has a valid checksum.
             boolean isAltered = state != null && state.digest() != newest.digest();
             hasDamagedStates |= isAltered;
@@ -156,7 +156,7 @@ public final class IntactStates {
 
         private EntryCursor from(int first) {
             Key start = Key.positionBefore(MerkleTree.firstTokenHigh(partition, first, partitions));
-            return run.cursor(Section.STATES.key(RecordKeys.of(start)), false);
+            return run.cursor(Section.STATES.key(StateKeys.of(start)), false);
         }
 
         private @Nullable RunEntry read() {

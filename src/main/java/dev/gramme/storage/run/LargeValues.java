@@ -4,7 +4,7 @@ import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Hashes;
-import dev.gramme.storage.record.RecordFile;
+import dev.gramme.storage.file.StateFile;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.h2.mvstore.Cursor;
@@ -39,12 +39,12 @@ final class LargeValues {
         }
     }
 
-    private final RecordFile store;
+    private final StateFile store;
     private final MVMap<byte[], byte[]> map;
     private final RootReference<byte[], byte[]> root;
 
     /** The values that the store has now. */
-    LargeValues(RecordFile store) {
+    LargeValues(StateFile store) {
         this.store = store;
         this.map = store.pagedMap(MAP);
         this.root = map.flushAndGetRoot();

@@ -3,7 +3,7 @@ package dev.gramme.storage.run;
 import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.version.Bytes;
-import dev.gramme.storage.record.RecordFile;
+import dev.gramme.storage.file.StateFile;
 import java.util.List;
 
 /**
@@ -30,7 +30,7 @@ record Manifest(List<BlockRun> runs, long liveWeight, long nextValueId, long val
      * Reads the manifest, and opens its runs. MVStore's own maps have no checksums, so damage can make a map seem empty
      * or older. Each commit therefore writes the manifest with the commit's number.
      */
-    static Manifest read(RecordFile store, FilterCache filters) {
+    static Manifest read(StateFile store, FilterCache filters) {
         byte[] bytes = store.hasMap(MAP) ? store.map(MAP).get(KEY) : null;
         if (bytes == null) {
             boolean hasRuns = store.mapNames().stream().anyMatch(name -> name.startsWith(BlockRun.MAP_PREFIX));
@@ -51,7 +51,7 @@ record Manifest(List<BlockRun> runs, long liveWeight, long nextValueId, long val
     }
 
     /** Puts the manifest into the store, for the next commit. */
-    void write(RecordFile store) {
+    void write(StateFile store) {
         ByteWriter out = new ByteWriter(64).u8(FORMAT).varint(store.commits() + 1);
         out.list(runs, run -> out.varint(run.id()))
                 .int64(liveWeight)

@@ -1,7 +1,7 @@
 package dev.gramme.storage.run;
 
 import dev.gramme.protocol.antientropy.MerkleTree;
-import dev.gramme.storage.record.RecordFile;
+import dev.gramme.storage.file.StateFile;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.h2.mvstore.MVMap;
@@ -22,7 +22,7 @@ final class OldLeaves {
     private final MVMap<byte[], byte[]> entries;
     private final MVMap<byte[], byte[]> differences;
 
-    OldLeaves(RecordFile store) {
+    OldLeaves(StateFile store) {
         this.entries = store.map(LEAVES);
         this.differences = store.map(DIFFERENCES);
         if (!entries.containsKey(NUMBER_OF_LEAVES)) {
@@ -30,7 +30,7 @@ final class OldLeaves {
         }
     }
 
-    static boolean areIn(RecordFile store) {
+    static boolean areIn(StateFile store) {
         return store.hasMap(LEAVES);
     }
 

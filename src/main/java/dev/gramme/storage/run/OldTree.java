@@ -6,11 +6,11 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.model.version.Visibility;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.replica.IndexNotReadyException;
-import dev.gramme.storage.record.IndexKeys;
-import dev.gramme.storage.record.MemtableEntry;
-import dev.gramme.storage.record.RecordFile;
-import dev.gramme.storage.record.RecordFormat;
-import dev.gramme.storage.record.RecordKeys;
+import dev.gramme.storage.file.IndexKeys;
+import dev.gramme.storage.file.MemtableEntry;
+import dev.gramme.storage.file.StateFile;
+import dev.gramme.storage.file.StateFormat;
+import dev.gramme.storage.file.StateKeys;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
@@ -44,14 +44,14 @@ final class OldTree implements Run {
 
     private static final int SAMPLED_BYTES = 64 << 10;
 
-    private final RecordFile store;
+    private final StateFile store;
     private final int partitions;
     private final MVMap<byte[], byte[]> states;
     private final MVMap<byte[], byte[]> records;
     private final @Nullable MVMap<byte[], byte[]> names;
     private final OldLeaves leaves;
 
-    OldTree(RecordFile store, int partitions) {
+    OldTree(StateFile store, int partitions) {
         this.store = store;
         this.partitions = partitions;
         this.states = store.map(STATES);
@@ -133,11 +133,11 @@ final class OldTree implements Run {
         if (section == Section.NAMES) {
             return RunEntry.plain(section.key(name), stored);
         }
-        Visibility known = RecordFormat.visibility(store.file(), name, stored);
+        Visibility known = StateFormat.visibility(store.file(), name, stored);
         Visibility visibility = known == null ? Visibility.of(store.decode(name, stored)) : known;
         ByteWriter value = new ByteWriter(MemtableEntry.HEADER_BYTES + stored.length);
-        value.int64(RecordFormat.digest(store.file(), name, stored)).u8(visibility.ordinal());
-        if (!RecordFormat.isHeader(stored)) {
+        value.int64(StateFormat.digest(store.file(), name, stored)).u8(visibility.ordinal());
+        if (!StateFormat.isHeader(stored)) {
             value.raw(stored, 0, stored.length);
         }
         return new RunEntry(
@@ -194,7 +194,7 @@ final class OldTree implements Run {
             long bytes = 0;
             for (long at = 0; at < count && bytes < SAMPLED_BYTES; at += Math.max(1, count / SAMPLES)) {
                 RunEntry entry =
-                        find(Section.keyOfState(RecordKeys.of(IndexKeys.key(map.getKey(first + at), partitions))));
+                        find(Section.keyOfState(StateKeys.of(IndexKeys.key(map.getKey(first + at), partitions))));
                 looked++;
                 if (entry != null && entry.visibility() != Visibility.HIDDEN) {
                     withValue++;

@@ -1,6 +1,6 @@
 package dev.gramme.storage.run;
 
-import dev.gramme.storage.record.StoreCopy;
+import dev.gramme.storage.file.StoreCopy;
 import java.util.concurrent.CancellationException;
 
 /**

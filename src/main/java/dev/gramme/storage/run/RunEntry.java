@@ -1,8 +1,8 @@
 package dev.gramme.storage.run;
 
 import dev.gramme.model.version.Visibility;
-import dev.gramme.storage.record.MemtableEntry;
-import dev.gramme.storage.record.RecordKeys;
+import dev.gramme.storage.file.MemtableEntry;
+import dev.gramme.storage.file.StateKeys;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
@@ -39,7 +39,7 @@ public record RunEntry(byte[] key, Kind kind, byte[] value) {
         return new RunEntry(key, Kind.PLAIN, value);
     }
 
-    /** @param record the removed key as {@link RecordKeys} encodes it, which begins with its token */
+    /** @param record the removed key as {@link StateKeys} encodes it, which begins with its token */
     static RunEntry removal(byte[] key, byte[] record) {
         return new RunEntry(key, Kind.REMOVAL, Arrays.copyOf(record, Long.BYTES));
     }
@@ -88,7 +88,7 @@ public record RunEntry(byte[] key, Kind kind, byte[] value) {
 
     /** The first 64 bits of the token of a removal, or of an entry in token order. */
     long token() {
-        return isRemoval() ? RecordKeys.token(value) : ByteBuffer.wrap(key).getLong(1);
+        return isRemoval() ? StateKeys.token(value) : ByteBuffer.wrap(key).getLong(1);
     }
 
     int bytes() {

@@ -2,11 +2,11 @@ package dev.gramme.storage.run;
 
 import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.StorageContext;
-import dev.gramme.storage.record.BrokenFileException;
-import dev.gramme.storage.record.MarkedVersions;
-import dev.gramme.storage.record.ReadOnlyStoreFile;
-import dev.gramme.storage.record.RecordFile;
-import dev.gramme.storage.record.RecordKeys;
+import dev.gramme.storage.file.BrokenFileException;
+import dev.gramme.storage.file.MarkedVersions;
+import dev.gramme.storage.file.ReadOnlyStoreFile;
+import dev.gramme.storage.file.StateFile;
+import dev.gramme.storage.file.StateKeys;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -40,7 +40,7 @@ public final class RunFile {
     /** The cache for the Bloom filters of a read-only file. It suffices for a reader that goes in token order. */
     private static final int READ_ONLY_FILTER_BYTES = 256 << 10;
 
-    private final RecordFile store;
+    private final StateFile store;
     private final int partitions;
     private final FilterCache filters;
     private final Guard guard;
@@ -55,16 +55,16 @@ public final class RunFile {
     /** True until the first commit, which removes the runs and values that an interrupted flush or merge has left. */
     private boolean mayHaveOrphans = true;
 
-    private RunFile(RecordFile store, int partitions, FilterCache filters, Guard guard) {
+    private RunFile(StateFile store, int partitions, FilterCache filters, Guard guard) {
         // A file that is written as a copy of another has negative versions until it is finished.
-        if (store.extent().version() < 0) {
+        if (store.fileVersion().version() < 0) {
             throw new IllegalStateException("it has lost its end, and is at a version from before it was complete");
         }
         this.store = store;
         this.partitions = partitions;
         this.filters = filters;
         this.guard = guard;
-        this.oldTree = store.extent().records() == 0 ? null : new OldTree(store, partitions);
+        this.oldTree = store.fileVersion().records() == 0 ? null : new OldTree(store, partitions);
         Manifest manifest = Manifest.read(store, filters);
         this.lastRunId = new AtomicLong(
                 manifest.runs().stream().mapToLong(BlockRun::id).max().orElse(0));
@@ -74,8 +74,8 @@ public final class RunFile {
     }
 
     /** Opens the file for writing at {@code version}, or at its newest version if it doesn't have that one. */
-    public static RunFile open(Path path, RecordFile.Extent version, StorageContext context, Guard guard) {
-        RecordFile store = RecordFile.open(
+    public static RunFile open(Path path, StateFile.FileVersion version, StorageContext context, Guard guard) {
+        StateFile store = StateFile.open(
                 path, context.disk().storeName(path), version, 0, PAGE_BYTES, OldTree.STATES, context.buffers());
         return of(store, context.partitions(), context.filters(), guard);
     }
@@ -86,11 +86,11 @@ public final class RunFile {
      * @param partitions Q
      */
     public static @Nullable RunFile openReadOnly(Path path, ReadOnlyStoreFile bytes, int partitions) {
-        RecordFile store = RecordFile.openReadOnly(path, bytes, OldTree.STATES);
+        StateFile store = StateFile.openReadOnly(path, bytes, OldTree.STATES);
         return store == null ? null : of(store, partitions, new FilterCache(READ_ONLY_FILTER_BYTES), Guard.NONE);
     }
 
-    private static RunFile of(RecordFile store, int partitions, FilterCache filters, Guard guard) {
+    private static RunFile of(StateFile store, int partitions, FilterCache filters, Guard guard) {
         try {
             return new RunFile(store, partitions, filters, guard);
         } catch (RuntimeException | OutOfMemoryError damaged) {
@@ -105,17 +105,17 @@ public final class RunFile {
      * The underlying file. It stays within this package, because a direct write would bypass the Merkle leaves and the
      * key index, which {@link Flush} keeps in step with the states.
      */
-    RecordFile store() {
+    StateFile store() {
         return store;
     }
 
     /** The version of the last commit. */
-    public RecordFile.Extent extent() {
-        return store.extent();
+    public StateFile.FileVersion fileVersion() {
+        return store.fileVersion();
     }
 
     /** Whether the file is too short to hold this version. */
-    public boolean endsBefore(RecordFile.Extent version) {
+    public boolean endsBefore(StateFile.FileVersion version) {
         return store.endsBefore(version);
     }
 
@@ -171,9 +171,9 @@ public final class RunFile {
         return snapshot;
     }
 
-    /** Whether the cached Bloom filters show that the file has no state for this key, encoded by {@link RecordKeys}. */
+    /** Whether the cached Bloom filters show that the file has no state for this key, encoded by {@link StateKeys}. */
     public boolean isSurelyAbsent(byte[] record) {
-        long token = RecordKeys.token(record);
+        long token = StateKeys.token(record);
         for (BlockRun run : current.manifest().runs()) {
             if (run.askCachedFilter(token) != FilterCache.Answer.ABSENT) {
                 return false;

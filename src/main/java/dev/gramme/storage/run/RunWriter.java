@@ -1,7 +1,7 @@
 package dev.gramme.storage.run;
 
 import dev.gramme.model.encoding.ByteWriter;
-import dev.gramme.storage.record.RecordFormat;
+import dev.gramme.storage.file.StateFormat;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -65,7 +65,7 @@ final class RunWriter {
             return;
         }
         if (Arrays.compareUnsigned(lastKey, entry.key()) >= 0) {
-            throw new IllegalArgumentException("the key " + RecordFormat.fingerprint(entry.key()) + " is out of order");
+            throw new IllegalArgumentException("the key " + StateFormat.fingerprint(entry.key()) + " is out of order");
         }
         int shared = Arrays.mismatch(lastKey, entry.key());
         // The first byte of a key is its section, so this entry begins a new one.

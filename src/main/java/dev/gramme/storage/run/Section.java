@@ -1,7 +1,7 @@
 package dev.gramme.storage.run;
 
-import dev.gramme.storage.record.IndexKeys;
-import dev.gramme.storage.record.RecordKeys;
+import dev.gramme.storage.file.IndexKeys;
+import dev.gramme.storage.file.StateKeys;
 
 /**
  * The parts of a sorted run, in their order. A partition's file consists of such runs, which are immutable like
@@ -9,7 +9,7 @@ import dev.gramme.storage.record.RecordKeys;
  * from them. The first byte of an entry's key is the ordinal of its section, so the order is part of the file format.
  *
  * <p>The rest of an entry's key usually names a stored key in one of two encodings. <em>By token</em>
- * ({@code RecordKeys}) is the order of the ring, which anti-entropy and transfers need. <em>By name</em>
+ * ({@code StateKeys}) is the order of the ring, which anti-entropy and transfers need. <em>By name</em>
  * ({@code IndexKeys}) is the order of bucket, key and sort key, which listings need. A key's <em>visibility</em> says
  * whether it has a value, is deleted, or may be either.
  */
@@ -50,7 +50,7 @@ public enum Section {
 
     /** Returns the key of the entry that holds the whole state of {@code record}, a key encoded by token. */
     static byte[] keyOfState(byte[] record) {
-        return RecordKeys.hasSortKey(record) ? RECORDS.key(IndexKeys.ofRecord(record)) : STATES.key(record);
+        return StateKeys.hasSortKey(record) ? RECORDS.key(IndexKeys.ofRecord(record)) : STATES.key(record);
     }
 
     /** Whether the entries of all runs add up. Otherwise the newest one wins. */

@@ -7,11 +7,11 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.antientropy.MerkleTree;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.replica.StoreBrokenException;
-import dev.gramme.storage.record.BrokenFileException;
-import dev.gramme.storage.record.MemtableEntry;
-import dev.gramme.storage.record.RecordFile;
-import dev.gramme.storage.record.RecordFormat;
-import dev.gramme.storage.record.RecordKeys;
+import dev.gramme.storage.file.BrokenFileException;
+import dev.gramme.storage.file.MemtableEntry;
+import dev.gramme.storage.file.StateFile;
+import dev.gramme.storage.file.StateFormat;
+import dev.gramme.storage.file.StateKeys;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -31,11 +31,11 @@ import org.jspecify.annotations.Nullable;
  * token order. For a <em>sorted record</em>, a key with a sort key, it has only a <em>header</em> with the state's
  * digest, and the state is in {@code RECORDS}, in the order of names.
  *
- * <p>A parameter {@code record} is any stored key, as {@link RecordKeys} encodes it. A parameter {@code key} or
+ * <p>A parameter {@code record} is any stored key, as {@link StateKeys} encodes it. A parameter {@code key} or
  * {@code from} is the key of a run's entry, which begins with its section.
  */
 public final class Snapshot implements AutoCloseable {
-    private final RecordFile store;
+    private final StateFile store;
     private final Manifest manifest;
     private final @Nullable OldTree oldTree;
     private final List<Run> runs;
@@ -47,7 +47,7 @@ public final class Snapshot implements AutoCloseable {
     /** The reference count. The {@link RunFile} holds one reference until its next commit. */
     private final AtomicInteger users = new AtomicInteger(1);
 
-    Snapshot(RecordFile store, Manifest manifest, @Nullable OldTree oldTree, LongAdder passedRemovals) {
+    Snapshot(StateFile store, Manifest manifest, @Nullable OldTree oldTree, LongAdder passedRemovals) {
         this.store = store;
         this.manifest = manifest;
         this.oldTree = oldTree;
@@ -115,7 +115,7 @@ public final class Snapshot implements AutoCloseable {
 
     /** The newest entry with this key, which belongs to {@code record}; null if there is none, or if it was removed. */
     public @Nullable RunEntry find(byte[] key, byte[] record) {
-        long token = RecordKeys.token(record);
+        long token = StateKeys.token(record);
         for (Run run : runs) {
             RunEntry entry = run.mayContain(token) ? run.find(key) : null;
             if (entry != null) {
@@ -160,7 +160,7 @@ public final class Snapshot implements AutoCloseable {
         RunEntry whole = find(Section.keyOfState(record), record);
         if (whole == null || whole.digest() != entry.digest()) {
             throw new BrokenFileException(
-                    store.file(), "lacks the state of the key " + RecordFormat.fingerprint(record));
+                    store.file(), "lacks the state of the key " + StateFormat.fingerprint(record));
         }
         return whole;
     }
@@ -191,7 +191,7 @@ public final class Snapshot implements AutoCloseable {
                 RunEntry next = entries.next();
                 if (next != null && !run.mayContain(next.token())) {
                     throw new BrokenFileException(
-                            store.file(), "has a filter that hides the key " + RecordFormat.fingerprint(next.name()));
+                            store.file(), "has a filter that hides the key " + StateFormat.fingerprint(next.name()));
                 }
                 return next;
             });

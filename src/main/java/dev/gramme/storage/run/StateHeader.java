@@ -3,7 +3,7 @@ package dev.gramme.storage.run;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.model.version.Visibility;
 import dev.gramme.protocol.codec.StateCodec;
-import dev.gramme.storage.record.MemtableEntry;
+import dev.gramme.storage.file.MemtableEntry;
 import org.jspecify.annotations.Nullable;
 
 /**

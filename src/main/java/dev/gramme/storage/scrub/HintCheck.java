@@ -4,12 +4,12 @@ import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.StorageContext;
 import dev.gramme.storage.directory.DamageConfirmation;
+import dev.gramme.storage.file.ReadOnlyStoreFile;
+import dev.gramme.storage.file.StateCursor;
+import dev.gramme.storage.file.StateFile;
+import dev.gramme.storage.file.StateFormat;
+import dev.gramme.storage.file.StateKeys;
 import dev.gramme.storage.hint.HintFile;
-import dev.gramme.storage.record.ReadOnlyStoreFile;
-import dev.gramme.storage.record.RecordCursor;
-import dev.gramme.storage.record.RecordFile;
-import dev.gramme.storage.record.RecordFormat;
-import dev.gramme.storage.record.RecordKeys;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.NoSuchFileException;
@@ -42,7 +42,7 @@ final class HintCheck implements ScrubTask {
 
     private ScrubSlice readSlice() {
         DamageConfirmation confirmation = new DamageConfirmation();
-        RecordFile.Extent version = hints.extent();
+        StateFile.FileVersion version = hints.fileVersion();
         if (version == null) {
             return ScrubSlice.NOTHING;
         }
@@ -50,7 +50,7 @@ final class HintCheck implements ScrubTask {
             for (int attempt = 1; ; attempt++) {
                 ReadOnlyStoreFile bytes = ReadOnlyStoreFile.open(path, version, context.disk());
                 try (bytes) {
-                    RecordFile file = RecordFile.openReadOnly(path, bytes, HintFile.RECORDS);
+                    StateFile file = StateFile.openReadOnly(path, bytes, HintFile.RECORDS);
                     return file == null ? ScrubSlice.sound(0, bytes.bytesRead(), false) : read(file, bytes);
                 } catch (RuntimeException broken) {
                     if (confirmation.isConfirmedBy(broken)) {
@@ -78,15 +78,15 @@ final class HintCheck implements ScrubTask {
         return ScrubSlice.damaged(bytes.bytesRead(), ScrubFinding.now(path, offset, what));
     }
 
-    private ScrubSlice read(RecordFile file, ReadOnlyStoreFile bytes) {
+    private ScrubSlice read(StateFile file, ReadOnlyStoreFile bytes) {
         long end = bytes.bytesRead() + PartitionCheck.SLICE_BYTES;
-        RecordCursor cursor = file.cursor(first);
+        StateCursor cursor = file.cursor(first);
         long records = 0;
         for (byte[] record = cursor.next(); record != null; record = cursor.next()) {
-            RecordKeys.hint(record);
+            StateKeys.hint(record);
             if (StateDigest.of(cursor.state()) != cursor.digest()) {
                 throw new StoreBrokenException("the file " + path
-                        + " has a state that does not match its digest at key " + RecordFormat.fingerprint(record));
+                        + " has a state that does not match its digest at key " + StateFormat.fingerprint(record));
             }
             records++;
             if (bytes.bytesRead() >= end) {

@@ -3,10 +3,10 @@ package dev.gramme.storage.scrub;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.replica.StoreBrokenException;
-import dev.gramme.storage.record.IndexKeys;
-import dev.gramme.storage.record.ReadOnlyStoreFile;
-import dev.gramme.storage.record.RecordFormat;
-import dev.gramme.storage.record.RecordKeys;
+import dev.gramme.storage.file.IndexKeys;
+import dev.gramme.storage.file.ReadOnlyStoreFile;
+import dev.gramme.storage.file.StateFormat;
+import dev.gramme.storage.file.StateKeys;
 import dev.gramme.storage.run.EntryCursor;
 import dev.gramme.storage.run.RunEntry;
 import dev.gramme.storage.run.Section;
@@ -71,13 +71,13 @@ final class IndexCheck {
     private void checkDigest(Snapshot file, RunEntry entry) {
         if (StateDigest.of(file.state(entry)) != entry.digest()) {
             throw new StoreBrokenException("the file " + path + " has a state that does not match its digest at key "
-                    + RecordFormat.fingerprint(entry.name()));
+                    + StateFormat.fingerprint(entry.name()));
         }
     }
 
     private void compare(RunEntry entry, @Nullable RunEntry other) {
         if (other == null || other.visibility() != entry.visibility()) {
-            mismatch = "has an index that does not match its records at " + RecordFormat.fingerprint(entry.name());
+            mismatch = "has an index that does not match its records at " + StateFormat.fingerprint(entry.name());
         }
     }
 
@@ -111,7 +111,7 @@ final class IndexCheck {
                 checkDigest(file, entry);
             }
             if (!entry.isRemoval() && samples-- > 0) {
-                byte[] record = RecordKeys.of(IndexKeys.key(entry.name(), partitions));
+                byte[] record = StateKeys.of(IndexKeys.key(entry.name(), partitions));
                 compare(entry, file.find(Section.STATES.key(record), record));
             }
             if (bytes.bytesRead() >= endBytes) {

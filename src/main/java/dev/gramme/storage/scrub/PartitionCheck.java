@@ -6,11 +6,11 @@ import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.directory.DamageConfirmation;
 import dev.gramme.storage.directory.Disk;
 import dev.gramme.storage.directory.StoreFailure;
+import dev.gramme.storage.file.ReadOnlyStoreFile;
+import dev.gramme.storage.file.StateFile;
+import dev.gramme.storage.file.StateFormat;
+import dev.gramme.storage.file.StateKeys;
 import dev.gramme.storage.partition.PartitionFiles;
-import dev.gramme.storage.record.ReadOnlyStoreFile;
-import dev.gramme.storage.record.RecordFile;
-import dev.gramme.storage.record.RecordFormat;
-import dev.gramme.storage.record.RecordKeys;
 import dev.gramme.storage.run.EntryCursor;
 import dev.gramme.storage.run.RunEntry;
 import dev.gramme.storage.run.RunFile;
@@ -75,15 +75,15 @@ final class PartitionCheck implements ScrubTask {
 
     private ScrubSlice readSlice() {
         DamageConfirmation confirmation = new DamageConfirmation();
-        RecordFile.Extent validExtent = files.known().extent(partition);
+        StateFile.FileVersion validVersion = files.known().fileVersion(partition);
         try {
             for (int attempt = 1; ; attempt++) {
                 ReadOnlyStoreFile bytes = ReadOnlyStoreFile.open(
                         path,
-                        validExtent == null ? RecordFile.Extent.UNKNOWN : validExtent,
+                        validVersion == null ? StateFile.FileVersion.UNKNOWN : validVersion,
                         files.context().disk());
                 try (bytes) {
-                    return read(bytes, validExtent);
+                    return read(bytes, validVersion);
                 } catch (RuntimeException broken) {
                     if (confirmation.isConfirmedBy(broken)) {
                         String what = broken instanceof StoreBrokenException
@@ -111,11 +111,11 @@ final class PartitionCheck implements ScrubTask {
         return ScrubSlice.damaged(bytesRead, ScrubFinding.now(path, offset, what));
     }
 
-    private ScrubSlice read(ReadOnlyStoreFile bytes, RecordFile.@Nullable Extent validExtent) {
+    private ScrubSlice read(ReadOnlyStoreFile bytes, StateFile.@Nullable FileVersion validVersion) {
         RunFile file = RunFile.openReadOnly(path, bytes, partitions);
-        if (validExtent != null && (file == null || file.extent().isShorterThan(validExtent))) {
-            throw broken("has lost its end: it has " + (file == null ? "nothing" : file.extent())
-                    + ", and should have at least " + validExtent);
+        if (validVersion != null && (file == null || file.fileVersion().isShorterThan(validVersion))) {
+            throw broken("has lost its end: it has " + (file == null ? "nothing" : file.fileVersion())
+                    + ", and should have at least " + validVersion);
         }
         if (file == null) {
             return ScrubSlice.sound(/* records= */ 0, bytes.bytesRead(), /* more= */ false);
@@ -144,14 +144,14 @@ final class PartitionCheck implements ScrubTask {
     private long readRecords(Snapshot file, ReadOnlyStoreFile bytes, long endBytes) {
         LeafSums sums = new LeafSums(file.leaves(), firstLeaf);
         Key first = Key.positionBefore(MerkleTree.firstTokenHigh(partition, firstLeaf, partitions));
-        EntryCursor cursor = file.statesWithFilterCheck(RecordKeys.of(first));
+        EntryCursor cursor = file.statesWithFilterCheck(StateKeys.of(first));
         long records = 0;
         for (RunEntry entry = cursor.next(); entry != null; entry = cursor.next()) {
             byte[] record = entry.name();
-            Key key = RecordKeys.key(record);
+            Key key = StateKeys.key(record);
             int leaf = MerkleTree.leafOf(key.token(), partitions);
             if (key.token().partition(partitions) != partition || leaf < sums.leaf) {
-                throw broken("has a key in the wrong place: " + RecordFormat.fingerprint(record));
+                throw broken("has a key in the wrong place: " + StateFormat.fingerprint(record));
             }
             boolean isNextLeaf = leaf != sums.leaf;
             sums.advanceTo(leaf);

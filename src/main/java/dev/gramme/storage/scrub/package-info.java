@@ -7,7 +7,7 @@
  * immediately when an operator requests it.
  *
  * <p>It reads the bytes of the files, not the pages that an open store has in memory
- * ({@link dev.gramme.storage.record.ReadOnlyStoreFile}). It works in small slices, because nothing may commit to a file
+ * ({@link dev.gramme.storage.file.ReadOnlyStoreFile}). It works in small slices, because nothing may commit to a file
  * meanwhile.
  *
  * <p>A damaged partition or hint file is quarantined, as if a reader had found the damage. Damage in the log or in a

@@ -34,8 +34,8 @@ final class BatchPut {
             switch (name) {
                 case "op" -> operation = text(name, token, parser);
                 case "keyBase64" -> key = base64(name, text(name, token, parser));
-                case "text" -> value(ImportRecord.utf8(text(name, token, parser)), "text/plain; charset=utf-8");
-                case "json" -> value(ImportRecord.utf8(JsonKeyValue.compact(parser)), "application/json");
+                case "text" -> value(ImportEntry.utf8(text(name, token, parser)), "text/plain; charset=utf-8");
+                case "json" -> value(ImportEntry.utf8(JsonKeyValue.compact(parser)), "application/json");
                 case "base64" -> value(base64(name, text(name, token, parser)), "application/octet-stream");
                 case "contentEncoding" -> encoding = text(name, token, parser);
                 case "metadata" -> problem = "metadata must be an object with string values";
@@ -71,16 +71,16 @@ final class BatchPut {
     }
 
     /** @param textKey the key, if it is a text */
-    ImportRecord toRecord(@Nullable String textKey, ValueFields fields, long line) throws BadRecordException {
+    ImportEntry toRecord(@Nullable String textKey, ValueFields fields, long line) throws BadEntryException {
         if (!operation.equalsIgnoreCase("put")) {
-            throw new BadRecordException(line, "an import takes only puts, not the operation '" + operation + "'");
+            throw new BadEntryException(line, "an import takes only puts, not the operation '" + operation + "'");
         }
         if (!problem.isEmpty()) {
-            throw new BadRecordException(line, problem);
+            throw new BadEntryException(line, problem);
         }
-        byte[] name = key == null && textKey != null ? ImportRecord.utf8(textKey) : key;
+        byte[] name = key == null && textKey != null ? ImportEntry.utf8(textKey) : key;
         if (name == null || name.length == 0 || value == null) {
-            throw new BadRecordException(line, "a put needs a key, and a value in text, json or base64");
+            throw new BadEntryException(line, "a put needs a key, and a value in text, json or base64");
         }
         return fields.record(line, name, value, defaultType, encoding, true);
     }

@@ -20,7 +20,7 @@ import java.io.IOException;
 public final class DynamoDbItems {
     private DynamoDbItems() {}
 
-    public static RecordReader reader(Text text, Table table) throws IOException {
+    public static EntryReader reader(Text text, Table table) throws IOException {
         refuseIon(text);
         ObjectReader items = (parser, line) -> read(parser, table, line);
         String first = text.head().strip().lines().findFirst().orElse("{}").strip();
@@ -30,7 +30,7 @@ public final class DynamoDbItems {
                     + "'. Import other files into a bucket, with --bucket and --key-field");
         }
         return first.equals("{") || first.startsWith("[")
-                ? new JsonRecords(text.reader(), JsonSource.PLAIN, items)
+                ? new JsonEntries(text.reader(), JsonSource.PLAIN, items)
                 : new Lines(text.reader()).asJson(items);
     }
 
@@ -42,12 +42,12 @@ public final class DynamoDbItems {
         }
     }
 
-    private static ImportRecord read(JsonParser parser, Table table, long line) throws IOException {
+    private static ImportEntry read(JsonParser parser, Table table, long line) throws IOException {
         parser.enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
-        JsonNode json = StoredItems.parse(Bytes.of(ImportRecord.utf8(JsonKeyValue.compact(parser))))
+        JsonNode json = StoredItems.parse(Bytes.of(ImportEntry.utf8(JsonKeyValue.compact(parser))))
                 .path("Item");
         if (!json.isObject()) {
-            throw new BadRecordException(
+            throw new BadEntryException(
                     line,
                     "not an object with an \"Item\", as in a full export in the format DYNAMODB_JSON. Convert the output of a scan with: jq -c '{Item: .Items[]}' FILE");
         }
@@ -55,14 +55,14 @@ public final class DynamoDbItems {
             Item item = WireItems.item(json);
             table.checkItem(item);
             FullName name = table.nameOf(item);
-            return ImportRecord.of(
+            return ImportEntry.of(
                     line,
                     name.key().array(),
                     name.sort().array(),
                     StoredItems.encode(item).array(),
                     StoredItems.CONTENT_TYPE);
         } catch (Refusal refused) {
-            throw new BadRecordException(line, String.valueOf(refused.getMessage()));
+            throw new BadEntryException(line, String.valueOf(refused.getMessage()));
         }
     }
 }

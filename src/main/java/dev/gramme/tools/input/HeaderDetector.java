@@ -1,7 +1,7 @@
 package dev.gramme.tools.input;
 
 import dev.gramme.model.text.Printable;
-import dev.gramme.tools.input.TableLayoutDetector.Row;
+import dev.gramme.tools.input.CsvLayoutDetector.Row;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the delimiter and the header of a CSV table for an import with {@code --key-field}, where the table may have
- * any columns. The header is the first row that contains the name of the key column. {@link TableLayoutDetector}
+ * any columns. The header is the first row that contains the name of the key column. {@link CsvLayoutDetector}
  * handles the tables that have only keys and values.
  */
 final class HeaderDetector {
@@ -53,17 +53,17 @@ final class HeaderDetector {
                 null,
                 row.names(),
                 JsonSource.PLAIN,
-                "a table with " + TableLayoutDetector.nameOf(found.delimiter)
+                "a table with " + CsvLayoutDetector.nameOf(found.delimiter)
                         + " between its columns and its header on line " + row.line()
                         + "; all cells are stored as strings");
     }
 
     /** Tries each delimiter, and takes the topmost row with the key column. In a tie, the most cells win. */
     private Candidate findHeader(Text text, @Nullable Character given, long above) throws IOException {
-        String delimiters = given == null ? TableLayoutDetector.DELIMITERS : given.toString();
+        String delimiters = given == null ? CsvLayoutDetector.DELIMITERS : given.toString();
         List<Candidate> candidates = new ArrayList<>();
         for (char delimiter : delimiters.toCharArray()) {
-            List<Row> rows = TableLayoutDetector.rows(text, delimiter, quotes, above);
+            List<Row> rows = CsvLayoutDetector.rows(text, delimiter, quotes, above);
             for (Row row : rows) {
                 if ((header == null || row.line() <= above + header) && row.indexOf(fields.key()) >= 0) {
                     candidates.add(new Candidate(delimiter, rows, row));

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The format and layout of an import's input. {@link #of} detects them from the user's flags, the file's extension and
- * the beginning of the text, before anything is written. {@link #read} then creates the matching {@link RecordReader}.
+ * the beginning of the text, before anything is written. {@link #read} then creates the matching {@link EntryReader}.
  * A <em>table</em> is here CSV or TSV, not a DynamoDB table.
  *
  * @param delimiter the character between a table's columns
@@ -47,7 +47,7 @@ public record InputLayout(
         /** Takes the column of sort keys from the header, unless the flags say something else. */
         private Options withNamedSortColumn(Text text) {
             boolean isOpen = sortColumn == null && fields == null && (header == null || header > 0);
-            return isOpen && TableLayoutDetector.namesSortColumn(text, delimiter)
+            return isOpen && CsvLayoutDetector.namesSortColumn(text, delimiter)
                     ? new Options(inputFormat, delimiter, quotes, header, emptyValues, "sort", null)
                     : this;
         }
@@ -70,7 +70,7 @@ public record InputLayout(
             if (looksLikeJson) {
                 throw new IOException(name + " contains JSON, not a table. Use --format json");
             }
-            return new TableLayoutDetector(text, name, options).decide(inputFormat);
+            return new CsvLayoutDetector(text, name, options).decide(inputFormat);
         }
         if (options.sortColumn() != null) {
             throw new IOException("--sort-column is for tables, and " + name + " is not read as one. In JSON, name the"
@@ -109,16 +109,16 @@ public record InputLayout(
         return inputFormat == InputFormat.LINES || inputFormat.isTable() && sortColumn == null;
     }
 
-    public RecordReader read(Text text, Options options, Omissions omissions) throws IOException {
+    public EntryReader read(Text text, Options options, Omissions omissions) throws IOException {
         ObjectReader objects = options.fields() == null
                 ? (parser, line) -> JsonKeyValue.read(parser, source, omissions, line)
                 : options.fields()::ofObject;
         return switch (inputFormat) {
             case LINES -> new Lines(text.reader()).asKeys(skipped);
             case CSV, TSV ->
-                new TableRecords(new TableRows(text.reader(), delimiter, options.quotes()), this, options, omissions);
-            case JSON -> new ExportedRecords(new JsonRecords(text.reader(), source, objects));
-            case JSONL -> new ExportedRecords(new Lines(text.reader()).asJson(objects));
+                new CsvEntries(new CsvRows(text.reader(), delimiter, options.quotes()), this, options, omissions);
+            case JSON -> new ExportedEntries(new JsonEntries(text.reader(), source, objects));
+            case JSONL -> new ExportedEntries(new Lines(text.reader()).asJson(objects));
         };
     }
 
@@ -130,11 +130,11 @@ public record InputLayout(
         if (beginsLikeJson(text.head())) {
             return InputFormat.JSON;
         }
-        Character delimiter = TableLayoutDetector.delimiterOfAllRows(text);
+        Character delimiter = CsvLayoutDetector.delimiterOfAllRows(text);
         if (delimiter != null) {
             String format = delimiter == '\t' ? "tsv" : "csv";
             throw new IOException(
-                    name + " may contain one key per line, or a table with " + TableLayoutDetector.nameOf(delimiter)
+                    name + " may contain one key per line, or a table with " + CsvLayoutDetector.nameOf(delimiter)
                             + " between two columns. Use --format lines or --format " + format);
         }
         return InputFormat.LINES;

@@ -14,7 +14,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses one JSON object of an import into an {@link ImportRecord}. The object is either plain, such as
+ * Parses one JSON object of an import into an {@link ImportEntry}. The object is either plain, such as
  * {@code {"key":"ann","value":"milk"}}, or a line of {@code gramme export} ({@link BatchPut}). Only its last field may
  * tell which, so an instance collects the fields for both.
  *
@@ -36,7 +36,7 @@ final class JsonKeyValue {
     private final JsonSource source;
     private @Nullable String key;
     private @Nullable String value;
-    private String defaultType = ImportRecord.TEXT;
+    private String defaultType = ImportEntry.TEXT;
     private final ValueFields fields = new ValueFields();
     private final BatchPut put = new BatchPut();
     /** The fields that a plain object does not import. */
@@ -50,18 +50,17 @@ final class JsonKeyValue {
     }
 
     /** Reads the value at the parser's position, as an {@link ObjectReader} does. */
-    static ImportRecord read(JsonParser parser, JsonSource source, Omissions omissions, long line) throws IOException {
+    static ImportEntry read(JsonParser parser, JsonSource source, Omissions omissions, long line) throws IOException {
         if (parser.currentToken() != JsonToken.START_OBJECT) {
             parser.skipChildren();
-            throw new BadRecordException(line, NO_RECORD);
+            throw new BadEntryException(line, NO_RECORD);
         }
         JsonKeyValue object = new JsonKeyValue(source);
         while (parser.nextToken() != JsonToken.END_OBJECT) {
             object.member(parser);
         }
         if (object.repeated != null) {
-            throw new BadRecordException(
-                    line, "the object has the field '" + Printable.of(object.repeated) + "' twice");
+            throw new BadEntryException(line, "the object has the field '" + Printable.of(object.repeated) + "' twice");
         }
         // Operations have no field "value". Other objects may have an "op" of their own.
         if (object.value == null && object.put.isOperation()) {
@@ -81,7 +80,7 @@ final class JsonKeyValue {
                 boolean isText = token == JsonToken.VALUE_STRING;
                 // Consul has null for an empty value.
                 boolean isEmpty = token == JsonToken.VALUE_NULL && source != JsonSource.PLAIN;
-                defaultType = isText || isEmpty ? ImportRecord.TEXT : "application/json";
+                defaultType = isText || isEmpty ? ImportEntry.TEXT : "application/json";
                 value = isEmpty ? "" : isText ? parser.getText() : compact(parser);
             }
             default -> {
@@ -94,10 +93,10 @@ final class JsonKeyValue {
         parser.skipChildren();
     }
 
-    private ImportRecord toRecord(long line) throws BadRecordException {
+    private ImportEntry toRecord(long line) throws BadEntryException {
         if (key == null || key.isEmpty() || value == null) {
             boolean isItem = others.contains("Item") || others.contains("Items");
-            throw new BadRecordException(
+            throw new BadEntryException(
                     line, isItem ? "not an object with a \"key\" and a \"value\". " + DYNAMODB : NO_RECORD);
         }
         return fields.record(line, source.key(key, line), source.value(value, line), defaultType, "", false);

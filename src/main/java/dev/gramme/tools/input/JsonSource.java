@@ -64,20 +64,20 @@ enum JsonSource {
         return this == CONSUL ? name.toLowerCase(Locale.ROOT) : name;
     }
 
-    /** @throws BadRecordException if this source uses Base64 and the text is not valid */
-    byte[] key(String text, long line) throws BadRecordException {
-        return this == ETCD || this == ETCD_ANSWER ? decoded("key", text, line) : ImportRecord.utf8(text);
+    /** @throws BadEntryException if this source uses Base64 and the text is not valid */
+    byte[] key(String text, long line) throws BadEntryException {
+        return this == ETCD || this == ETCD_ANSWER ? decoded("key", text, line) : ImportEntry.utf8(text);
     }
 
-    /** @throws BadRecordException if this source uses Base64 and the text is not valid */
-    byte[] value(String text, long line) throws BadRecordException {
-        return this == PLAIN ? ImportRecord.utf8(text) : decoded("value", text, line);
+    /** @throws BadEntryException if this source uses Base64 and the text is not valid */
+    byte[] value(String text, long line) throws BadEntryException {
+        return this == PLAIN ? ImportEntry.utf8(text) : decoded("value", text, line);
     }
 
-    private static byte[] decoded(String field, String text, long line) throws BadRecordException {
+    private static byte[] decoded(String field, String text, long line) throws BadEntryException {
         byte[] bytes = decoded(text);
         if (bytes == null) {
-            throw new BadRecordException(line, "the " + field + " is not Base64, though others in this file are");
+            throw new BadEntryException(line, "the " + field + " is not Base64, though others in this file are");
         }
         return bytes;
     }

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record KeyFields(String key, @Nullable String sort) {
     /** @param names of the columns; empty for a column without one */
-    ImportRecord ofRow(List<String> names, List<@Nullable String> cells, long line) throws IOException {
+    ImportEntry ofRow(List<String> names, List<@Nullable String> cells, long line) throws IOException {
         StringWriter value = new StringWriter();
         try (JsonGenerator json = JsonKeyValue.JSON.createGenerator(value)) {
             json.writeStartObject();
@@ -41,7 +41,7 @@ public record KeyFields(String key, @Nullable String sort) {
                 }
                 // One column may have an empty name, as the index of a pandas DataFrame does.
                 if (name.isEmpty() && names.indexOf("") != i) {
-                    throw new BadRecordException(
+                    throw new BadEntryException(
                             line,
                             "has a value in column " + (i + 1) + ", which has no name in the header. Name the column,"
                                     + " or put quotes around a value that contains the delimiter");
@@ -50,8 +50,8 @@ public record KeyFields(String key, @Nullable String sort) {
             }
             json.writeEndObject();
         }
-        String sortKey = sort == null ? "" : cell(cells, TableRows.indexOf(names, sort));
-        return record(cell(cells, TableRows.indexOf(names, key)), sortKey, value.toString(), line);
+        String sortKey = sort == null ? "" : cell(cells, CsvRows.indexOf(names, sort));
+        return record(cell(cells, CsvRows.indexOf(names, key)), sortKey, value.toString(), line);
     }
 
     private static String cell(List<@Nullable String> cells, int index) {
@@ -59,27 +59,23 @@ public record KeyFields(String key, @Nullable String sort) {
     }
 
     /** An {@link ObjectReader}. */
-    ImportRecord ofObject(JsonParser parser, long line) throws IOException {
+    ImportEntry ofObject(JsonParser parser, long line) throws IOException {
         parser.enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
         String value = JsonKeyValue.compact(parser);
         return record(find(value, key, line), sort == null ? "" : find(value, sort, line), value, line);
     }
 
-    private ImportRecord record(String name, String sortKey, String value, long line) throws IOException {
+    private ImportEntry record(String name, String sortKey, String value, long line) throws IOException {
         if (name.isEmpty() || (sort != null && sortKey.isEmpty())) {
-            throw new BadRecordException(
+            throw new BadEntryException(
                     line,
                     (name.isEmpty() ? "the key '" + key : "the sort key '" + sort) + "' is missing or empty. "
                             + (name.isEmpty()
                                     ? MissingField.advice(value, key, "--key-field")
                                     : MissingField.advice(value, String.valueOf(sort), "--sort-field")));
         }
-        return ImportRecord.of(
-                line,
-                ImportRecord.utf8(name),
-                ImportRecord.utf8(sortKey),
-                ImportRecord.utf8(value),
-                "application/json");
+        return ImportEntry.of(
+                line, ImportEntry.utf8(name), ImportEntry.utf8(sortKey), ImportEntry.utf8(value), "application/json");
     }
 
     /** Returns the text of a field; empty if it is absent or null. */
@@ -96,7 +92,7 @@ public record KeyFields(String key, @Nullable String sort) {
             }
             String text = scalar(parser);
             if (text == null) {
-                throw new BadRecordException(
+                throw new BadEntryException(
                         line,
                         "the field '" + Printable.of(field) + "' is an object or an array. Name a string or a number"
                                 + " inside it with a JSON Pointer, such as /customer/id");

@@ -24,38 +24,38 @@ final class Lines {
     }
 
     /** Reads one key per line, which is also its value. Ignores the first {@code skipped} lines and trailing spaces. */
-    RecordReader asKeys(long skipped) {
+    EntryReader asKeys(long skipped) {
         return () -> {
             String line = nextNotBlank();
             while (line != null && number <= skipped) {
                 line = nextNotBlank();
             }
-            return line == null ? null : ImportRecord.text(number, line.stripTrailing(), line.stripTrailing());
+            return line == null ? null : ImportEntry.text(number, line.stripTrailing(), line.stripTrailing());
         };
     }
 
     /** Reads one JSON object per line, so that a broken one does not affect the others. */
-    RecordReader asJson(ObjectReader objects) {
+    EntryReader asJson(ObjectReader objects) {
         return () -> {
             String line = nextNotBlank();
             return line == null ? null : parse(line, objects);
         };
     }
 
-    private ImportRecord parse(String line, ObjectReader objects) throws BadRecordException {
+    private ImportEntry parse(String line, ObjectReader objects) throws BadEntryException {
         try (JsonParser parser = JsonKeyValue.JSON.createParser(line)) {
             parser.nextToken();
-            ImportRecord record = objects.read(parser, number);
+            ImportEntry record = objects.read(parser, number);
             if (parser.nextToken() != null) {
-                throw new BadRecordException(
+                throw new BadEntryException(
                         number,
                         "there is more than one object on this line. If files were joined, add a line break between them");
             }
             return record;
-        } catch (BadRecordException e) {
+        } catch (BadEntryException e) {
             throw e;
         } catch (IOException | IllegalArgumentException e) {
-            throw new BadRecordException(number, JsonKeyValue.firstLine(e));
+            throw new BadEntryException(number, JsonKeyValue.firstLine(e));
         }
     }
 

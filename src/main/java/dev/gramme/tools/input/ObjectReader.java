@@ -8,9 +8,9 @@ interface ObjectReader {
     /**
      * Reads the whole value at the parser's position, even if it is not a record.
      *
-     * @throws BadRecordException if it is valid JSON, but not a record
+     * @throws BadEntryException if it is valid JSON, but not a record
      * @throws IllegalArgumentException if one of its strings is not valid Unicode
      * @throws IOException if it is not valid JSON
      */
-    ImportRecord read(JsonParser parser, long line) throws IOException;
+    ImportEntry read(JsonParser parser, long line) throws IOException;
 }

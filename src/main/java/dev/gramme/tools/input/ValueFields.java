@@ -66,7 +66,7 @@ final class ValueFields {
                 isSortBase64 = true;
                 sort = BatchPut.base64(name, parser.getText());
             } else if (!isSortBase64) {
-                sort = ImportRecord.utf8(parser.getText());
+                sort = ImportEntry.utf8(parser.getText());
             }
         } catch (IllegalArgumentException e) {
             problem = String.valueOf(e.getMessage());
@@ -117,17 +117,17 @@ final class ValueFields {
         return areTexts;
     }
 
-    /** @throws BadRecordException if a field had an invalid value */
-    ImportRecord record(long line, byte[] key, byte[] value, String defaultType, String encoding, boolean isExported)
-            throws BadRecordException {
+    /** @throws BadEntryException if a field had an invalid value */
+    ImportEntry record(long line, byte[] key, byte[] value, String defaultType, String encoding, boolean isExported)
+            throws BadEntryException {
         String type = contentType == null ? defaultType : contentType;
         if (!type.matches("[ -~]+")) {
             problem = "the contentType contains characters other than ASCII";
         }
         if (!problem.isEmpty()) {
-            throw new BadRecordException(line, problem);
+            throw new BadEntryException(line, problem);
         }
-        RecordValue only = new RecordValue(value, type, encoding, metadata, ttl, expires);
-        return new ImportRecord(0, line, key, sort, List.of(only), isExported);
+        EntryValue only = new EntryValue(value, type, encoding, metadata, ttl, expires);
+        return new ImportEntry(0, line, key, sort, List.of(only), isExported);
     }
 }

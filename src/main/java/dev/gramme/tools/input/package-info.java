@@ -9,8 +9,8 @@
  *       names the encoding; the default is UTF-8.
  *   <li>{@link InputLayout} looks at the first 64 KiB, before anything is written, and determines the format, the
  *       delimiter and the lines above the first record.
- *   <li>{@link RecordReader} reads one record at a time, so that an input can be larger than memory. An invalid row
- *       causes a {@link BadRecordException} with its line number, and the reader can continue after it.
+ *   <li>{@link EntryReader} reads one record at a time, so that an input can be larger than memory. An invalid row
+ *       causes a {@link BadEntryException} with its line number, and the reader can continue after it.
  * </ul>
  */
 @NullMarked

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.cli.ConnectionFlags;
 import dev.gramme.cli.LocationFlags;
-import dev.gramme.tools.input.ImportRecord;
+import dev.gramme.tools.input.ImportEntry;
 import dev.gramme.tools.input.Input;
 import dev.gramme.tools.input.InputFormat;
 import dev.gramme.tools.input.InputLayout;
@@ -26,7 +26,7 @@ class ImportTest {
         InputLayout.Options options =
                 new InputLayout.Options(InputFormat.LINES, null, Quotes.AUTO, null, false, null, null);
         try (Text text = Text.open(Input.of(new Address(file.toString()), new LocationFlags()), null)) {
-            ValidRecords records = new ValidRecords(
+            ValidEntries records = new ValidEntries(
                     InputLayout.of(text, "words", options).read(text, options, new Omissions()), false, 0);
             OperationBatches batches =
                     new OperationBatches(new ConnectionFlags().newClient(), "", Duration.ofSeconds(1));
@@ -37,7 +37,7 @@ class ImportTest {
         }
     }
 
-    private static RecordWrite fail(ImportRecord record) {
+    private static EntryWrite fail(ImportEntry record) {
         throw new OutOfMemoryError("no room for record " + record.number());
     }
 }

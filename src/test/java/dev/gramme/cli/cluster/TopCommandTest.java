@@ -9,7 +9,7 @@ import dev.gramme.client.Gramme;
 import dev.gramme.http.Client;
 import dev.gramme.http.RestServer;
 import dev.gramme.model.access.Grant;
-import dev.gramme.model.access.Right;
+import dev.gramme.model.access.Permission;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -71,7 +71,7 @@ class TopCommandTest {
         return run.out();
     }
 
-    private static Client client(String buckets, Right... rights) {
+    private static Client client(String buckets, Permission... rights) {
         return Client.ofKeys(
                 List.of(new Grant("k", new TreeSet<>(List.of(rights)), List.of(buckets), Grant.NEVER, 0, 0, "", false)),
                 0);
@@ -88,7 +88,7 @@ class TopCommandTest {
 
     @Test
     void an_administrator_sees_keys_but_no_values_and_no_control_characters() {
-        server.client = client(Grant.ALL, Right.ADMIN);
+        server.client = client(Grant.ALL, Permission.ADMIN);
 
         assertThat(top("--all"))
                 .containsPattern("MOST SIBLINGS.*\ncarts/ann.u001b +9\n")
@@ -100,7 +100,7 @@ class TopCommandTest {
 
     @Test
     void others_see_no_keys() {
-        server.client = client("users", Right.METRICS, Right.ADMIN, Right.READ);
+        server.client = client("users", Permission.METRICS, Permission.ADMIN, Permission.READ);
 
         assertThat(top("--all")).contains("key names are hidden", "carts/…");
         assertThat(top("--json")).doesNotContain("ann", "Base64");

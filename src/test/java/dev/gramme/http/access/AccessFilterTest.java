@@ -12,7 +12,7 @@ import dev.gramme.http.ServedRoutes;
 import dev.gramme.http.access.Routes.Route;
 import dev.gramme.model.access.AccessKeyTable;
 import dev.gramme.model.access.Grant;
-import dev.gramme.model.access.Right;
+import dev.gramme.model.access.Permission;
 import dev.gramme.runtime.beans.NotReadyException;
 import dev.gramme.runtime.security.NewKeyFile;
 import io.vertx.core.json.JsonObject;
@@ -48,7 +48,7 @@ class AccessFilterTest {
         server.close();
     }
 
-    private void add(String name, Right right, String... buckets) {
+    private void add(String name, Permission right, String... buckets) {
         add(new Grant(name, List.of(right), List.of(buckets)));
     }
 
@@ -80,7 +80,7 @@ class AccessFilterTest {
 
     @Test
     void every_route_asks_for_the_right_that_it_declares() throws IOException {
-        for (Right right : Right.values()) {
+        for (Permission right : Permission.values()) {
             add(right.text(), right, Grant.ALL);
         }
         for (Route route : new Routes().byPath.values()) {
@@ -94,14 +94,15 @@ class AccessFilterTest {
                 Need need = each.getValue();
                 int without = ask(each.getKey(), path, null).status();
                 assertEquals(need == Need.NOTHING ? 200 : 401, without, what + " without a key");
-                for (Right right : Right.values()) {
-                    boolean allowed = need.right == null
-                            || need.right == right
-                            || need.right == Right.METRICS && right == Right.ADMIN;
+                for (Permission right : Permission.values()) {
+                    boolean allowed = need.permission == null
+                            || need.permission == right
+                            || need.permission == Permission.METRICS && right == Permission.ADMIN;
                     // A renewal tells whether there is a value, and a delete of many keys how many there were. So they
                     // need two rights.
-                    boolean isBulkDelete =
-                            need.right == Right.WRITE && each.getKey().equals("DELETE") && !path.contains("/key");
+                    boolean isBulkDelete = need.permission == Permission.WRITE
+                            && each.getKey().equals("DELETE")
+                            && !path.contains("/key");
                     int expected = allowed && !each.getKey().equals("PATCH") && !isBulkDelete ? 200 : 403;
                     int status = ask(each.getKey(), path, right.text()).status();
                     assertEquals(expected, status, what + " with the right " + right);
@@ -112,7 +113,7 @@ class AccessFilterTest {
 
     @Test
     void the_health_check_of_the_dynamodb_api_needs_no_key() throws IOException {
-        add("app", Right.READ, "carts");
+        add("app", Permission.READ, "carts");
         assertEquals(200, ask("GET", "/", null).status());
         assertEquals(401, ask("PUT", "/", null).status());
     }
@@ -127,8 +128,8 @@ class AccessFilterTest {
     /** A forged record of a background delete would delete other buckets. */
     @Test
     void only_an_administrator_writes_to_the_bucket_of_background_deletes() throws IOException {
-        add("app", Right.WRITE, "gramme-*");
-        add("operator", Right.ADMIN, Grant.ALL);
+        add("app", Permission.WRITE, "gramme-*");
+        add("operator", Permission.ADMIN, Grant.ALL);
         assertEquals(403, ask("PUT", "/v1/kv/gramme-deletes/records", "app").status());
         assertEquals(200, ask("PUT", "/v1/kv/gramme-carts/records", "app").status());
         assertEquals(
@@ -150,8 +151,8 @@ class AccessFilterTest {
 
     @Test
     void a_request_without_a_valid_key_is_a_401_that_says_the_same_of_every_key() throws IOException {
-        add("app", Right.READ, "carts");
-        Grant ended = new Grant("old", new TreeSet<>(Set.of(Right.READ)), List.of("carts"), 1, 0, 0, "", false);
+        add("app", Permission.READ, "carts");
+        Grant ended = new Grant("old", new TreeSet<>(Set.of(Permission.READ)), List.of("carts"), 1, 0, 0, "", false);
         add(ended);
         Answer without = ask("GET", "/v1/kv/carts/k", null);
         assertEquals(401, without.status());
@@ -169,7 +170,7 @@ class AccessFilterTest {
 
     @Test
     void a_secret_may_come_as_the_password_of_any_user() throws IOException {
-        add("app", Right.READ, "carts");
+        add("app", Permission.READ, "carts");
         String pair = "anybody:" + secret("app");
         String basic = Base64.getEncoder().encodeToString(pair.getBytes(StandardCharsets.UTF_8));
         assertEquals(
@@ -186,7 +187,7 @@ class AccessFilterTest {
 
     @Test
     void a_missing_right_is_a_403_that_names_it() throws IOException {
-        add("app", Right.READ, "carts", "team-*");
+        add("app", Permission.READ, "carts", "team-*");
         assertEquals(200, ask("GET", "/v1/kv/team-a/k", "app").status());
         assertRefused("lacks the permission read for the bucket users", ask("GET", "/v1/kv/users/k", "app"));
         assertRefused("lacks the permission write for the bucket carts", ask("PUT", "/v1/kv/carts/k", "app"));
@@ -198,7 +199,7 @@ class AccessFilterTest {
 
     @Test
     void every_form_of_the_api_document_needs_any_key() throws IOException {
-        add("app", Right.READ, "carts");
+        add("app", Permission.READ, "carts");
         for (String form : List.of("", ".json", ".yaml", ".yml")) {
             assertEquals(200, ask("GET", "/q/openapi" + form, "app").status(), form);
         }
@@ -206,7 +207,7 @@ class AccessFilterTest {
 
     @Test
     void another_spelling_of_a_path_needs_the_same_right() throws IOException {
-        add("app", Right.READ, "carts");
+        add("app", Permission.READ, "carts");
         for (String path : List.of(
                 "/v1/kv/%75sers/k",
                 "/v1/%6Bv/users/k",
@@ -226,8 +227,8 @@ class AccessFilterTest {
 
     @Test
     void a_write_that_tells_what_is_stored_needs_to_read_too() throws IOException {
-        add("sensor", Right.WRITE, "carts");
-        add(new Grant("app", List.of(Right.READ, Right.WRITE), List.of("carts")));
+        add("sensor", Permission.WRITE, "carts");
+        add(new Grant("app", List.of(Permission.READ, Permission.WRITE), List.of("carts")));
         assertEquals(200, ask("PUT", "/v1/kv/carts/k", "sensor").status());
         assertRefused("lacks the permission read", ask("PUT", "/v1/kv/carts/k", "sensor", "If-None-Match: *"));
         assertRefused("lacks the permission read", ask("PATCH", "/v1/kv/carts/k", "sensor", "Gramme-Ttl: 9"));

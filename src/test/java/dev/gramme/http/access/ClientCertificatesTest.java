@@ -7,7 +7,7 @@ import dev.gramme.http.FilteredServer;
 import dev.gramme.model.access.AccessKey;
 import dev.gramme.model.access.AccessKeyTable;
 import dev.gramme.model.access.Grant;
-import dev.gramme.model.access.Right;
+import dev.gramme.model.access.Permission;
 import dev.gramme.model.version.Dot;
 import dev.gramme.runtime.security.NewKeyFile;
 import dev.gramme.runtime.settings.NodeConfig;
@@ -50,14 +50,14 @@ class ClientCertificatesTest {
     private Path directory;
 
     private AccessKeyTable table = AccessKeyTable.OPEN
-            .with(NewKeyFile.key(new Grant("metrics", List.of(Right.METRICS), List.of("*")), SECRET, 0))
+            .with(NewKeyFile.key(new Grant("metrics", List.of(Permission.METRICS), List.of("*")), SECRET, 0))
             .with(key("shop", "shop"));
     private Optional<ClientTrust> trust = Optional.of(trust(OURS));
     private FilteredServer server = server();
 
     private static AccessKey key(String name, String certificate) {
         Grant grant = new Grant(
-                name, new TreeSet<>(List.of(Right.READ)), List.of("carts"), Grant.NEVER, 0, 0, certificate, false);
+                name, new TreeSet<>(List.of(Permission.READ)), List.of("carts"), Grant.NEVER, 0, 0, certificate, false);
         return new AccessKey(new Dot(name.hashCode(), 1), grant, 0, new TreeMap<>());
     }
 

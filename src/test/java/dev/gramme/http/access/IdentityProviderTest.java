@@ -8,7 +8,7 @@ import dev.gramme.http.RawHttp;
 import dev.gramme.http.RawHttp.Answer;
 import dev.gramme.model.access.AccessKeyTable;
 import dev.gramme.model.access.Grant;
-import dev.gramme.model.access.Right;
+import dev.gramme.model.access.Permission;
 import dev.gramme.runtime.security.NewKeyFile;
 import dev.gramme.runtime.settings.NodeConfig.Given;
 import dev.gramme.runtime.settings.Setting;
@@ -35,9 +35,9 @@ class IdentityProviderTest {
     private final FilteredServer server = FixedKeys.server(() -> table, this::setting);
 
     IdentityProviderTest() throws IOException {
-        add("admin", Right.ADMIN, Grant.ALL);
-        add("role.cashier", Right.READ, "carts");
-        add("role.auditor", Right.WRITE, "reports");
+        add("admin", Permission.ADMIN, Grant.ALL);
+        add("role.cashier", Permission.READ, "carts");
+        add("role.auditor", Permission.WRITE, "reports");
     }
 
     private Optional<Given> setting(Setting<?> setting) {
@@ -45,7 +45,7 @@ class IdentityProviderTest {
         return Given.of(setting == Settings.OIDC_ROLES ? "realm_access.roles" : text, "a test");
     }
 
-    private void add(String name, Right right, String bucket) {
+    private void add(String name, Permission right, String bucket) {
         Grant grant = new Grant(name, List.of(right), List.of(bucket));
         table = table.with(NewKeyFile.key(grant, name + "-" + "x".repeat(32), 0));
     }

@@ -9,7 +9,7 @@ import dev.gramme.http.MemoryNode;
 import dev.gramme.http.RawHttp;
 import dev.gramme.http.RawHttp.Answer;
 import dev.gramme.model.access.Grant;
-import dev.gramme.model.access.Right;
+import dev.gramme.model.access.Permission;
 import dev.gramme.runtime.security.NewKeyFile;
 import io.quarkus.test.common.http.TestHTTPResource;
 import io.quarkus.test.junit.QuarkusTest;
@@ -188,7 +188,7 @@ class KeyPrefixTest {
 
     @Test
     void one_who_only_writes_learns_nothing_by_a_prefix() throws IOException {
-        Grant sensor = new Grant("sensor", List.of(Right.WRITE), List.of("carts/alice-*"));
+        Grant sensor = new Grant("sensor", List.of(Permission.WRITE), List.of("carts/alice-*"));
         node.accessKeys(node.table().with(NewKeyFile.key(sensor, secret("sensor"), 0)));
         assertEquals(204, ask("sensor", "PUT", "/v1/kv/carts/alice-9", "v").status());
         assertEquals(
@@ -201,7 +201,7 @@ class KeyPrefixTest {
 
     @Test
     void one_who_only_writes_changes_documents_without_seeing_them() throws IOException {
-        Grant sensor = new Grant("sensor", List.of(Right.WRITE), List.of("profiles"));
+        Grant sensor = new Grant("sensor", List.of(Permission.WRITE), List.of("profiles"));
         node.accessKeys(node.table().with(NewKeyFile.key(sensor, secret("sensor"), 0)));
         ask("admin", "PUT", "/v1/buckets/profiles", "{\"conflictPolicy\":\"merge\"}", "Content-Type: application/json");
         String path = "/v1/kv/profiles/ann";

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gramme.http.Client;
 import dev.gramme.model.access.Grant;
-import dev.gramme.model.access.Right;
+import dev.gramme.model.access.Permission;
 import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.version.Bytes;
 import java.util.Collections;
@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** In the REST API too, the name of a table decides who may use its bucket. */
 class TableAccessTest {
     private static Client client(String scope) {
-        return Client.ofKeys(List.of(new Grant("key", List.of(Right.READ), List.of(scope))), 0);
+        return Client.ofKeys(List.of(new Grant("key", List.of(Permission.READ), List.of(scope))), 0);
     }
 
     private static String bucketOf(String table) {
@@ -41,18 +41,20 @@ class TableAccessTest {
         "d*, payroll-of-the-years-2020-to-2030, false"
     })
     void a_scope_matches_the_name_of_the_table(String scope, String table, boolean isAllowed) {
-        assertThat(client(scope).may(Right.READ, bucketOf(table))).isEqualTo(isAllowed);
-        assertThat(client(scope).mayForSome(Right.READ, bucketOf(table))).isEqualTo(isAllowed);
+        assertThat(client(scope).may(Permission.READ, bucketOf(table))).isEqualTo(isAllowed);
+        assertThat(client(scope).mayForSome(Permission.READ, bucketOf(table))).isEqualTo(isAllowed);
     }
 
     @Test
     void a_prefix_of_keys_holds_in_the_bucket_of_the_table() {
-        assertThat(client("pay/an*").may(Right.READ, bucketOf("pay"), Bytes.utf8("ann")))
+        assertThat(client("pay/an*").may(Permission.READ, bucketOf("pay"), Bytes.utf8("ann")))
                 .isTrue();
-        assertThat(client("pay/an*").may(Right.READ, bucketOf("pay"), Bytes.utf8("bob")))
+        assertThat(client("pay/an*").may(Permission.READ, bucketOf("pay"), Bytes.utf8("bob")))
                 .isFalse();
-        assertThat(client("pay/an*").mayForSome(Right.READ, bucketOf("pay"))).isTrue();
-        assertThat(client("d*/an*").mayForSome(Right.READ, bucketOf("pay"))).isFalse();
+        assertThat(client("pay/an*").mayForSome(Permission.READ, bucketOf("pay")))
+                .isTrue();
+        assertThat(client("d*/an*").mayForSome(Permission.READ, bucketOf("pay")))
+                .isFalse();
     }
 
     @Test
@@ -61,14 +63,14 @@ class TableAccessTest {
                 .substring(TableBuckets.PREFIX.length())
                 .replaceAll("\\.$", "");
 
-        assertThat(client("pay").may(Right.READ, bucketOf(name))).isFalse();
-        assertThat(client(name).may(Right.READ, bucketOf(name))).isTrue();
+        assertThat(client("pay").may(Permission.READ, bucketOf(name))).isFalse();
+        assertThat(client(name).may(Permission.READ, bucketOf(name))).isTrue();
     }
 
     @Test
     void every_bucket_that_could_hold_the_table_counts_and_no_other() {
-        assertThatThrownBy(() -> client("d*").require(Right.READ, TableBuckets.prefix("pay") + "x.y", Bytes.EMPTY))
+        assertThatThrownBy(() -> client("d*").require(Permission.READ, TableBuckets.prefix("pay") + "x.y", Bytes.EMPTY))
                 .hasMessageContaining("lacks the permission read for the table pay");
-        assertThat(client("d*").may(Right.READ, "dynamodb.notes.old")).isTrue();
+        assertThat(client("d*").may(Permission.READ, "dynamodb.notes.old")).isTrue();
     }
 }

@@ -13,7 +13,7 @@ import dev.gramme.client.Transaction;
 import dev.gramme.http.Client;
 import dev.gramme.http.RestServer;
 import dev.gramme.model.access.Grant;
-import dev.gramme.model.access.Right;
+import dev.gramme.model.access.Permission;
 import dev.gramme.model.request.Action;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.RequestOptions;
@@ -293,7 +293,7 @@ class TransactionTest {
                                 .containsExactly("0 poor", "2 poorer"));
     }
 
-    private static Client keyWith(String name, Right... rights) {
+    private static Client keyWith(String name, Permission... rights) {
         return Client.ofKeys(
                 List.of(new Grant(name, new TreeSet<>(List.of(rights)), List.of("bank"), Grant.NEVER, 0, 0, "", false)),
                 0);
@@ -301,7 +301,7 @@ class TransactionTest {
 
     @Test
     void each_operation_needs_its_permission_and_each_client_has_its_own_idempotency_keys() {
-        server.client = keyWith("teller", Right.WRITE);
+        server.client = keyWith("teller", Permission.WRITE);
         assertThat(Stream.of(
                         "{'op':'get','bucket':'bank','key':'a'}",
                         "{'op':'check','bucket':'bank','key':'a','ifMatch':'*'}",
@@ -312,7 +312,7 @@ class TransactionTest {
                         post("rights", add("guarded", 1), operation).statusCode() == 403);
         assertThat(post("rights", add("guarded", 1)).body()).contains("204").doesNotContain("etag");
 
-        server.client = keyWith("clerk", Right.READ, Right.WRITE);
+        server.client = keyWith("clerk", Permission.READ, Permission.WRITE);
         post("rights", add("guarded", 1));
         assertThat(bank.get("guarded")).contains(new Account(2));
     }

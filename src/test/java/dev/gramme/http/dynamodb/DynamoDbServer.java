@@ -17,7 +17,7 @@ import dev.gramme.model.access.AccessKey;
 import dev.gramme.model.access.AccessKeyChange;
 import dev.gramme.model.access.AccessKeyTable;
 import dev.gramme.model.access.Grant;
-import dev.gramme.model.access.Right;
+import dev.gramme.model.access.Permission;
 import dev.gramme.model.access.SecretText;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.controlplane.admin.ClusterCommandOutcome;
@@ -170,7 +170,7 @@ final class DynamoDbServer implements BeforeAllCallback, AfterEachCallback, Afte
         if (asksForKeys) {
             changeKeys(new AccessKeyChange.Install(
                     AccessKey.ofDisk(Grant.everything("first"), SecretText.hash("first"), 0), false));
-            client = addKey("owner", Grant.ALL, Right.READ, Right.WRITE, Right.ADMIN);
+            client = addKey("owner", Grant.ALL, Permission.READ, Permission.WRITE, Permission.ADMIN);
         }
     }
 
@@ -275,7 +275,7 @@ final class DynamoDbServer implements BeforeAllCallback, AfterEachCallback, Afte
      *
      * @param scope as the flag {@code --bucket} of {@code gramme key add} takes it
      */
-    RawClient addKey(String name, String scope, Right... rights) {
+    RawClient addKey(String name, String scope, Permission... rights) {
         return addKey(new Grant(name, new TreeSet<>(List.of(rights)), List.of(scope), Grant.NEVER, 0, 0, "", true));
     }
 

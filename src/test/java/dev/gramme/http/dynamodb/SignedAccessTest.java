@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.access.AccessKeyChange;
 import dev.gramme.model.access.Grant;
-import dev.gramme.model.access.Right;
+import dev.gramme.model.access.Permission;
 import dev.gramme.model.access.SecretText;
 import dev.gramme.model.version.Bytes;
 import java.net.URI;
@@ -145,7 +145,7 @@ class SignedAccessTest {
 
     @Test
     void only_the_signing_secret_of_a_key_for_this_api_signs() {
-        listTables(dynamo.addKey(new Grant("plain", List.of(Right.READ), List.of(Grant.ALL))))
+        listTables(dynamo.addKey(new Grant("plain", List.of(Permission.READ), List.of(Grant.ALL))))
                 .isRefused(UNKNOWN, "security token");
         listTables(owner.as("nobody", owner.secret())).isRefused(UNKNOWN, "security token");
         listTables(owner.as("owner", owner.secret() + "x")).isRefused(INVALID, "does not match");
@@ -153,7 +153,7 @@ class SignedAccessTest {
 
     @Test
     void a_secret_is_rotated_and_revoked_with_its_key() {
-        RawClient first = dynamo.addKey("rotating", Grant.ALL, Right.READ);
+        RawClient first = dynamo.addKey("rotating", Grant.ALL, Permission.READ);
         RawClient third = first.as("rotating", "third");
 
         dynamo.changeKeys(new AccessKeyChange.Rotate("rotating", SecretText.hash("2"), 600_000, "second"));
@@ -171,7 +171,7 @@ class SignedAccessTest {
     @Test
     void a_secret_that_was_rotated_while_the_node_was_away_deletes_no_table() {
         dynamo.create(table("shop", "id:S"));
-        RawClient admin = dynamo.addKey("admin", Grant.ALL, Right.ADMIN);
+        RawClient admin = dynamo.addKey("admin", Grant.ALL, Permission.ADMIN);
         dynamo.missedChange.set(new AccessKeyChange.Rotate("admin", SecretText.hash("new"), 0, "new"));
 
         admin.send("DeleteTable", "{TableName:'shop'}").isRefused(INVALID, "does not match");
@@ -182,7 +182,7 @@ class SignedAccessTest {
     void a_reader_sees_only_its_tables_and_changes_nothing() {
         dynamo.create(table("shop", "id:S"));
         dynamo.create(table("other", "id:S"));
-        RawClient reader = dynamo.addKey("reader", "sho*", Right.READ);
+        RawClient reader = dynamo.addKey("reader", "sho*", Permission.READ);
 
         listTables(reader).is("{TableNames:['shop']}");
         reader.send("GetItem", ANN).is("{}");
@@ -197,7 +197,7 @@ class SignedAccessTest {
     @Test
     void a_write_that_reveals_the_item_needs_the_permission_to_read() {
         dynamo.create(table("shop", "id:S"));
-        RawClient writer = dynamo.addKey("writer", "shop", Right.WRITE);
+        RawClient writer = dynamo.addKey("writer", "shop", Permission.WRITE);
         String put = "{TableName:'shop', Item:{id:{S:'ann'}}, %s}";
 
         writer.send("PutItem", put, "ReturnValues:'NONE'").is("{}");
@@ -211,7 +211,7 @@ class SignedAccessTest {
     void a_key_that_only_writes_gets_one_refusal_whatever_is_stored(TableKind kind) {
         dynamo.create(table("pay", "id:S").kind(kind));
         dynamo.put("pay", "{id:{S:'ann'}, salary:{N:'5e125'}, nick:{S:'Ann'}}");
-        RawClient writer = dynamo.addKey("clerk-" + kind, "pay", Right.WRITE);
+        RawClient writer = dynamo.addKey("clerk-" + kind, "pay", Permission.WRITE);
         String update =
                 "{TableName:'pay', Key:{id:{S:'ann'}}, UpdateExpression:'%s', ExpressionAttributeValues:{':v':{N:'%s'}}}";
 
@@ -231,7 +231,7 @@ class SignedAccessTest {
     @Test
     void a_key_that_only_writes_sees_no_size_of_an_item() {
         dynamo.create(table("shop", "id:S"));
-        RawClient writer = dynamo.addKey("blind", "shop", Right.WRITE);
+        RawClient writer = dynamo.addKey("blind", "shop", Permission.WRITE);
         String large = "{id:{S:'ann'}, note:{S:'" + "x".repeat(5_000) + "'}}";
         String key = "{id:{S:'ann'}}";
         Map<String, String> requests = Map.of(
@@ -257,14 +257,14 @@ class SignedAccessTest {
         String twin = dynamo.stored("shop").bucket().bucket();
         dynamo.create(table(twin, "id:S"));
 
-        listTables(dynamo.addKey("of-shop", "shop", Right.READ)).is("{TableNames:['shop']}");
-        listTables(dynamo.addKey("of-twin", twin, Right.READ)).is("{TableNames:['" + twin + "']}");
+        listTables(dynamo.addKey("of-shop", "shop", Permission.READ)).is("{TableNames:['shop']}");
+        listTables(dynamo.addKey("of-twin", twin, Permission.READ)).is("{TableNames:['" + twin + "']}");
     }
 
     @Test
     void a_prefix_limits_a_key_to_some_partition_keys() {
         dynamo.create(table("shop", "id:S"));
-        RawClient tenant = dynamo.addKey("tenant", "shop/an*", Right.READ);
+        RawClient tenant = dynamo.addKey("tenant", "shop/an*", Permission.READ);
         String query =
                 "{TableName:'shop', KeyConditionExpression:'id = :i', ExpressionAttributeValues:{':i':{S:'%s'}}}";
 
@@ -280,8 +280,8 @@ class SignedAccessTest {
     @Test
     void each_item_of_a_batch_counts_toward_the_rate_limit_of_a_key() {
         dynamo.create(table("shop", "id:N"));
-        RawClient slow = dynamo.addKey(
-                new Grant("slow", new TreeSet<>(List.of(Right.READ)), List.of(Grant.ALL), Grant.NEVER, 1, 0, "", true));
+        RawClient slow = dynamo.addKey(new Grant(
+                "slow", new TreeSet<>(List.of(Permission.READ)), List.of(Grant.ALL), Grant.NEVER, 1, 0, "", true));
         List<String> keys =
                 IntStream.range(0, 100).mapToObj("{id:{N:'%d'}}"::formatted).toList();
 
@@ -292,7 +292,7 @@ class SignedAccessTest {
     @Test
     void changes_of_tables_and_denied_requests_are_audited() {
         dynamo.create(table("audited", "id:S"));
-        dynamo.addKey("guest", "shop", Right.READ)
+        dynamo.addKey("guest", "shop", Permission.READ)
                 .send("Scan", "{TableName:'audited'}")
                 .isRefused(DENIED);
 

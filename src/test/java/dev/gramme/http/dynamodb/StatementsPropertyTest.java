@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gramme.model.access.Grant;
-import dev.gramme.model.access.Right;
+import dev.gramme.model.access.Permission;
 import dev.gramme.model.statement.SelectPlan;
 import dev.gramme.model.statement.Statement;
 import dev.gramme.model.table.KeySchema;
@@ -35,7 +35,7 @@ class StatementsPropertyTest {
     private static final long SEED = Long.getLong("statements.seed", 1);
     private static final int CALLS = Integer.getInteger("statements.calls", 250);
 
-    private static RawClient key(String name, String prefix, Right... rights) {
+    private static RawClient key(String name, String prefix, Permission... rights) {
         return dynamo.addKey(new Grant(
                 name,
                 new TreeSet<>(List.of(rights)),
@@ -54,9 +54,9 @@ class StatementsPropertyTest {
         Stream.of("one", "two")
                 .forEach(name -> dynamo.create(table(name, "id:S", "nr:N").kind(kind)));
         List<RawClient> limited = List.of(
-                key("reader" + kind.ordinal(), "", Right.READ),
-                key("writer" + kind.ordinal(), "", Right.WRITE),
-                key("tenant" + kind.ordinal(), "/a*", Right.READ, Right.WRITE));
+                key("reader" + kind.ordinal(), "", Permission.READ),
+                key("writer" + kind.ordinal(), "", Permission.WRITE),
+                key("tenant" + kind.ordinal(), "/a*", Permission.READ, Permission.WRITE));
         Random random = new Random(SEED + kind.ordinal());
         Set<String> seen = new HashSet<>();
         for (int i = 0; i < CALLS; i++) {

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import dev.gramme.it.harness.DynamoDb;
-import dev.gramme.model.access.Right;
+import dev.gramme.model.access.Permission;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.table.Item;
 import dev.gramme.model.table.Value;
@@ -315,7 +315,7 @@ class StreamsTest {
                 .isInvalid("always-writable table has no stream");
         String iterator = iterator(create("shop", "KEYS_ONLY"), ShardIteratorType.LATEST, null);
 
-        dynamo.addKey("part", "shop/a*", Right.READ)
+        dynamo.addKey("part", "shop/a*", Permission.READ)
                 .send("GetRecords", "{ShardIterator:'%s'}", iterator)
                 .isRefused("AccessDeniedException");
         dynamo.send("GetRecords", "{ShardIterator:'nonsense'}").isInvalid("Invalid ShardIterator");

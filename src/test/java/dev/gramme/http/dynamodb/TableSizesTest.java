@@ -4,7 +4,7 @@ import static dev.gramme.http.dynamodb.DynamoDbServer.eventually;
 import static dev.gramme.http.dynamodb.TableSpec.table;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gramme.model.access.Right;
+import dev.gramme.model.access.Permission;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -23,7 +23,7 @@ class TableSizesTest {
                     dynamo.send("DescribeTable", "{TableName:'shop'}").has("/Table/ItemCount", "2");
             assertThat(described.at("/Table/TableSizeBytes").asLong()).isPositive();
         });
-        dynamo.addKey("writer", "shop", Right.WRITE)
+        dynamo.addKey("writer", "shop", Permission.WRITE)
                 .send("DescribeTable", "{TableName:'shop'}")
                 .has("/Table/ItemCount", "0")
                 .has("/Table/TableSizeBytes", "0");

@@ -12,10 +12,10 @@ import dev.gramme.model.request.Action;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.KeyRange;
+import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.request.Reservation;
-import dev.gramme.model.request.Terms;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.table.WireItems;
@@ -204,11 +204,11 @@ class TableUpkeepTest {
 
     /** Writes a change into the table's strong key, as a node does before it tells the others. */
     private static void agreeWithoutTelling(BucketProperties bucket) {
-        Bytes change = MessageCodec.encode(new Message.BucketTable(List.of(bucket)));
+        Bytes change = MessageCodec.encode(new Message.CataloguePage(List.of(bucket)));
         Key key = Key.of(Catalogue.AGREEMENTS, TableBuckets.prefixOf(bucket.bucket()));
         Content content = Content.value(change, "").withIdempotencyKey(change.sha256());
         PutCommand put = new PutCommand(key, CausalContext.EMPTY, 0, content, RequestOptions.DEFAULT);
-        DynamoDbServer.await(dynamo.node().coordinator().put(put.withMode(Terms.NONE)));
+        DynamoDbServer.await(dynamo.node().coordinator().put(put.withMode(Preconditions.NONE)));
     }
 
     private static Answer setTimeToLive(boolean isEnabled, String attribute) {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gramme.model.access.Grant;
-import dev.gramme.model.access.Right;
+import dev.gramme.model.access.Permission;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -150,7 +150,7 @@ class TransactionsTest {
 
     @Test
     void each_operation_needs_its_permission() {
-        RawClient writer = dynamo.addKey("writer", "users", Right.WRITE);
+        RawClient writer = dynamo.addKey("writer", "users", Permission.WRITE);
 
         writer.send("TransactWriteItems", "{TransactItems:[%s]}", PUT).is("{}");
         writer.send("TransactWriteItems", "{TransactItems:[%s, %s]}", PUT, ADD).isRefused("AccessDeniedException");
@@ -162,7 +162,7 @@ class TransactionsTest {
     @Test
     void each_operation_counts_towards_the_rate_limit() {
         RawClient limited = dynamo.addKey(new Grant(
-                "limited", new TreeSet<>(List.of(Right.READ)), List.of("users"), Grant.NEVER, 2, 0, "", true));
+                "limited", new TreeSet<>(List.of(Permission.READ)), List.of("users"), Grant.NEVER, 2, 0, "", true));
         List<String> gets = IntStream.range(0, 60)
                 .mapToObj(i -> "{Get:{TableName:'users', Key:{id:{S:'" + i + "'}}}}")
                 .toList();

@@ -2,10 +2,10 @@ package dev.gramme.it.harness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gramme.storage.CheckpointMark;
+import dev.gramme.storage.CheckpointFile;
 import dev.gramme.storage.Fixture;
-import dev.gramme.storage.record.FileContents;
-import dev.gramme.storage.record.RecordFile;
+import dev.gramme.storage.file.FileContents;
+import dev.gramme.storage.file.StateFile;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -43,7 +43,7 @@ public final class BitFlips {
     /** The bytes of a file, and the version in them that a start would use. */
     private static final class Snapshot {
         final byte[] bytes;
-        final RecordFile.@Nullable Extent version;
+        final StateFile.@Nullable FileVersion version;
 
         Snapshot(Path file) throws IOException {
             version = version(file);
@@ -150,7 +150,7 @@ public final class BitFlips {
         return end;
     }
 
-    private String contents(byte[] bytes, RecordFile.@Nullable Extent version, Path name) throws IOException {
+    private String contents(byte[] bytes, StateFile.@Nullable FileVersion version, Path name) throws IOException {
         if (version == null) {
             return "nothing";
         }
@@ -164,13 +164,13 @@ public final class BitFlips {
     }
 
     /** The version of a file that a start would use; null if it would use none. Nobody reads the others. */
-    private static RecordFile.@Nullable Extent version(Path file) throws IOException {
+    private static StateFile.@Nullable FileVersion version(Path file) throws IOException {
         String name = String.valueOf(file.getFileName());
         return name.endsWith(".mv")
-                ? CheckpointMark.read(file.resolveSibling("../checkpoint"))
-                        .extents()
+                ? CheckpointFile.read(file.resolveSibling("../checkpoint"))
+                        .fileVersions()
                         .get(Integer.valueOf(name.replace(".mv", "")))
-                : RecordFile.Extent.UNKNOWN;
+                : StateFile.FileVersion.UNKNOWN;
     }
 
     /**

@@ -6,10 +6,10 @@ import dev.gramme.it.harness.Place;
 import dev.gramme.it.harness.Shell;
 import dev.gramme.it.harness.TestCluster;
 import dev.gramme.it.harness.TestNode;
-import dev.gramme.storage.CheckpointMark;
+import dev.gramme.storage.CheckpointFile;
 import dev.gramme.storage.Fixture;
-import dev.gramme.storage.record.MetadataBytes;
-import dev.gramme.storage.record.RecordFile;
+import dev.gramme.storage.file.MetadataBytes;
+import dev.gramme.storage.file.StateFile;
 import dev.gramme.testing.Prerequisites;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -131,8 +131,8 @@ class DiskErrorsIT {
             }
             fill(cluster, "{\"conflictPolicy\":\"last-write-wins\"}");
             Path file = node.data().resolve("partitions/0000.mv");
-            RecordFile.Extent version = CheckpointMark.read(node.data().resolve("checkpoint"))
-                    .extents()
+            StateFile.FileVersion version = CheckpointFile.read(node.data().resolve("checkpoint"))
+                    .fileVersions()
                     .get(0);
             byte[] bytes = Files.readAllBytes(file);
             bytes[MetadataBytes.chunkInLayoutPointer(file, version)] ^= 4;

@@ -14,48 +14,48 @@ import org.junit.jupiter.api.Test;
 class GrantTest {
     @Test
     void a_right_holds_in_the_buckets_that_are_named_or_begin_as_stated() {
-        Grant grant = new Grant("app", List.of(Right.READ), List.of("carts", "team-*"));
-        assertTrue(grant.allows(Right.READ, "carts"));
-        assertTrue(grant.allows(Right.READ, "team-"));
-        assertTrue(grant.allows(Right.READ, "team-a"));
-        assertFalse(grant.allows(Right.READ, "carts2"));
-        assertFalse(grant.allows(Right.READ, "cart"));
-        assertFalse(grant.allows(Right.READ, "tea"));
-        assertFalse(grant.allows(Right.WRITE, "carts"));
-        assertFalse(grant.allows(Right.READ, null), "not in all buckets");
+        Grant grant = new Grant("app", List.of(Permission.READ), List.of("carts", "team-*"));
+        assertTrue(grant.allows(Permission.READ, "carts"));
+        assertTrue(grant.allows(Permission.READ, "team-"));
+        assertTrue(grant.allows(Permission.READ, "team-a"));
+        assertFalse(grant.allows(Permission.READ, "carts2"));
+        assertFalse(grant.allows(Permission.READ, "cart"));
+        assertFalse(grant.allows(Permission.READ, "tea"));
+        assertFalse(grant.allows(Permission.WRITE, "carts"));
+        assertFalse(grant.allows(Permission.READ, null), "not in all buckets");
     }
 
     @Test
     void metrics_belong_to_no_bucket_and_administrators_of_everything_see_them() {
-        assertTrue(new Grant("m", List.of(Right.METRICS), List.of("carts")).allows(Right.METRICS, null));
-        assertTrue(new Grant("a", List.of(Right.ADMIN), List.of(Grant.ALL)).allows(Right.METRICS, null));
-        assertFalse(new Grant("a", List.of(Right.ADMIN), List.of("carts")).allows(Right.METRICS, null));
-        assertFalse(new Grant("a", List.of(Right.ADMIN), List.of(Grant.ALL)).allows(Right.READ, "carts"));
+        assertTrue(new Grant("m", List.of(Permission.METRICS), List.of("carts")).allows(Permission.METRICS, null));
+        assertTrue(new Grant("a", List.of(Permission.ADMIN), List.of(Grant.ALL)).allows(Permission.METRICS, null));
+        assertFalse(new Grant("a", List.of(Permission.ADMIN), List.of("carts")).allows(Permission.METRICS, null));
+        assertFalse(new Grant("a", List.of(Permission.ADMIN), List.of(Grant.ALL)).allows(Permission.READ, "carts"));
     }
 
     @Test
     void a_right_may_be_limited_to_the_keys_that_begin_with_some_bytes() {
-        Grant grant = new Grant("app", List.of(Right.READ), List.of("carts/a%2A%ff/*", "team-*/b*"));
+        Grant grant = new Grant("app", List.of(Permission.READ), List.of("carts/a%2A%ff/*", "team-*/b*"));
         Bytes beginning = Bytes.of(new byte[] {'a', '*', (byte) 0xff, '/'});
-        assertTrue(grant.allows(Right.READ, "carts", beginning));
-        assertTrue(grant.allows(Right.READ, "team-a", Bytes.utf8("bob")));
-        assertFalse(grant.allows(Right.READ, "carts", Bytes.of(new byte[] {'a', '*', (byte) 0xff})), "too short");
-        assertFalse(grant.allows(Right.READ, "carts", Bytes.utf8("bob")));
-        assertFalse(grant.allows(Right.WRITE, "carts", beginning));
-        assertFalse(grant.allows(Right.READ, "carts"), "not the whole bucket");
-        Grant inAll = new Grant("app", List.of(Right.READ), List.of("*/b*"));
-        assertFalse(inAll.allows(Right.READ, null), "not all buckets");
-        assertEquals(List.of("b"), inAll.prefixes(Right.READ, "any"));
+        assertTrue(grant.allows(Permission.READ, "carts", beginning));
+        assertTrue(grant.allows(Permission.READ, "team-a", Bytes.utf8("bob")));
+        assertFalse(grant.allows(Permission.READ, "carts", Bytes.of(new byte[] {'a', '*', (byte) 0xff})), "too short");
+        assertFalse(grant.allows(Permission.READ, "carts", Bytes.utf8("bob")));
+        assertFalse(grant.allows(Permission.WRITE, "carts", beginning));
+        assertFalse(grant.allows(Permission.READ, "carts"), "not the whole bucket");
+        Grant inAll = new Grant("app", List.of(Permission.READ), List.of("*/b*"));
+        assertFalse(inAll.allows(Permission.READ, null), "not all buckets");
+        assertEquals(List.of("b"), inAll.prefixes(Permission.READ, "any"));
     }
 
     @Test
     void a_prefix_that_could_be_misread_is_refused() {
-        List<Right> read = List.of(Right.READ);
+        List<Permission> read = List.of(Permission.READ);
         for (String typed : List.of("carts/alice-", "carts/*", "carts/a*b*", "carts/100%*", "/alice-*", "a b/c*")) {
             assertObjection("such as carts/alice-*", new Grant("a", read, List.of(Scope.escaped(typed))));
         }
         assertObjection("such as carts/alice-*", new Grant("a", read, List.of("b/" + "x".repeat(9_000) + "*")));
-        assertObjection("admin is for whole buckets", new Grant("a", List.of(Right.ADMIN), List.of("carts/a*")));
+        assertObjection("admin is for whole buckets", new Grant("a", List.of(Permission.ADMIN), List.of("carts/a*")));
         for (String typed : List.of("carts/alice-*", "carts/a/b c+Zoë%00*", "*/x*", "team-*/x*", "carts", "*")) {
             assertEquals(Optional.empty(), new Grant("a", read, List.of(Scope.escaped(typed))).objection());
         }
@@ -64,7 +64,7 @@ class GrantTest {
 
     @Test
     void an_impossible_grant_is_refused_with_the_reason() {
-        List<Right> read = List.of(Right.READ);
+        List<Permission> read = List.of(Permission.READ);
         assertEquals(Optional.empty(), Grant.everything("first").objection());
         assertObjection("a key's name", new Grant("a b", read, List.of("b")));
         assertObjection(

@@ -59,7 +59,7 @@ final class KeyHistory {
             List<AccessKey> keys = List.copyOf(table.keys().values());
             if (keys.isEmpty() || random.nextInt(3) == 0) {
                 String bucket = !isOlder() && random.nextBoolean() ? "b/p*" : "b";
-                Grant grant = new Grant("k" + dot.counter(), List.of(Right.READ), List.of(bucket));
+                Grant grant = new Grant("k" + dot.counter(), List.of(Permission.READ), List.of(bucket));
                 table = table.with(new AccessKey(dot, grant, millis, hash));
                 created.add(dot);
                 newerSecrets.addAll(bucket.equals("b") ? Set.of() : Set.of(dot));

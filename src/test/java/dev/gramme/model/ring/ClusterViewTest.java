@@ -33,8 +33,8 @@ class ClusterViewTest {
     }
 
     private static ClusterView view(List<NodeId> heardOf, SortedMap<NodeId, Integer> formers) {
-        SortedMap<NodeId, Long> runIds = new TreeMap<>();
-        heardOf.forEach(node -> runIds.put(node, 1L));
-        return Views.of(TWO, new TreeMap<>(), Collections.emptySortedSet(), formers, runIds);
+        SortedMap<NodeId, Long> bootIds = new TreeMap<>();
+        heardOf.forEach(node -> bootIds.put(node, 1L));
+        return Views.of(TWO, new TreeMap<>(), Collections.emptySortedSet(), formers, bootIds);
     }
 }

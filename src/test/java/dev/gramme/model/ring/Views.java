@@ -25,7 +25,7 @@ public final class Views {
             SortedMap<NodeId, Liveness> liveness,
             SortedSet<NodeId> nonMembers,
             SortedMap<NodeId, Integer> olderFormats,
-            SortedMap<NodeId, Long> runIds) {
-        return new ClusterView(topology, liveness, nonMembers, olderFormats, runIds, true, Sites.ONE);
+            SortedMap<NodeId, Long> bootIds) {
+        return new ClusterView(topology, liveness, nonMembers, olderFormats, bootIds, true, Sites.ONE);
     }
 }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class ExpiryTest {
     private static final long NOON = 1_800_000_000_000L;
 
-    private final VersionSet runIds = VersionSet.EMPTY.put(CausalContext.EMPTY, version(1, 10, 0));
+    private final VersionSet bootIds = VersionSet.EMPTY.put(CausalContext.EMPTY, version(1, 10, 0));
     private final VersionSet expires = VersionSet.EMPTY.put(CausalContext.EMPTY, version(2, 20, NOON));
 
     @Test
@@ -23,7 +23,7 @@ class ExpiryTest {
 
     @Test
     void a_state_without_expired_values_is_returned_unchanged() {
-        assertSame(runIds, runIds.unexpired(Long.MAX_VALUE));
+        assertSame(bootIds, bootIds.unexpired(Long.MAX_VALUE));
         assertSame(expires, expires.unexpired(NOON - 1));
     }
 
@@ -37,14 +37,14 @@ class ExpiryTest {
 
     @Test
     void the_siblings_of_an_expired_value_stay_visible() {
-        VersionSet both = runIds.merge(expires).resolve(ConflictPolicy.SIBLINGS);
+        VersionSet both = bootIds.merge(expires).resolve(ConflictPolicy.SIBLINGS);
         assertEquals(2, both.unexpired(NOON - 1).siblings().size());
         assertEquals(List.of(new Dot(1, 1)), dots(both.unexpired(NOON)));
     }
 
     @Test
     void if_the_last_write_wins_the_value_before_an_expired_one_does_not_come_back() {
-        VersionSet winner = runIds.merge(expires).resolve(ConflictPolicy.LAST_WRITE_WINS);
+        VersionSet winner = bootIds.merge(expires).resolve(ConflictPolicy.LAST_WRITE_WINS);
         assertEquals(List.of(new Dot(2, 2)), dots(winner));
         assertTrue(winner.unexpired(NOON).siblings().isEmpty());
     }

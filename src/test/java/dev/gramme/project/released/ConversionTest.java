@@ -53,7 +53,7 @@ class ConversionTest {
         release.unpack("closed", directory);
         try (NodeStorage storage = Listing.open(directory, "n1")) {
             Set<Integer> withFiles =
-                    Fixture.partitionFiles(storage).known().extents().keySet();
+                    Fixture.partitionFiles(storage).known().fileVersions().keySet();
             storage.store().scan(withFiles.iterator().next(), null, 1);
             Awaitility.await()
                     .pollInterval(Duration.ofMillis(5))

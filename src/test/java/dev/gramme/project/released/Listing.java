@@ -131,7 +131,7 @@ public final class Listing {
 
     static List<BucketProperties> buckets(NodeStorage storage) {
         Bytes blob = Bytes.of(Objects.requireNonNull(storage.loadBuckets()));
-        if (!(MessageCodec.decode(blob) instanceof Message.BucketTable table)) {
+        if (!(MessageCodec.decode(blob) instanceof Message.CataloguePage table)) {
             throw new MalformedException("no bucket properties");
         }
         return table.buckets();

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ReleasedOrdinalsTest {
     @ParameterizedTest
     @CsvSource({
-        "model.access.Right, READ WRITE ADMIN METRICS",
+        "model.access.Permission, READ WRITE ADMIN METRICS",
         "model.document.FieldCondition$Test, EQUALS NOT_EQUALS EXISTS LESS_THAN AT_MOST GREATER_THAN AT_LEAST "
                 + "CONTAINS LACKS",
         "model.expression.Condition$Operator, EQUAL NOT_EQUAL LESS AT_MOST GREATER AT_LEAST BETWEEN IN EXISTS "
@@ -25,9 +25,9 @@ class ReleasedOrdinalsTest {
         "model.version.Visibility, VISIBLE HIDDEN UNCERTAIN",
         "protocol.codec.Lane, MEMBERS SMALL MEDIUM LARGE TRANSFERS",
         "protocol.deletion.BackgroundDelete$State, RUNNING DONE CANCELLED",
-        "protocol.message.MemberRecord$Standing, SERVING IDLE LEAVING_FOR_RESTART",
+        "protocol.message.MemberDescriptor$Standing, SERVING IDLE LEAVING_FOR_RESTART",
         "protocol.message.PodStatus$Stage, RUNNING LEAVING WAITING STOPPING",
-        "protocol.message.ReplicaStatus, OK OVERLOADED STORAGE_FULL STORAGE_BROKEN NOT_OWNER LACKING OUTDATED "
+        "protocol.message.ReplicaStatus, OK OVERLOADED STORAGE_FULL STORAGE_BROKEN NOT_OWNER INCOMPLETE OUTDATED "
                 + "NOT_COLLECTING",
         "protocol.message.StagedChange$Kind, NONE JOIN LEAVE REPLACE REMOVE WEIGHT ZONE REPLICAS",
         "protocol.strong.RecentRequests$Result, DONE CONDITION_FAILED CHANGE_REFUSED",

@@ -287,7 +287,7 @@ class IncompleteOwnersTest {
         withoutExchanges();
         wipe(a);
         assertEquals(
-                ReplicaStatus.LACKING,
+                ReplicaStatus.INCOMPLETE,
                 three.backUp(a, partition, BackupSection.STATES, null).status());
         assertEquals(
                 ReplicaStatus.OK,

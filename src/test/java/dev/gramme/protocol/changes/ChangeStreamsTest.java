@@ -74,7 +74,7 @@ class ChangeStreamsTest implements ChangeStreams.Node, LocalClient {
         assertThat(sent).isEmpty();
 
         announce(4, bound + 1, 1);
-        assertThat(sent).containsExactly(new Message.ReplicaPutReply(4, ReplicaStatus.LACKING));
+        assertThat(sent).containsExactly(new Message.ReplicaPutReply(4, ReplicaStatus.INCOMPLETE));
 
         gets.remove().accept(new GetOutcome.Failed(Failure.UNAVAILABLE, "no majority"), NOW);
         assertThat(sent).hasSize(4);

@@ -82,7 +82,13 @@ class FormatFourTest {
         assertBytes(
                 "04 06 07 05 00 00" + NOTHING + "05 04",
                 new Message.ReplicaGetReply(
-                        7, ReplicaStatus.LACKING, false, false, VersionSet.EMPTY, PurgeFence.of(5), PurgeFence.of(4)));
+                        7,
+                        ReplicaStatus.INCOMPLETE,
+                        false,
+                        false,
+                        VersionSet.EMPTY,
+                        PurgeFence.of(5),
+                        PurgeFence.of(4)));
     }
 
     @Test

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.gramme.model.access.AccessKey;
 import dev.gramme.model.access.AccessKeyTable;
 import dev.gramme.model.access.Grant;
-import dev.gramme.model.access.Right;
+import dev.gramme.model.access.Permission;
 import dev.gramme.model.encoding.MalformedException;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Dot;
@@ -28,7 +28,15 @@ class FormatOfAccessKeysTest {
 
     private static final AccessKeyTable TABLE = AccessKeyTable.OPEN.with(new AccessKey(
             new Dot(5, 1),
-            new Grant("app", new TreeSet<>(List.of(Right.READ, Right.ADMIN)), List.of("b*"), 9, 100, 200, "", false),
+            new Grant(
+                    "app",
+                    new TreeSet<>(List.of(Permission.READ, Permission.ADMIN)),
+                    List.of("b*"),
+                    9,
+                    100,
+                    200,
+                    "",
+                    false),
             7,
             Bytes.of(HexFormat.of().parseHex(HASH))));
 
@@ -43,11 +51,11 @@ class FormatOfAccessKeysTest {
     @Test
     void access_keys_in_an_exchange() {
         Gossip gossip = new Gossip(1, 2, 3, 4, List.of());
-        Message.Exchange exchange = new Message.Exchange("c", 8, 3, 0, 2, gossip, null, null, TABLE);
+        Message.Sync sync = new Message.Sync("c", 8, 3, 0, 2, gossip, null, null, TABLE);
         String hashes = "0000000000000001 0000000000000002 0000000000000003 0000000000000004 00";
         byte[] encoded = bytes("09 12 0163 08 03 02" + hashes + "00 00 0000000000000000 01" + TABLE_BYTES);
-        assertArrayEquals(encoded, MessageCodec.encode(exchange).array());
-        assertEquals(exchange, MessageCodec.decode(Bytes.of(encoded)));
+        assertArrayEquals(encoded, MessageCodec.encode(sync).array());
+        assertEquals(sync, MessageCodec.decode(Bytes.of(encoded)));
     }
 
     @Test
@@ -66,20 +74,22 @@ class FormatOfAccessKeysTest {
 
     @Test
     void rights_keep_their_ordinals() {
-        assertEquals(List.of(Right.READ, Right.WRITE, Right.ADMIN, Right.METRICS), List.of(Right.values()));
+        assertEquals(
+                List.of(Permission.READ, Permission.WRITE, Permission.ADMIN, Permission.METRICS),
+                List.of(Permission.values()));
     }
 
     @Test
     void members_with_an_older_program_get_the_exchange_without_the_keys() {
         Gossip gossip = new Gossip(1, 2, 3, 4, List.of());
-        Message.Exchange exchange = new Message.Exchange("c", 8, 3, 0, 2, gossip, null, null, TABLE);
-        Message.Exchange older = new Message.Exchange("c", 8, 3, 0, 2, gossip, null, null, null);
-        assertEquals(older, FormatDowngrade.of(exchange, Formats.RESOLVING));
+        Message.Sync sync = new Message.Sync("c", 8, 3, 0, 2, gossip, null, null, TABLE);
+        Message.Sync older = new Message.Sync("c", 8, 3, 0, 2, gossip, null, null, null);
+        assertEquals(older, FormatDowngrade.of(sync, Formats.RESOLVING));
     }
 
     private static final AccessKey LIMITED = new AccessKey(
             new Dot(5, 2),
-            new Grant("p", new TreeSet<>(List.of(Right.READ)), List.of("b/a*"), 9, 0, 0, "cn", false),
+            new Grant("p", new TreeSet<>(List.of(Permission.READ)), List.of("b/a*"), 9, 0, 0, "cn", false),
             7,
             new TreeMap<>());
 
@@ -95,7 +105,7 @@ class FormatOfAccessKeysTest {
     @Test
     void a_key_that_signs() {
         Dot id = new Dot(5, 1);
-        Grant grant = new Grant("p", new TreeSet<>(List.of(Right.READ)), List.of("b"), 9, 0, 0, "", true);
+        Grant grant = new Grant("p", new TreeSet<>(List.of(Permission.READ)), List.of("b"), 9, 0, 0, "", true);
         AccessKeyTable table =
                 AccessKeyTable.OPEN.with(new AccessKey(id, grant, 7, Bytes.of(bytes(HASH))).signingWith(id, "s"));
         byte[] encoded = bytes("0d 01 0000000000000005 01 00 01"
@@ -109,10 +119,10 @@ class FormatOfAccessKeysTest {
     @Test
     void members_that_do_not_know_prefixes_get_the_table_as_if_such_a_key_had_never_been() {
         Gossip gossip = new Gossip(1, 2, 3, 4, List.of());
-        Message.Exchange exchange = new Message.Exchange("c", 8, 3, 0, 2, gossip, null, null, TABLE.with(LIMITED));
-        assertEquals(exchange, FormatDowngrade.of(exchange, Formats.KEY_PREFIXES));
-        Message.Exchange older = new Message.Exchange("c", 8, 3, 0, 2, gossip, null, null, TABLE);
-        assertEquals(older, FormatDowngrade.of(exchange, Formats.LEAF_STATES));
+        Message.Sync sync = new Message.Sync("c", 8, 3, 0, 2, gossip, null, null, TABLE.with(LIMITED));
+        assertEquals(sync, FormatDowngrade.of(sync, Formats.KEY_PREFIXES));
+        Message.Sync older = new Message.Sync("c", 8, 3, 0, 2, gossip, null, null, TABLE);
+        assertEquals(older, FormatDowngrade.of(sync, Formats.LEAF_STATES));
         assertEquals(TABLE.with(LIMITED), TABLE.with(LIMITED).merge(TABLE), "its answer removes no key");
     }
 }

@@ -44,7 +44,7 @@ class FormatOfListingsTest {
                         "0a 1f 01 00 02 0161 01 0162 00 01 0162"),
                 Arguments.of(new ListRequest.Buckets(1, 2, "b"), "0a 20 01 02 0162"),
                 Arguments.of(
-                        new ListReply.Buckets(1, ReplicaStatus.LACKING, buckets), "0a 21 01 05 01 0162 03 c801 01"));
+                        new ListReply.Buckets(1, ReplicaStatus.INCOMPLETE, buckets), "0a 21 01 05 01 0162 03 c801 01"));
     }
 
     @ParameterizedTest

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.gramme.model.document.Change;
 import dev.gramme.model.document.DocumentState;
 import dev.gramme.model.request.Action;
+import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.RequestOptions;
-import dev.gramme.model.request.Terms;
 import dev.gramme.model.request.WriteMode;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
@@ -62,7 +62,7 @@ class FormatOfListsTest {
         Message.ReplicaGetReply reply = new Message.ReplicaGetReply(7, ReplicaStatus.OK, false, false, state);
         return List.of(
                 new Message.CoordinatePut(7, command(change), PurgeFence.NONE, 0),
-                new Message.CoordinatePut(7, command(change).withMode(Terms.NONE), PurgeFence.NONE, 0),
+                new Message.CoordinatePut(7, command(change).withMode(Preconditions.NONE), PurgeFence.NONE, 0),
                 new Message.CoordinatePut(
                         7, command(ADD).withMode(new WriteMode.AfterRead(state, PurgeFence.NONE)), PurgeFence.NONE, 0),
                 put,

@@ -20,7 +20,7 @@ class FormatOfPropertyTimesTest {
             """.replaceAll("\\s", "")));
 
     private static Message table(long... times) {
-        return new Message.BucketTable(List.of(BucketProperties.builder("b")
+        return new Message.CataloguePage(List.of(BucketProperties.builder("b")
                 .quorums(1, 2)
                 .time(9)
                 .times(LongStream.of(times).boxed().toList())

@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Test;
 
 /** Fixes the bytes of format 8, as far as they differ from format 7. Any change needs a later format. */
 class FormatOfResolvingTest {
-    private static Message.BucketTable table(boolean latest) {
-        return new Message.BucketTable(List.of(BucketProperties.builder("b")
+    private static Message.CataloguePage table(boolean latest) {
+        return new Message.CataloguePage(List.of(BucketProperties.builder("b")
                 .quorums(1, 2)
                 .ttlSeconds(60)
                 .resolvesToLatest(latest)

@@ -24,7 +24,7 @@ import dev.gramme.model.version.ReplacedWrites;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.message.Gossip;
-import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.message.Rumour;
@@ -135,11 +135,11 @@ class FormatOneTest {
     @Test
     void gossip() {
         String hashes = "0000000000000001 0000000000000002 0000000000000003 0000000000000004";
-        MemberRecord record = new MemberRecord(
+        MemberDescriptor record = new MemberDescriptor(
                 new NodeId("n1"),
                 5,
                 6,
-                MemberRecord.Standing.SERVING,
+                MemberDescriptor.Standing.SERVING,
                 "b:1",
                 "h:2",
                 "z",
@@ -165,20 +165,20 @@ class FormatOneTest {
         assertBytes("01 11" + carried, new Message.Rumours(gossip));
         assertBytes(
                 "01 12 0163 8002 03 02" + carried + "00 00",
-                new Message.Exchange("c", 256, 3, 0, 2, gossip, null, null, null));
+                new Message.Sync("c", 256, 3, 0, 2, gossip, null, null, null));
         assertBytes(
                 "01 12 0163 8002 03 00" + carried + "00 01 00",
-                new Message.Exchange("c", 256, 3, 0, 0, gossip, null, new Message.BucketTable(List.of()), null));
+                new Message.Sync("c", 256, 3, 0, 0, gossip, null, new Message.CataloguePage(List.of()), null));
         assertBytes(
                 "02 12 0163 8002 03 02" + carried + "00 00 000000000000abcd",
-                new Message.Exchange("c", 256, 3, 0xabcd, 2, gossip, null, null, null));
+                new Message.Sync("c", 256, 3, 0xabcd, 2, gossip, null, null, null));
     }
 
     @Test
     void bucket_table_and_refusal() {
         assertBytes(
                 "01 08 01 0162 01 01 02 0000000000000009",
-                new Message.BucketTable(List.of(BucketProperties.builder("b")
+                new Message.CataloguePage(List.of(BucketProperties.builder("b")
                         .policy(ConflictPolicy.LAST_WRITE_WINS)
                         .quorums(1, 2)
                         .time(9)
@@ -195,7 +195,7 @@ class FormatOneTest {
                         "STORAGE_FULL",
                         "STORAGE_BROKEN",
                         "NOT_OWNER",
-                        "LACKING",
+                        "INCOMPLETE",
                         "OUTDATED",
                         "NOT_COLLECTING",
                         "DAMAGED"),
@@ -216,7 +216,7 @@ class FormatOneTest {
                         "DATA_LOST"),
                 names(CommandCodec.FAILURES));
         assertEquals(List.of("SIBLINGS", "LAST_WRITE_WINS", "MERGE", "STRONG"), names(ConflictPolicy.values()));
-        assertEquals(List.of("SERVING", "IDLE", "LEAVING_FOR_RESTART"), names(MemberRecord.Standing.values()));
+        assertEquals(List.of("SERVING", "IDLE", "LEAVING_FOR_RESTART"), names(MemberDescriptor.Standing.values()));
     }
 
     @Test

@@ -9,10 +9,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.document.Change;
 import dev.gramme.model.encoding.MalformedException;
+import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
-import dev.gramme.model.request.Terms;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Ballot;
@@ -66,7 +66,7 @@ class FormatThirteenTest {
 
     @Test
     void a_bucket_of_documents_that_merge() {
-        Message.BucketTable table = new Message.BucketTable(List.of(BucketProperties.builder("b")
+        Message.CataloguePage table = new Message.CataloguePage(List.of(BucketProperties.builder("b")
                 .policy(ConflictPolicy.MERGE)
                 .quorums(1, 2)
                 .ttlSeconds(60)
@@ -122,13 +122,14 @@ class FormatThirteenTest {
 
     @Test
     void a_command_for_a_strong_key_and_its_outcome() {
-        Terms terms = new Terms(true, new Terms.Tags(false, List.of(new Dot(5, 2))), Terms.Tags.ANY);
+        Preconditions preconditions =
+                new Preconditions(true, new Preconditions.Tags(false, List.of(new Dot(5, 2))), Preconditions.Tags.ANY);
         PutCommand command = new PutCommand(Key.of("b", "k"), VECTOR, 0, Content.delete(), RequestOptions.DEFAULT);
         PutOutcome written =
                 new PutOutcome.Written(new Dot(5, 2), 9, VECTOR, new NodeId("n1"), 2, 0, 1, 0, Content.delete());
 
         for (Message message : List.of(
-                new Message.CoordinatePut(7, command.withMode(terms), PurgeFence.NONE, 0),
+                new Message.CoordinatePut(7, command.withMode(preconditions), PurgeFence.NONE, 0),
                 new Message.CoordinatePutReply(7, written))) {
             assertEquals(Formats.STRONG_BUCKETS, MessageCodec.formatOf(message));
             assertEquals(message, MessageCodec.decode(MessageCodec.encode(message)));

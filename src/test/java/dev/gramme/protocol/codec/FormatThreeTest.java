@@ -19,10 +19,10 @@ class FormatThreeTest {
     void answers_of_an_incomplete_owner() {
         assertBytes(
                 "03 06 07 05 00 00" + HexFormat.of().formatHex(empty()),
-                new Message.ReplicaGetReply(7, ReplicaStatus.LACKING, false, false, VersionSet.EMPTY));
-        assertBytes("03 04 07 05", new Message.ReplicaPutReply(7, ReplicaStatus.LACKING));
-        assertBytes("03 0c 07 05 00 00", new Message.StatesPage(7, ReplicaStatus.LACKING, List.of(), false));
-        assertBytes("03 14 07 05 00 00", new TreeReply.TreeHashes(7, ReplicaStatus.LACKING, false, List.of()));
+                new Message.ReplicaGetReply(7, ReplicaStatus.INCOMPLETE, false, false, VersionSet.EMPTY));
+        assertBytes("03 04 07 05", new Message.ReplicaPutReply(7, ReplicaStatus.INCOMPLETE));
+        assertBytes("03 0c 07 05 00 00", new Message.StatesPage(7, ReplicaStatus.INCOMPLETE, List.of(), false));
+        assertBytes("03 14 07 05 00 00", new TreeReply.TreeHashes(7, ReplicaStatus.INCOMPLETE, false, List.of()));
     }
 
     private static byte[] empty() {

@@ -90,7 +90,7 @@ class FormatTwoOfExpiryTest {
     void a_bucket_whose_values_expire() {
         assertBytes(
                 "02 08 01 0162 01 01 02 3c 0000000000000009",
-                new Message.BucketTable(List.of(BucketProperties.builder("b")
+                new Message.CataloguePage(List.of(BucketProperties.builder("b")
                         .policy(ConflictPolicy.LAST_WRITE_WINS)
                         .quorums(1, 2)
                         .ttlSeconds(60)

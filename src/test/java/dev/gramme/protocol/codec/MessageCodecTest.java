@@ -146,7 +146,8 @@ class MessageCodecTest {
     void the_messages_of_a_release_are_decoded_and_encoded_as_it_did(Release release) {
         assertThat(release.lines("messages")).isNotEmpty().allSatisfy(line -> {
             Bytes sent = Bytes.of(HexFormat.of().parseHex(line.substring(line.indexOf(' ') + 1)));
-            assertEquals(line, MessageListing.line(MessageCodec.decode(sent)));
+            String renamed = line.replaceFirst("^Exchange ", "Sync ").replaceFirst("^BucketTable ", "CataloguePage ");
+            assertEquals(renamed, MessageListing.line(MessageCodec.decode(sent)));
         });
     }
 }

@@ -3,7 +3,7 @@ package dev.gramme.protocol.codec;
 import dev.gramme.model.access.AccessKey;
 import dev.gramme.model.access.AccessKeyTable;
 import dev.gramme.model.access.Grant;
-import dev.gramme.model.access.Right;
+import dev.gramme.model.access.Permission;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.BucketProperty;
 import dev.gramme.model.bucket.ChangeStream;
@@ -56,7 +56,7 @@ import dev.gramme.protocol.message.IntactRequest;
 import dev.gramme.protocol.message.KeyDigest;
 import dev.gramme.protocol.message.ListReply;
 import dev.gramme.protocol.message.ListRequest;
-import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.NodeLoad;
 import dev.gramme.protocol.message.PodStatus;
@@ -332,7 +332,7 @@ final class RandomMessages {
                         random.nextBoolean(),
                         random.nextBoolean() ? state() : strongState());
             default ->
-                new Message.Exchange(
+                new Message.Sync(
                         text(),
                         count(),
                         count(),
@@ -535,11 +535,11 @@ final class RandomMessages {
     }
 
     private long incarnation() {
-        return Math.floorMod(random.nextLong(), MemberRecord.MAX_INCARNATION + 1);
+        return Math.floorMod(random.nextLong(), MemberDescriptor.MAX_INCARNATION + 1);
     }
 
-    private MemberRecord record() {
-        MemberRecord.Standing[] standings = MemberRecord.Standing.values();
+    private MemberDescriptor record() {
+        MemberDescriptor.Standing[] standings = MemberDescriptor.Standing.values();
         int gained = random.nextInt(100);
         boolean inProgress = random.nextBoolean();
         TransitionProgress progress = new TransitionProgress(
@@ -550,7 +550,7 @@ final class RandomMessages {
                 random.nextInt(gained + 1),
                 number(),
                 number());
-        return new MemberRecord(
+        return new MemberDescriptor(
                 node(),
                 number(),
                 incarnation(),
@@ -573,7 +573,7 @@ final class RandomMessages {
         return new RingSnapshot(ring, null, List.of());
     }
 
-    private Message.BucketTable buckets() {
+    private Message.CataloguePage buckets() {
         List<BucketProperties> buckets = new ArrayList<>();
         for (int i = random.nextInt(4); i > 0; i--) {
             ConflictPolicy policy = ConflictPolicy.values()[random.nextInt(ConflictPolicy.values().length)];
@@ -607,7 +607,7 @@ final class RandomMessages {
                                     : List.of())
                     .build());
         }
-        return new Message.BucketTable(buckets, random.nextInt(8) == 0 ? List.of(random.nextLong(), 0L) : List.of());
+        return new Message.CataloguePage(buckets, random.nextInt(8) == 0 ? List.of(random.nextLong(), 0L) : List.of());
     }
 
     private AccessKeyTable accessKeys() {
@@ -618,10 +618,10 @@ final class RandomMessages {
             List<String> buckets =
                     List.of("carts", "team-*", Grant.ALL, "carts/a%FF*").subList(0, 1 + random.nextInt(4));
             // The right to administer is for whole buckets.
-            Right right = Right.values()[random.nextInt(buckets.size() < 4 ? 4 : 2)];
+            Permission right = Permission.values()[random.nextInt(buckets.size() < 4 ? 4 : 2)];
             Grant grant = new Grant(
                     "key" + i,
-                    new TreeSet<>(List.of(right, Right.READ)),
+                    new TreeSet<>(List.of(right, Permission.READ)),
                     buckets,
                     number(),
                     count(),

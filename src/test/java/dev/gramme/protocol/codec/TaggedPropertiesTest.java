@@ -39,7 +39,7 @@ class TaggedPropertiesTest {
 
     @Test
     void a_value_is_stored_as_tag_length_time_and_text_in_format_16() {
-        Message page = new Message.BucketTable(List.of(limited(42, 9)));
+        Message page = new Message.CataloguePage(List.of(limited(42, 9)));
         Bytes bytes = message("10", "01 64 02 0000000000000009 3432");
 
         assertThat(MessageCodec.encode(page)).isEqualTo(bytes);

@@ -8,7 +8,7 @@ import dev.gramme.model.access.AccessKey;
 import dev.gramme.model.access.AccessKeyChange;
 import dev.gramme.model.access.AccessKeyTable;
 import dev.gramme.model.access.Grant;
-import dev.gramme.model.access.Right;
+import dev.gramme.model.access.Permission;
 import dev.gramme.model.access.StoredAccessKeys;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Dot;
@@ -163,8 +163,8 @@ class AccessKeyConvergenceTest {
     void a_key_with_a_prefix_or_a_certificate_is_refused_while_a_member_does_not_know_such_keys() {
         AccessKeyRegistry registry =
                 new AccessKeyRegistry(1, new StoredAccessKeys(AccessKeyTable.OPEN.with(FIRST), true, false));
-        TreeSet<Right> read = new TreeSet<>(List.of(Right.READ));
-        Grant limited = new Grant("alice", List.of(Right.READ), List.of("carts/alice-*"));
+        TreeSet<Permission> read = new TreeSet<>(List.of(Permission.READ));
+        Grant limited = new Grant("alice", List.of(Permission.READ), List.of("carts/alice-*"));
         Grant certified = new Grant("shop", read, List.of("carts"), Grant.NEVER, 0, 0, "shop", false);
         for (Grant grant : List.of(limited, certified)) {
             AccessKeyChange add = new AccessKeyChange.Add(grant, null, "");
@@ -188,7 +188,7 @@ class AccessKeyConvergenceTest {
         Process node = cluster.start(1);
         change(node, new AccessKeyChange.Install(FIRST, false));
         long end = cluster.now().wallMillis() + 50;
-        Grant brief = new Grant("app", new TreeSet<>(List.of(Right.READ)), List.of("b"), end, 0, 0, "", false);
+        Grant brief = new Grant("app", new TreeSet<>(List.of(Permission.READ)), List.of("b"), end, 0, 0, "", false);
         change(node, new AccessKeyChange.Add(brief, hash("a"), ""));
         cluster.run(100);
         assertFalse(
@@ -206,7 +206,7 @@ class AccessKeyConvergenceTest {
     }
 
     private static Grant read(String name) {
-        return new Grant(name, List.of(Right.READ), List.of("carts"));
+        return new Grant(name, List.of(Permission.READ), List.of("carts"));
     }
 
     private static void add(Process process, String name) {

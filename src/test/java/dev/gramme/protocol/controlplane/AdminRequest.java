@@ -3,7 +3,7 @@ package dev.gramme.protocol.controlplane;
 import dev.gramme.model.access.AccessKey;
 import dev.gramme.model.access.AccessKeyChange;
 import dev.gramme.model.access.AccessKeyTable;
-import dev.gramme.model.access.Right;
+import dev.gramme.model.access.Permission;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.controlplane.ControlCluster.Process;
 import org.jspecify.annotations.Nullable;
@@ -73,7 +73,7 @@ final class AdminRequest {
         for (AccessKey key : table.keys().values()) {
             boolean isValid = key.secrets().values().stream()
                     .anyMatch(each -> each.hash().equals(secret) && each.isValid(wallMillis));
-            if (isValid && key.isValid(wallMillis) && key.grant().allows(Right.ADMIN, null)) {
+            if (isValid && key.isValid(wallMillis) && key.grant().allows(Permission.ADMIN, null)) {
                 return true;
             }
         }

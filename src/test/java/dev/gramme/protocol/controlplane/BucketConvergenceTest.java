@@ -15,7 +15,7 @@ import dev.gramme.model.version.Now;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.controlplane.ControlCluster.Process;
 import dev.gramme.protocol.message.Gossip;
-import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.Rumour;
 import dev.gramme.protocol.message.TransitionProgress;
@@ -148,7 +148,7 @@ class BucketConvergenceTest {
         long far = 1_000_000_000L << 16;
         BucketProperties ahead =
                 BucketProperties.builder("users").quorums(1, 1).time(far).build();
-        registry.merge(new Message.BucketTable(List.of(ahead)), new Now(0, 1_000), new ArrayList<>());
+        registry.merge(new Message.CataloguePage(List.of(ahead)), new Now(0, 1_000), new ArrayList<>());
         assertEquals(ahead, registry.table().catalogue().get("users"));
         BucketProperties asked = BucketProperties.builder("users").quorums(2, 2).build();
         set(registry, asked, List.of(), new ArrayList<>());
@@ -168,7 +168,7 @@ class BucketConvergenceTest {
         assertEquals(
                 "n5 runs an older version (gramme 5) that does not support resolve: upgrade it first, or remove it",
                 error);
-        MemberRecord knows = member(MessageCodec.FORMAT);
+        MemberDescriptor knows = member(MessageCodec.FORMAT);
         assertTrue(set(registry, asked, List.of(knows), effects));
         assertTrue(registry.table().catalogue().get("users").resolvesToLatest());
     }
@@ -218,9 +218,9 @@ class BucketConvergenceTest {
         assertEquals(
                 List.of(
                         "its version (gramme 12) does not support conflictPolicy merge, which the bucket carts has. Upgrade that node"),
-                refusals(first, exchange(member(12))));
+                refusals(first, sync(member(12))));
         assertEquals(5, first.snapshot().members().size());
-        assertEquals(List.of(), refusals(first, exchange(member(MessageCodec.FORMAT))));
+        assertEquals(List.of(), refusals(first, sync(member(MessageCodec.FORMAT))));
         assertEquals(6, first.snapshot().members().size());
     }
 
@@ -245,14 +245,14 @@ class BucketConvergenceTest {
         assertEquals(Optional.empty(), registry.objectionTo(member(13)));
     }
 
-    private static Message.Exchange exchange(MemberRecord from) {
-        Gossip gossip = new Gossip(from.runId(), 0, 0, 0, List.of(new Rumour.Alive(from)));
-        return new Message.Exchange("test", 32, 3, 0, 0, gossip, null, null, null);
+    private static Message.Sync sync(MemberDescriptor from) {
+        Gossip gossip = new Gossip(from.bootId(), 0, 0, 0, List.of(new Rumour.Alive(from)));
+        return new Message.Sync("test", 32, 3, 0, 0, gossip, null, null, null);
     }
 
-    private static List<String> refusals(Process at, Message.Exchange exchange) {
-        NodeId from = exchange.gossip().rumours().getFirst().member();
-        return at.handle(new ControlEvent.Received(from, exchange)).stream()
+    private static List<String> refusals(Process at, Message.Sync sync) {
+        NodeId from = sync.gossip().rumours().getFirst().member();
+        return at.handle(new ControlEvent.Received(from, sync)).stream()
                 .filter(effect ->
                         effect instanceof ControlEffect.Send send && send.message() instanceof Message.Refusal)
                 .map(effect -> ((Message.Refusal) ((ControlEffect.Send) effect).message()).reason())
@@ -260,20 +260,23 @@ class BucketConvergenceTest {
     }
 
     private static boolean set(
-            BucketRegistry registry, BucketProperties asked, List<MemberRecord> members, List<ControlEffect> effects) {
-        TreeMap<NodeId, MemberRecord> known = new TreeMap<>();
+            BucketRegistry registry,
+            BucketProperties asked,
+            List<MemberDescriptor> members,
+            List<ControlEffect> effects) {
+        TreeMap<NodeId, MemberDescriptor> known = new TreeMap<>();
         members.forEach(member -> known.put(member.id(), member));
         registry.set(
                 new ControlEvent.SetBucket(1, asked), known, new TreeSet<>(known.keySet()), new Now(0, 1_000), effects);
         return ((ControlEffect.BucketSet) effects.getLast()).error().isEmpty();
     }
 
-    static MemberRecord member(int format) {
-        return new MemberRecord(
+    static MemberDescriptor member(int format) {
+        return new MemberDescriptor(
                 new NodeId("n" + format),
                 1,
                 0,
-                MemberRecord.Standing.values()[0],
+                MemberDescriptor.Standing.values()[0],
                 "h:1",
                 "h:2",
                 "z",
@@ -300,7 +303,7 @@ class BucketConvergenceTest {
         assertEquals(List.of(new ControlEffect.PublishBuckets(Catalogue.of(table), List.of())), effects);
         effects.clear();
         registry.merge(
-                new Message.BucketTable(List.of(
+                new Message.CataloguePage(List.of(
                         BucketProperties.builder("users")
                                 .quorums(17, 1)
                                 .time(99)

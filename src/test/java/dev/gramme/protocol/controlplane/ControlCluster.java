@@ -68,7 +68,7 @@ public final class ControlCluster {
 
     public final class Process {
         public final NodeId id;
-        public final long runId;
+        public final long bootId;
         final String address;
         public final ControlPlane plane;
         final Deque<ControlEvent> inbox = new ArrayDeque<>();
@@ -91,12 +91,12 @@ public final class ControlCluster {
                 NodeId id, String address, Setup setup, StoredAccessKeys stored, @Nullable PersistedTopology kept) {
             this.id = id;
             this.address = address;
-            runId = random.nextLong();
+            bootId = random.nextLong();
             this.accessKeys = stored.table();
             this.savedKeys = stored.table();
             this.savedTopology = kept;
             plane = new ControlPlane(
-                    settings(id, address, runId, setup),
+                    settings(id, address, bootId, setup),
                     new TreeMap<>(),
                     stored,
                     kept == null ? SavedMarks.NONE : marksOnDisk.getOrDefault(id, SavedMarks.NONE),
@@ -173,7 +173,7 @@ public final class ControlCluster {
         return "127.0.0.1:" + (7000 + number);
     }
 
-    private ControlSettings settings(NodeId self, String address, long runId, Setup setup) {
+    private ControlSettings settings(NodeId self, String address, long bootId, Setup setup) {
         List<RingMember> members = new ArrayList<>();
         SortedMap<NodeId, String> bridges = new TreeMap<>();
         for (int i = 1; i <= size; i++) {
@@ -185,7 +185,7 @@ public final class ControlCluster {
         Ring ring = Claim.first(setup.partitions(), setup.replicas(), members);
         return new ControlSettings(
                 self,
-                runId,
+                bootId,
                 setup.cluster(),
                 setup.partitions(),
                 setup.replicas(),

@@ -21,7 +21,7 @@ import dev.gramme.protocol.controlplane.admin.ClusterCommandOutcome;
 import dev.gramme.protocol.controlplane.admin.RingPlan;
 import dev.gramme.protocol.controlplane.transition.PersistedTopology;
 import dev.gramme.protocol.core.MetricEvent;
-import dev.gramme.protocol.message.MemberRecord.Standing;
+import dev.gramme.protocol.message.MemberDescriptor.Standing;
 import dev.gramme.protocol.message.RingSnapshot;
 import dev.gramme.protocol.message.StagedChange;
 import java.util.BitSet;

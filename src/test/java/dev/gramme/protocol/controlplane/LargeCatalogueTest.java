@@ -74,8 +74,7 @@ class LargeCatalogueTest {
     private List<Integer> exchanges() {
         return cluster.running().stream()
                 .flatMap(process -> process.effects.stream())
-                .filter(effect ->
-                        effect instanceof ControlEffect.Send send && send.message() instanceof Message.Exchange)
+                .filter(effect -> effect instanceof ControlEffect.Send send && send.message() instanceof Message.Sync)
                 .map(effect -> MessageCodec.sizeHint(((ControlEffect.Send) effect).message()))
                 .toList();
     }

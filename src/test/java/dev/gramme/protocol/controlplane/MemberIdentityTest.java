@@ -16,7 +16,7 @@ import dev.gramme.protocol.controlplane.admin.ClusterSnapshot;
 import dev.gramme.protocol.controlplane.transition.PersistedTopology;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.message.Gossip;
-import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.RingSnapshot;
 import dev.gramme.protocol.message.Rumour;
@@ -126,7 +126,7 @@ class MemberIdentityTest {
     void a_refusal_that_names_another_process_stops_nobody() {
         Process first = cluster.start(1);
         first.handle(new ControlEvent.Tick());
-        Message.Control stale = new Message.Refusal(ControlCluster.node(2), first.runId + 1, true, "late");
+        Message.Control stale = new Message.Refusal(ControlCluster.node(2), first.bootId + 1, true, "late");
         for (int i = 0; i < 100; i++) {
             first.handle(new ControlEvent.Received(ControlCluster.node(2), stale));
             cluster.run(100);
@@ -141,10 +141,10 @@ class MemberIdentityTest {
         cluster.run(1_000);
         Process first = cluster.at(1);
         Message.Control refusal =
-                new Message.Refusal(ControlCluster.node(9), first.runId, true, "it belongs to cluster 'test'");
+                new Message.Refusal(ControlCluster.node(9), first.bootId, true, "it belongs to cluster 'test'");
         first.handle(new ControlEvent.Received(ControlCluster.node(9), refusal));
         Rumour accused = new Rumour.Accused(first.id, 2_000_000, true, ControlCluster.node(3));
-        Gossip gossip = new Gossip(cluster.at(3).runId, 0, 0, 0, List.of(accused));
+        Gossip gossip = new Gossip(cluster.at(3).bootId, 0, 0, 0, List.of(accused));
         for (int other = 2; other <= 5; other++) {
             cluster.at(other).handle(new ControlEvent.Received(ControlCluster.node(3), new Message.Rumours(gossip)));
         }
@@ -157,7 +157,7 @@ class MemberIdentityTest {
         cluster.startAll();
         cluster.run(1_000);
         Process first = cluster.at(1);
-        Message.Control refusal = new Message.Refusal(ControlCluster.node(2), first.runId, true, "mistaken");
+        Message.Control refusal = new Message.Refusal(ControlCluster.node(2), first.bootId, true, "mistaken");
         for (int i = 0; i < 50; i++) {
             first.handle(new ControlEvent.Received(ControlCluster.node(2), refusal));
             cluster.run(100);
@@ -189,7 +189,7 @@ class MemberIdentityTest {
             ClusterSnapshot.MemberState state = process.snapshot("n6");
             assertEquals(State.UP, state.liveness());
             assertEquals(0, state.partitions());
-            assertEquals(MemberRecord.Standing.IDLE, state.standing());
+            assertEquals(MemberDescriptor.Standing.IDLE, state.standing());
             assertEquals(List.of(), process.snapshot().problems());
             assertEquals(6, process.peers.size() + 1);
         }

@@ -17,7 +17,7 @@ import dev.gramme.protocol.controlplane.admin.ClusterCommandOutcome;
 import dev.gramme.protocol.controlplane.transition.PersistedTopology;
 import dev.gramme.protocol.controlplane.transition.PersistedTopologyCodec;
 import dev.gramme.protocol.membership.Timings;
-import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.RingSnapshot;
 import dev.gramme.protocol.message.StagedChange;
 import dev.gramme.protocol.message.TransitionProgress;
@@ -229,14 +229,14 @@ class RingLostWithDiskTest {
     }
 
     /** The records of this node and of another that uses a ring of this version. */
-    private static SortedMap<NodeId, MemberRecord> records(long settled) {
-        SortedMap<NodeId, MemberRecord> records = new TreeMap<>();
+    private static SortedMap<NodeId, MemberDescriptor> records(long settled) {
+        SortedMap<NodeId, MemberDescriptor> records = new TreeMap<>();
         for (NodeId id : List.of(N1, N2)) {
             TransitionProgress progress = new TransitionProgress(id.equals(N1) ? 1 : settled, null, null, 0, 0, 0, 0);
             records.put(
                     id,
-                    new MemberRecord(
-                            id, 1, 1, MemberRecord.Standing.IDLE, "b", "h", "", 100, true, 1, "test", 0, progress));
+                    new MemberDescriptor(
+                            id, 1, 1, MemberDescriptor.Standing.IDLE, "b", "h", "", 100, true, 1, "test", 0, progress));
         }
         return records;
     }

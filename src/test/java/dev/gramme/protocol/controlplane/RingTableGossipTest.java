@@ -63,8 +63,8 @@ class RingTableGossipTest {
     private static long tables(ControlCluster cluster) {
         return cluster.running().stream()
                 .flatMap(process -> process.effects.stream())
-                .filter(e -> e instanceof ControlEffect.Send(NodeId to, Message.Exchange exchange, long deadline)
-                        && exchange.ring() != null)
+                .filter(e -> e instanceof ControlEffect.Send(NodeId to, Message.Sync sync, long deadline)
+                        && sync.ring() != null)
                 .count();
     }
 }

@@ -20,7 +20,7 @@ import dev.gramme.protocol.controlplane.admin.ClusterCommand;
 import dev.gramme.protocol.controlplane.transition.PersistedTopology;
 import dev.gramme.protocol.dataplane.MiniCluster;
 import dev.gramme.protocol.message.Gossip;
-import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.Rumour;
 import dev.gramme.protocol.message.StagedChange;
@@ -90,11 +90,11 @@ class StrictRequestsAfterRestartTest {
         Process first = cluster.at(1);
         Process third = cluster.at(3);
         long later = first.plane.view().ring().version() + 1;
-        MemberRecord record = new MemberRecord(
+        MemberDescriptor record = new MemberDescriptor(
                 third.id,
-                third.runId,
+                third.bootId,
                 cluster.now().wallMillis() + 1_000_000,
-                MemberRecord.Standing.SERVING,
+                MemberDescriptor.Standing.SERVING,
                 third.address,
                 "http-of-n3",
                 "",
@@ -104,7 +104,7 @@ class StrictRequestsAfterRestartTest {
                 "test",
                 0,
                 new TransitionProgress(later, null, null, 0, 0, 0, 0));
-        Gossip gossip = new Gossip(third.runId, 0, 0, 0, List.of(new Rumour.Alive(record)));
+        Gossip gossip = new Gossip(third.bootId, 0, 0, 0, List.of(new Rumour.Alive(record)));
         first.handle(new ControlEvent.Received(third.id, new Message.Rumours(gossip)));
         assertFalse(first.plane.view().isCurrent());
     }

@@ -8,10 +8,10 @@ import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.request.ListCommand;
 import dev.gramme.model.request.ListOutcome;
+import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
-import dev.gramme.model.request.Terms;
 import dev.gramme.model.ring.FullName;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
@@ -47,7 +47,7 @@ class ReservedRequestsTest {
 
     private PutCommand command(String value, ConflictPolicy policy) {
         PutCommand command = cluster.command(KEY, CausalContext.EMPTY, value);
-        return policy == ConflictPolicy.STRONG ? command.withMode(Terms.NONE) : command;
+        return policy == ConflictPolicy.STRONG ? command.withMode(Preconditions.NONE) : command;
     }
 
     @ParameterizedTest

@@ -43,14 +43,14 @@ class BadSectorRepairTest {
     private final PendingRequests requests = new PendingRequests();
     private final BadSectorRepair repair = new BadSectorRepair(SELF, LoopPartitions.ALL, errors, requests);
     private final MemoryDisk lastDisk = new MemoryDisk(3);
-    private final Map<NodeId, Witness> witnesses =
+    private final Map<NodeId, CopyWitness> witnesses =
             Map.of(OWNERS.get(1), witness(OWNERS.get(1), new MemoryDisk(2)), LAST, witness(LAST, lastDisk));
     private ClusterState cluster = FiveNodes.without();
     private long millis;
     private long lastId;
 
-    private static Witness witness(NodeId node, MemoryDisk disk) {
-        return new Witness(node, disk, disk.losses, new TestBudget());
+    private static CopyWitness witness(NodeId node, MemoryDisk disk) {
+        return new CopyWitness(node, disk, disk.losses, new TestBudget());
     }
 
     @BeforeEach

@@ -49,14 +49,14 @@ class QuarantinePlannerTest {
     private final NodeId owner = cluster.ids.get(1);
     private final MemoryDisk disk = new MemoryDisk(1);
     private final Hints hints = disk.hints();
-    private Replica replica = runId();
+    private Replica replica = bootId();
 
     private static Key key(int i) {
         return Key.of("b", "key%06d".formatted(i));
     }
 
     /** A new process over the same disk after a clean stop, with the same actors. */
-    private Replica runId() {
+    private Replica bootId() {
         HintedStates hinted = new HintedStates() {
             @Override
             public VersionSet read(int partition, Key key) {
@@ -131,7 +131,7 @@ class QuarantinePlannerTest {
     void only_versions_written_in_this_run_are_kept() {
         Dot before = mint(key(1), null);
         mint(key(2), null);
-        replica = runId();
+        replica = bootId();
         assertEquals(List.of(), quarantine().mintedInThisRun(P));
 
         Dot since = mint(key(1), null);
@@ -163,7 +163,7 @@ class QuarantinePlannerTest {
         }
 
         List<Mutation> record = new ArrayList<>(quarantine(bytes).mintedInThisRun(P));
-        replica = runId();
+        replica = bootId();
         PurgeStore.HintDrops drops = quarantine(bytes).withoutHints(P, PROMISED, true);
         record.addAll(drops.mutations());
 
@@ -192,7 +192,7 @@ class QuarantinePlannerTest {
         for (int i = 0; i < many; i++) {
             mint(key(i), owner);
         }
-        replica = runId();
+        replica = bootId();
         Dot since = mint(key(7), owner);
         Dot alone = mint(key(many), owner);
 
@@ -241,7 +241,7 @@ class QuarantinePlannerTest {
     void recent_hints_are_kept_and_hints_that_point_to_quarantined_states_are_dropped() {
         mint(key(1), null);
         VersionSet state = disk.owned.get(key(1));
-        replica = runId();
+        replica = bootId();
         ClusterState clusterState = new ClusterState(cluster.view(), Catalogue.EMPTY, promised());
         List<Key> kept = new ArrayList<>();
         for (int later = 0; later < 3; later++) {

@@ -276,8 +276,8 @@ class BackgroundDeletesTest {
     void a_write_that_replaces_one_version_more_has_another_idempotency_key() {
         CausalContext one = CausalContext.EMPTY.withDot(new Dot(7, 5));
         assertNotEquals(
-                DeleteRecords.idempotencyKey("d", Bytes.EMPTY, one),
-                DeleteRecords.idempotencyKey("d", Bytes.EMPTY, one.withDot(new Dot(7, 9))));
+                DeleteJobs.idempotencyKey("d", Bytes.EMPTY, one),
+                DeleteJobs.idempotencyKey("d", Bytes.EMPTY, one.withDot(new Dot(7, 9))));
     }
 
     @Test

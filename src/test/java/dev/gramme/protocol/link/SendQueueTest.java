@@ -27,7 +27,7 @@ class SendQueueTest {
     private static final int BATCH_BYTES = 64 << 10;
     private static final int MEGABYTE = 1 << 20;
     private static final NodeId PEER = new NodeId("n2");
-    private static final Message PROBE = new Message.BucketTable(List.of());
+    private static final Message PROBE = new Message.CataloguePage(List.of());
     private static final Message PAGE = new Message.StatesPage(99, ReplicaStatus.OK, List.of(), true);
 
     private final SendQueue queue = new SendQueue(16 * MEGABYTE, 0);

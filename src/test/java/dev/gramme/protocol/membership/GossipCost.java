@@ -16,7 +16,7 @@ public record GossipCost(int nodes) {
 
     /** Returns the size of the list of all members, which two nodes send each other when theirs differ. */
     public long memberListBytes() {
-        return MessageCodec.encode(SwimWorld.Node.exchange(knowingAll().fullGossip(), 0))
+        return MessageCodec.encode(SwimWorld.Node.sync(knowingAll().fullGossip(), 0))
                 .size();
     }
 

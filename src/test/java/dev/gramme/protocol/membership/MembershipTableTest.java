@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.Rumour;
 import dev.gramme.protocol.message.TransitionProgress;
 import java.util.ArrayList;
@@ -79,7 +79,7 @@ class MembershipTableTest {
         membershipTable.learn(record("a", 9, 5));
         assertTrue(membershipTable.learn(record("a", 1, 6)));
         assertFalse(membershipTable.learn(record("a", 9, 5)));
-        assertEquals(1, membershipTable.record(A).runId());
+        assertEquals(1, membershipTable.record(A).bootId());
     }
 
     @Test
@@ -117,16 +117,16 @@ class MembershipTableTest {
                 : new Rumour.Accused(new NodeId(name), incarnation, random.nextBoolean(), A);
     }
 
-    static MemberRecord record(String name, long runId, long incarnation) {
-        return record(name, runId, incarnation, "z");
+    static MemberDescriptor record(String name, long bootId, long incarnation) {
+        return record(name, bootId, incarnation, "z");
     }
 
-    static MemberRecord record(String name, long runId, long incarnation, String zone) {
-        return new MemberRecord(
+    static MemberDescriptor record(String name, long bootId, long incarnation, String zone) {
+        return new MemberDescriptor(
                 new NodeId(name),
-                runId,
+                bootId,
                 incarnation,
-                MemberRecord.Standing.SERVING,
+                MemberDescriptor.Standing.SERVING,
                 "127.0.0.1:7800",
                 "127.0.0.1:8080",
                 zone,

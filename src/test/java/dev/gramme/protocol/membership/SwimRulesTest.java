@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.message.Gossip;
-import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.Rumour;
 import java.util.ArrayList;
@@ -38,8 +38,8 @@ class SwimRulesTest {
         }
 
         @Override
-        public void exchange(NodeId to, boolean everything) {
-            sent.add(new Sent(to, new Message.Exchange("c", 8, 3, 0, 2, swim.introduction(to), null, null, null)));
+        public void sync(NodeId to, boolean everything) {
+            sent.add(new Sent(to, new Message.Sync("c", 8, 3, 0, 2, swim.introduction(to), null, null, null)));
         }
 
         @Override
@@ -49,8 +49,8 @@ class SwimRulesTest {
         }
 
         @Override
-        public void refuse(NodeId id, long runId, String reason) {
-            refusals.add(id + " " + runId);
+        public void refuse(NodeId id, long bootId, String reason) {
+            refusals.add(id + " " + bootId);
         }
     }
 
@@ -68,7 +68,7 @@ class SwimRulesTest {
     @Test
     void a_restarted_node_with_a_slow_clock_is_sent_its_earlier_record_at_its_new_address() {
         meet("a", 1, 5);
-        MemberRecord again = MembershipTableTest.record("a", 2, 3);
+        MemberDescriptor again = MembershipTableTest.record("a", 2, 3);
         assertEquals(SenderKind.RIVAL, swim.introduce(again));
         run(5_000);
         assertEquals(List.of(again.bridge()), contacts);
@@ -231,16 +231,16 @@ class SwimRulesTest {
     @Test
     void a_second_process_is_refused_if_the_first_answers_and_accepted_if_nobody_does() {
         meet("a", 1, 5);
-        MemberRecord second = MembershipTableTest.record("a", 2, 9);
+        MemberDescriptor second = MembershipTableTest.record("a", 2, 9);
         sent.clear();
         assertEquals(SenderKind.RIVAL, swim.introduce(second));
         Message.Ping question = (Message.Ping) last(Message.Ping.class).message();
         swim.receive(A, new Message.Ack(question.sequence(), gossip(1)), gossip(1));
         assertEquals(List.of("a 2"), refusals);
-        assertEquals(1, swim.records().get(A).runId());
+        assertEquals(1, swim.records().get(A).bootId());
         assertEquals(SenderKind.RIVAL, swim.introduce(second));
         run(1_500);
-        assertEquals(2, swim.records().get(A).runId());
+        assertEquals(2, swim.records().get(A).bootId());
     }
 
     @Test
@@ -250,7 +250,7 @@ class SwimRulesTest {
         swim.introduce(MembershipTableTest.record("a", 2, 9));
         Message.Ping question = (Message.Ping) last(Message.Ping.class).message();
         swim.receive(A, new Message.Ack(question.sequence(), gossip(2)), gossip(2));
-        assertEquals(2, swim.records().get(A).runId());
+        assertEquals(2, swim.records().get(A).bootId());
         assertEquals(List.of(), refusals);
     }
 
@@ -261,7 +261,7 @@ class SwimRulesTest {
         swim.receive(A, new Message.Rumours(gossip(2)), gossip(2));
         Message.Ping question = (Message.Ping) last(Message.Ping.class).message();
         swim.receive(A, new Message.Ack(question.sequence(), gossip(2)), gossip(2));
-        assertEquals(A, last(Message.Exchange.class).to());
+        assertEquals(A, last(Message.Sync.class).to());
     }
 
     @Test
@@ -275,7 +275,7 @@ class SwimRulesTest {
             swim.receive(A, new Message.Rumours(same), same);
             hear(B, 1);
         }
-        assertEquals(B, last(Message.Exchange.class).to());
+        assertEquals(B, last(Message.Sync.class).to());
     }
 
     @Test
@@ -287,7 +287,7 @@ class SwimRulesTest {
         for (String address : List.of("host:1", "10.0.0.1:65535", "[::1]:7800", "n1.example.org:7800")) {
             assertTrue(CompatibilityCheck.isAddress(address), address);
         }
-        MemberRecord far = MembershipTableTest.record("a", 1, MemberRecord.MAX_INCARNATION);
+        MemberDescriptor far = MembershipTableTest.record("a", 1, MemberDescriptor.MAX_INCARNATION);
         meet("b", 1, 5);
         hear(B, 1, new Rumour.Alive(far));
         assertFalse(swim.records().containsKey(A));
@@ -298,7 +298,7 @@ class SwimRulesTest {
         meet("a", 1, 5);
         meet("b", 1, 5);
         NodeId me = new NodeId("me");
-        for (long far : new long[] {MemberRecord.MAX_INCARNATION, MemberRecord.MAX_INCARNATION / 2}) {
+        for (long far : new long[] {MemberDescriptor.MAX_INCARNATION, MemberDescriptor.MAX_INCARNATION / 2}) {
             hear(B, 1, new Rumour.Accused(me, far, true, B), new Rumour.Accused(A, far, true, B));
             hear(B, 1, new Rumour.Alive(MembershipTableTest.record("me", 7, far)));
             assertEquals(
@@ -364,13 +364,13 @@ class SwimRulesTest {
         assertEquals(expected, inSite.status(A));
     }
 
-    private void meet(String name, long runId, long incarnation) {
+    private void meet(String name, long bootId, long incarnation) {
         swim.advanceTime(millis * MILLI);
-        assertEquals(SenderKind.MEMBER, swim.introduce(MembershipTableTest.record(name, runId, incarnation)));
+        assertEquals(SenderKind.MEMBER, swim.introduce(MembershipTableTest.record(name, bootId, incarnation)));
     }
 
-    private void hear(NodeId from, long runId, Rumour... rumours) {
-        Gossip gossip = new Gossip(runId, 0, 0, 0, List.of(rumours));
+    private void hear(NodeId from, long bootId, Rumour... rumours) {
+        Gossip gossip = new Gossip(bootId, 0, 0, 0, List.of(rumours));
         swim.receive(from, new Message.Rumours(gossip), gossip);
     }
 
@@ -390,8 +390,8 @@ class SwimRulesTest {
         }
     }
 
-    private static Gossip gossip(long runId) {
-        return new Gossip(runId, 0, 0, 0, List.of());
+    private static Gossip gossip(long bootId) {
+        return new Gossip(bootId, 0, 0, 0, List.of());
     }
 
     private Sent last(Class<? extends Message> type) {

@@ -3,7 +3,7 @@ package dev.gramme.protocol.membership;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.message.Gossip;
-import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.TransitionProgress;
 import java.util.ArrayList;
@@ -94,15 +94,11 @@ final class SwimWorld {
                 return;
             }
             swim.advanceTime(now);
-            if (message instanceof Message.Exchange exchange) {
-                swim.handleGossip(from, exchange.gossip());
-                if (exchange.answersToFollow() > 0) {
-                    boolean differs = exchange.gossip().membersHash() != swim.membersHash();
-                    send(
-                            from,
-                            exchange(
-                                    differs ? swim.fullGossip() : swim.introduction(from),
-                                    exchange.answersToFollow() - 1));
+            if (message instanceof Message.Sync sync) {
+                swim.handleGossip(from, sync.gossip());
+                if (sync.answersToFollow() > 0) {
+                    boolean differs = sync.gossip().membersHash() != swim.membersHash();
+                    send(from, sync(differs ? swim.fullGossip() : swim.introduction(from), sync.answersToFollow() - 1));
                 }
             } else {
                 swim.receive(from, message, gossip(message));
@@ -116,8 +112,8 @@ final class SwimWorld {
                 case Message.PingRequest m -> m.gossip();
                 case Message.Nack m -> m.gossip();
                 case Message.Rumours m -> m.gossip();
-                case Message.Exchange m -> m.gossip();
-                case Message.BucketTable m -> throw new AssertionError(m);
+                case Message.Sync m -> m.gossip();
+                case Message.CataloguePage m -> throw new AssertionError(m);
                 case Message.DiskMarks m -> throw new AssertionError(m);
                 case Message.Clock m -> throw new AssertionError(m);
                 case Message.PodPoll m -> throw new AssertionError(m);
@@ -148,12 +144,12 @@ final class SwimWorld {
         }
 
         @Override
-        public void exchange(NodeId to, boolean everything) {
-            send(to, exchange(everything ? swim.fullGossip() : swim.introduction(to), 2));
+        public void sync(NodeId to, boolean everything) {
+            send(to, sync(everything ? swim.fullGossip() : swim.introduction(to), 2));
         }
 
-        static Message.Exchange exchange(Gossip gossip, int answers) {
-            return new Message.Exchange("figures", 256, 3, 0, answers, gossip, null, null, null);
+        static Message.Sync sync(Gossip gossip, int answers) {
+            return new Message.Sync("figures", 256, 3, 0, answers, gossip, null, null, null);
         }
 
         @Override
@@ -162,7 +158,7 @@ final class SwimWorld {
         }
 
         @Override
-        public void refuse(NodeId refused, long runId, String reason) {
+        public void refuse(NodeId refused, long bootId, String reason) {
             throw new AssertionError("no node is refused here");
         }
     }
@@ -203,12 +199,12 @@ final class SwimWorld {
     }
 
     /** As long as a real record, with addresses, a zone and a version. */
-    static MemberRecord record(int number) {
-        return new MemberRecord(
+    static MemberDescriptor record(int number) {
+        return new MemberDescriptor(
                 id(number),
                 0x9E3779B97F4A7C15L * (number + 1),
                 1_800_000_000_000L,
-                MemberRecord.Standing.SERVING,
+                MemberDescriptor.Standing.SERVING,
                 "10.1." + number / 256 + "." + number % 256 + ":7800",
                 "10.1." + number / 256 + "." + number % 256 + ":8080",
                 "zone-" + number % 3,

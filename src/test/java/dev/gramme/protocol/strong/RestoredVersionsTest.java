@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.request.Action;
+import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
-import dev.gramme.model.request.Terms;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Ballot;
@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Of a strong key and its version in a backup, the one that was written later stays. */
 class RestoredVersionsTest {
-    private static final Terms IF_PRESENT = new Terms(false, Terms.Tags.ANY, null);
+    private static final Preconditions IF_PRESENT = new Preconditions(false, Preconditions.Tags.ANY, null);
 
     private long wallMillis = 1_700_000_000_000L;
     private long counter;
@@ -38,36 +38,36 @@ class RestoredVersionsTest {
     private final class Owners {
         VersionSet state = VersionSet.EMPTY;
 
-        PutOutcome run(Action action, Terms terms) {
+        PutOutcome run(Action action, Preconditions preconditions) {
             wallMillis += 1_000;
             long time = HybridLogicalClock.firstOf(wallMillis);
-            Decision decision = new Decision(
+            StrongKeyMachine machine = new StrongKeyMachine(
                     state,
                     BucketProperties.defaults("b", 3),
                     new NodeId("n1"),
                     2,
                     () -> new Dot(7, ++counter),
                     wallMillis);
-            PutOutcome outcome = decision.carryOut(new PutCommand(
-                    Key.of("b", "k"), CausalContext.EMPTY, 0, action, RequestOptions.DEFAULT, time, terms));
-            state = decision.proposal(new Ballot(time, 7, 1));
+            PutOutcome outcome = machine.carryOut(new PutCommand(
+                    Key.of("b", "k"), CausalContext.EMPTY, 0, action, RequestOptions.DEFAULT, time, preconditions));
+            state = machine.proposal(new Ballot(time, 7, 1));
             return outcome;
         }
 
         void put(String value) {
-            run(new Action.Put(content(value)), Terms.NONE);
+            run(new Action.Put(content(value)), Preconditions.NONE);
         }
 
         void delete() {
-            run(new Action.Put(Content.delete().withIdempotencyKey(Bytes.utf8("d" + ++counter))), Terms.NONE);
+            run(new Action.Put(Content.delete().withIdempotencyKey(Bytes.utf8("d" + ++counter))), Preconditions.NONE);
         }
 
         /** @param value null for a transaction that only reads, or is aborted */
         void transact(String value) {
-            PutOutcome lock = run(new Action.Lock(Bytes.utf8("t"), new Dot(8, ++counter), false), Terms.NONE);
+            PutOutcome lock = run(new Action.Lock(Bytes.utf8("t"), new Dot(8, ++counter), false), Preconditions.NONE);
             run(
                     new Action.Release(((PutOutcome.Written) lock).dot(), value == null ? null : content(value)),
-                    Terms.NONE);
+                    Preconditions.NONE);
         }
 
         void write(String how, String value) {
@@ -82,7 +82,11 @@ class RestoredVersionsTest {
                     Bytes requests = Register.of(state).requests();
                     transact(value);
                     state = Register.proposed(
-                            Register.of(state).accepted(), Decision.versionOf(state), requests, null, Bytes.EMPTY);
+                            Register.of(state).accepted(),
+                            StrongKeyMachine.versionOf(state),
+                            requests,
+                            null,
+                            Bytes.EMPTY);
                 }
                 default -> throw new IllegalArgumentException(how);
             }
@@ -91,8 +95,8 @@ class RestoredVersionsTest {
         void writeNothing() {
             transact(null);
             read();
-            run(new Action.Trim(null), Terms.NONE);
-            run(new Action.Put(content("r" + ++counter)), Terms.replacing(new Dot(5, 5)));
+            run(new Action.Trim(null), Preconditions.NONE);
+            run(new Action.Put(content("r" + ++counter)), Preconditions.replacing(new Dot(5, 5)));
         }
 
         void refuseWrite() {
@@ -101,13 +105,13 @@ class RestoredVersionsTest {
         }
 
         String restore(VersionSet backup, boolean isForeign) {
-            run(new Action.Restore(backup, PurgeFence.NONE, isForeign), Terms.NONE);
+            run(new Action.Restore(backup, PurgeFence.NONE, isForeign), Preconditions.NONE);
             return read();
         }
 
         String read() {
-            run(new Action.Read(), Terms.NONE);
-            return Decision.versionOf(state).content().value().text();
+            run(new Action.Read(), Preconditions.NONE);
+            return StrongKeyMachine.versionOf(state).content().value().text();
         }
     }
 
@@ -137,7 +141,7 @@ class RestoredVersionsTest {
 
     @Test
     void a_read_of_an_expired_value_does_not_make_it_beat_the_backup() {
-        here.run(new Action.Put(content("first").withExpiry(wallMillis + 1_500)), Terms.NONE);
+        here.run(new Action.Put(content("first").withExpiry(wallMillis + 1_500)), Preconditions.NONE);
         there.put("second");
         assertThat(here.read()).isEmpty();
 
@@ -227,7 +231,7 @@ class RestoredVersionsTest {
 
     @Test
     void a_value_that_has_expired_on_an_older_disk_gives_way_to_its_successor() {
-        there.run(new Action.Put(content("older").withExpiry(wallMillis + 2_500)), Terms.NONE);
+        there.run(new Action.Put(content("older").withExpiry(wallMillis + 2_500)), Preconditions.NONE);
         here.state = there.state;
         there.put("newer");
         assertThat(here.read()).isEmpty();

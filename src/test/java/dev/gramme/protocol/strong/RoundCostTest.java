@@ -8,10 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.request.Action;
+import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
-import dev.gramme.model.request.Terms;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
@@ -164,7 +164,7 @@ class RoundCostTest {
         cluster.put(
                 forwarder,
                 cluster.command(KEY, CausalContext.EMPTY, "b")
-                        .withMode(Terms.NONE)
+                        .withMode(Preconditions.NONE)
                         .withTimeoutMillis(300));
 
         assertEquals(List.of(owners.getFirst()), proposers);
@@ -188,7 +188,7 @@ class RoundCostTest {
 
     private UnsentChanges.Oldest unsent(int maxBytes) {
         return UnsentChanges.Oldest.decode(
-                run(new Action.Trim(null, maxBytes)).shown().value());
+                run(new Action.Trim(null, maxBytes)).returnedValue().value());
     }
 
     @Test
@@ -244,7 +244,7 @@ class RoundCostTest {
                         view.liveness(),
                         view.nonMembers(),
                         older,
-                        view.runIds(),
+                        view.bootIds(),
                         view.isCurrent(),
                         view.sites()));
         lockAndRelease();

@@ -31,8 +31,8 @@ class PurgeParticipantTest {
     void a_member_promises_only_if_the_leader_knows_all_nodes() {
         PurgeFixture.Node member = fixture.node(A, Topologies.settled(RING));
         member.purge.handle(B, new PurgeRequest.Ask(1, P, RING.hash(), List.of(CANDIDATE)), member.event());
-        long runId = ((PurgeReply.Keys) store.sent.getLast()).runId();
-        PurgeRequest.Raise raise = new PurgeRequest.Raise(1, P, RING.hash(), PurgeFence.of(9), PurgeFence.NONE, runId);
+        long bootId = ((PurgeReply.Keys) store.sent.getLast()).bootId();
+        PurgeRequest.Raise raise = new PurgeRequest.Raise(1, P, RING.hash(), PurgeFence.of(9), PurgeFence.NONE, bootId);
         member.nonMembers.add(D);
 
         member.purge.handle(B, raise, member.event());
@@ -48,10 +48,12 @@ class PurgeParticipantTest {
     void a_member_promises_as_soon_as_its_older_requests_are_over() {
         PurgeFixture.Node member = fixture.node(A, Topologies.settled(RING));
         member.purge.handle(B, new PurgeRequest.Ask(1, P, RING.hash(), List.of(CANDIDATE)), member.event());
-        long runId = ((PurgeReply.Keys) store.sent.getLast()).runId();
+        long bootId = ((PurgeReply.Keys) store.sent.getLast()).bootId();
         store.hasOlderRequests = true;
         member.purge.handle(
-                B, new PurgeRequest.Raise(1, P, RING.hash(), PurgeFence.of(9), PurgeFence.NONE, runId), member.event());
+                B,
+                new PurgeRequest.Raise(1, P, RING.hash(), PurgeFence.of(9), PurgeFence.NONE, bootId),
+                member.event());
         member.purge.tick(member.event());
         assertEquals(List.of(), store.records);
 
@@ -67,10 +69,12 @@ class PurgeParticipantTest {
     void a_member_does_not_promise_in_an_event_that_may_have_left_a_hint() {
         PurgeFixture.Node member = fixture.node(A, Topologies.settled(RING));
         member.purge.handle(B, new PurgeRequest.Ask(1, P, RING.hash(), List.of(CANDIDATE)), member.event());
-        long runId = ((PurgeReply.Keys) store.sent.getLast()).runId();
+        long bootId = ((PurgeReply.Keys) store.sent.getLast()).bootId();
         store.hasJustWritten = true;
         member.purge.handle(
-                B, new PurgeRequest.Raise(1, P, RING.hash(), PurgeFence.of(9), PurgeFence.NONE, runId), member.event());
+                B,
+                new PurgeRequest.Raise(1, P, RING.hash(), PurgeFence.of(9), PurgeFence.NONE, bootId),
+                member.event());
         assertEquals(List.of(), store.records);
 
         store.hasJustWritten = false;
@@ -82,10 +86,12 @@ class PurgeParticipantTest {
     void a_request_that_is_not_repeated_is_forgotten() {
         PurgeFixture.Node member = fixture.node(A, Topologies.settled(RING));
         member.purge.handle(B, new PurgeRequest.Ask(1, P, RING.hash(), List.of(CANDIDATE)), member.event());
-        long runId = ((PurgeReply.Keys) store.sent.getLast()).runId();
+        long bootId = ((PurgeReply.Keys) store.sent.getLast()).bootId();
         store.hasOlderRequests = true;
         member.purge.handle(
-                B, new PurgeRequest.Raise(1, P, RING.hash(), PurgeFence.of(9), PurgeFence.NONE, runId), member.event());
+                B,
+                new PurgeRequest.Raise(1, P, RING.hash(), PurgeFence.of(9), PurgeFence.NONE, bootId),
+                member.event());
         store.hasOlderRequests = false;
         member.nanos += 2_000_000L * PurgeRounds.RETRY_MILLIS;
         member.purge.tick(member.event());

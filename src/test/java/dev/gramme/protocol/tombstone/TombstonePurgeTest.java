@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.model.request.Action;
+import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
-import dev.gramme.model.request.Terms;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.CausalContext;
@@ -171,8 +171,8 @@ class TombstonePurgeTest {
         nodes.bucket(KEY.bucket(), ConflictPolicy.STRONG);
         List<Message> answers = new ArrayList<>();
         nodes.lost = flight -> flight.to().equals(nodes.nonOwner(KEY)) && answers.add(flight.message());
-        PutCommand read =
-                new PutCommand(KEY, CausalContext.EMPTY, 0, new Action.Read(), RequestOptions.DEFAULT, 0, Terms.NONE);
+        PutCommand read = new PutCommand(
+                KEY, CausalContext.EMPTY, 0, new Action.Read(), RequestOptions.DEFAULT, 0, Preconditions.NONE);
 
         nodes.deliver(nodes.nonOwner(KEY), owners.get(0), new Message.CoordinatePut(77, read, PurgeFence.NONE, 0));
 

@@ -3,10 +3,10 @@ package dev.gramme.protocol.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.request.Action;
+import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
-import dev.gramme.model.request.Terms;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Views;
@@ -135,7 +135,7 @@ class BoundedTransactionsTest {
         assertThat(((Transaction.Decided) eight.getFirst()).outcomes())
                 .hasSize(8)
                 .allMatch(outcome ->
-                        ((PutOutcome.Written) outcome).shown().value().size() == LARGE);
+                        ((PutOutcome.Written) outcome).returnedValue().value().size() == LARGE);
     }
 
     @Test
@@ -207,7 +207,7 @@ class BoundedTransactionsTest {
         Content value = Content.value(Bytes.of(new byte[sizeBytes]), "").withIdempotencyKey(Bytes.utf8("put"));
         return IntStream.range(firstKey, firstKey + count)
                 .mapToObj(i -> new PutCommand(key(i), CausalContext.EMPTY, 0, value, RequestOptions.DEFAULT))
-                .map(put -> new Transaction.Operation(put.withMode(Terms.NONE), true))
+                .map(put -> new Transaction.Operation(put.withMode(Preconditions.NONE), true))
                 .toList();
     }
 }

@@ -25,7 +25,7 @@ import dev.gramme.protocol.coordinator.FiveNodes;
 import dev.gramme.protocol.core.LocalClient;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.message.TransactionMessage;
-import dev.gramme.protocol.strong.Decision;
+import dev.gramme.protocol.strong.StrongKeyMachine;
 import dev.gramme.sim.engine.Timeline;
 import java.util.ArrayList;
 import java.util.List;
@@ -95,7 +95,7 @@ final class TransactionNodes {
     PutOutcome apply(PutCommand command) {
         Key key = command.key();
         KeyLock before = lockAt(key);
-        Decision decision = new Decision(
+        StrongKeyMachine decision = new StrongKeyMachine(
                 states.getOrDefault(key, VersionSet.EMPTY),
                 BucketProperties.defaults(key.bucket(), 1),
                 new NodeId("n1"),
@@ -107,8 +107,8 @@ final class TransactionNodes {
         if (lockAt(key) instanceof KeyLock lock && !lock.equals(before)) {
             timeline.after(Sweep.PATIENCE_MILLIS * Timeline.MILLI, () -> sweep(key, lock));
         }
-        if (outcome instanceof PutOutcome.Written written && written.shown() != null) {
-            shownBytes += written.shown().value().size();
+        if (outcome instanceof PutOutcome.Written written && written.returnedValue() != null) {
+            shownBytes += written.returnedValue().value().size();
         }
         return outcome;
     }

@@ -107,7 +107,7 @@ class TransferSourceFaultsTest extends TransferFixture {
         assertHolds(all);
         List<ControlEvent.TransferRefused> refusals = nodes.reports(joiningNode, ControlEvent.TransferRefused.class);
         assertFalse(refusals.isEmpty());
-        assertTrue(refusals.stream().allMatch(r -> r.source().equals(full) && r.why() == ReplicaStatus.LACKING));
+        assertTrue(refusals.stream().allMatch(r -> r.source().equals(full) && r.why() == ReplicaStatus.INCOMPLETE));
         assertTrue(nodes.disks.get(full).losses.isIncomplete(0));
     }
 

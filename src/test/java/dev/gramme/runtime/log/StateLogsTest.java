@@ -10,7 +10,7 @@ import dev.gramme.model.ring.Topologies;
 import dev.gramme.model.ring.claim.Claim;
 import dev.gramme.protocol.antientropy.RebuildStatus;
 import dev.gramme.protocol.controlplane.admin.ClusterSnapshot.MemberState;
-import dev.gramme.protocol.message.MemberRecord.Standing;
+import dev.gramme.protocol.message.MemberDescriptor.Standing;
 import dev.gramme.protocol.message.TransitionProgress;
 import dev.gramme.runtime.metrics.DiskSpace;
 import dev.gramme.runtime.metrics.DiskSpeed;

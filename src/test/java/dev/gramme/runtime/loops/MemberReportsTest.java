@@ -25,9 +25,9 @@ class MemberReportsTest {
         NodeLoad load = new NodeLoad(0, List.of(), 0, hints, 0, 0, 0, 0, 0, 0, 0, 0);
         MemberReports node = new MemberReports(id, () -> load, Runnable::run, () -> List.of(A, B, C), (to, message) -> {
             if (to.equals(C)) {
-                nodes.get(id).undeliverable((Message.Load) message);
+                nodes.get(id).undeliverable((Message.ReportMessage) message);
             } else {
-                nodes.get(to).received(id, (Message.Load) message);
+                nodes.get(to).received(id, (Message.ReportMessage) message);
             }
         });
         nodes.put(id, node);

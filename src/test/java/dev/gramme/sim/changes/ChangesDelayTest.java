@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.ChangeStream;
+import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
-import dev.gramme.model.request.Terms;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
@@ -221,7 +221,7 @@ class ChangesDelayTest {
         write(BUCKET, 100, 1);
         Content loss = Content.delete().withIdempotencyKey(Bytes.utf8("loss"));
         PutCommand put = new PutCommand(position.shard().head(), CausalContext.EMPTY, 0, loss, RequestOptions.DEFAULT);
-        cluster.serving().getFirst().put(put.withMode(Terms.NONE), any -> {});
+        cluster.serving().getFirst().put(put.withMode(Preconditions.NONE), any -> {});
         advance(1_000);
         int before = gets;
 

@@ -3,10 +3,10 @@ package dev.gramme.sim.changes;
 import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
-import dev.gramme.model.request.Terms;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
@@ -88,7 +88,7 @@ final class LostHead {
     private void write(Key key, Content content, Runnable then) {
         Content named = content.withIdempotencyKey(Bytes.utf8("loss of " + key));
         PutCommand put = new PutCommand(key, CausalContext.EMPTY, 0, named, RequestOptions.DEFAULT);
-        random.pick(cluster.serving()).put(put.withMode(Terms.NONE), outcome -> {
+        random.pick(cluster.serving()).put(put.withMode(Preconditions.NONE), outcome -> {
             if (outcome instanceof PutOutcome.Written) {
                 then.run();
             } else {

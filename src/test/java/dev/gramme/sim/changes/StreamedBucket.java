@@ -8,11 +8,11 @@ import dev.gramme.model.request.Action;
 import dev.gramme.model.request.Actions;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.Quorum;
 import dev.gramme.model.request.RequestOptions;
-import dev.gramme.model.request.Terms;
 import dev.gramme.model.request.TimeToLive;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
@@ -182,7 +182,7 @@ public final class StreamedBucket {
         Action named = Actions.withIdempotencyKey(action, Bytes.utf8(name + writes));
         PutCommand blind = new PutCommand(key, CausalContext.EMPTY, 0, named, options);
         if (policy == ConflictPolicy.STRONG) {
-            put(process, blind.withMode(Terms.NONE));
+            put(process, blind.withMode(Preconditions.NONE));
         } else if (random.chance(0.4) && !Actions.isDelete(blind)) {
             put(process, blind);
         } else {

@@ -25,12 +25,12 @@ import java.util.function.Consumer;
 /** Connects the publishers and readers of a process to its planes and to the network. */
 public record StreamsOfProcess(SimNode node, NodeProcess process, BiConsumer<NodeId, Message> sender)
         implements ChangeStreams.Node, LocalClient {
-    public ChangeStreams start(long runId) {
+    public ChangeStreams start(long bootId) {
         return new ChangeStreams(
                 node.id(),
                 this,
                 node.cluster().tampering().changes(this),
-                Long.toString(runId),
+                Long.toString(bootId),
                 ByteBudget.BASE_HEAP_BYTES);
     }
 

@@ -39,7 +39,7 @@ public final class CatalogueKeepsChanges {
         sentBuckets = 0;
     }
 
-    public void sent(Message.BucketTable table) {
+    public void sent(Message.CataloguePage table) {
         messages++;
         sentBuckets += table.buckets().size();
     }

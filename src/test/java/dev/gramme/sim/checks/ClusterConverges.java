@@ -78,7 +78,7 @@ public final class ClusterConverges {
                 continue;
             }
             checkRequests(process, remaining);
-            if (node.disk().corruptRecords().isAny()) {
+            if (node.disk().corruptStates().isAny()) {
                 remaining.add(node.id() + " had not found its corrupt record");
             }
             if (node.disk().readErrors().isAny()) {

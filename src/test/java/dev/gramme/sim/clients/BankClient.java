@@ -6,10 +6,10 @@ import dev.gramme.model.request.Action;
 import dev.gramme.model.request.Actions;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
-import dev.gramme.model.request.Terms;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
@@ -50,7 +50,7 @@ public final class BankClient {
     private static final long DAY_MILLIS = 86_400_000;
     private static final int LEASE_MILLIS = 100;
     private static final int MAX_FINAL_ATTEMPTS = 20;
-    private static final Terms SHOWN = new Terms(true, null, null);
+    private static final Preconditions SHOWN = new Preconditions(true, null, null);
 
     private final SimCluster cluster;
     private final Timeline timeline;
@@ -128,19 +128,19 @@ public final class BankClient {
                 then);
     }
 
-    private PutCommand command(Key key, Action action, Terms terms) {
+    private PutCommand command(Key key, Action action, Preconditions preconditions) {
         Action named = Actions.withIdempotencyKey(action, Bytes.utf8("bank " + ++names));
         return new PutCommand(
                         key, CausalContext.EMPTY, 0, named, RequestOptions.DEFAULT.withTimeoutMillis(TIMEOUT_MILLIS))
-                .withMode(terms);
+                .withMode(preconditions);
     }
 
-    private PutCommand add(Key account, long amount, Terms terms) {
-        return command(account, Change.patch(Bytes.utf8(Account.change(amount))).asPatch(Bytes.EMPTY), terms);
+    private PutCommand add(Key account, long amount, Preconditions preconditions) {
+        return command(account, Change.patch(Bytes.utf8(Account.change(amount))).asPatch(Bytes.EMPTY), preconditions);
     }
 
-    private static Terms ifMatch(Dot dot) {
-        return new Terms(true, new Terms.Tags(false, List.of(dot)), null);
+    private static Preconditions ifMatch(Dot dot) {
+        return new Preconditions(true, new Preconditions.Tags(false, List.of(dot)), null);
     }
 
     /** The record of a transaction that is never repeated expires soon, and may be purged. */
@@ -218,7 +218,7 @@ public final class BankClient {
         for (int i = 0; i < decided.outcomes().size(); i++) {
             Transaction.Operation asked = transaction.operations().get(i);
             if (decided.outcomes().get(i) instanceof PutOutcome.Written written) {
-                shown.add(Account.of(written.shown().value().text()));
+                shown.add(Account.of(written.returnedValue().value().text()));
                 boolean isUndone = asked.writes() && !decided.isCommitted();
                 versions.put(asked.key().toString(), shown.getLast().version() - (isUndone ? 1 : 0));
                 lastSeen.put(asked.key(), written.dot());
@@ -239,8 +239,9 @@ public final class BankClient {
         history.sent(write);
         PutCommand command = add(account, 0, SHOWN);
         this.<PutOutcome>ask((process, reply) -> process.put(command, reply), outcome -> {
-            if (outcome instanceof PutOutcome.Written written && written.shown() != null) {
-                long version = Account.of(written.shown().value().text()).version();
+            if (outcome instanceof PutOutcome.Written written && written.returnedValue() != null) {
+                long version =
+                        Account.of(written.returnedValue().value().text()).version();
                 history.decided(write, true, new TreeMap<>(Map.of(account.toString(), version)), timeline.nowNanos());
             } else if (outcome instanceof PutOutcome.Failed) {
                 history.failed(write);
@@ -274,7 +275,7 @@ public final class BankClient {
         this.<PutOutcome>ask(
                 (process, reply) -> {
                     long expires = cluster.node(process.node()).now().wallMillis() + LEASE_MILLIS;
-                    process.put(command(key, new Action.Put(held.withExpiry(expires)), Terms.NONE), reply);
+                    process.put(command(key, new Action.Put(held.withExpiry(expires)), Preconditions.NONE), reply);
                 },
                 outcome -> {
                     if (outcome instanceof PutOutcome.Written taken) {

@@ -8,9 +8,9 @@ import dev.gramme.model.request.Action;
 import dev.gramme.model.request.Actions;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.RequestOptions;
-import dev.gramme.model.request.Terms;
 import dev.gramme.model.request.TimeToLive;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
@@ -140,7 +140,7 @@ public final class IndexedBucket {
         Action action = Actions.withIdempotencyKey(action(), Bytes.utf8(name + ++writes));
         PutCommand blind = new PutCommand(key, CausalContext.EMPTY, 0, action, options);
         if (policy == ConflictPolicy.STRONG) {
-            process.put(blind.withMode(Terms.NONE), outcome -> {});
+            process.put(blind.withMode(Preconditions.NONE), outcome -> {});
         } else if (random.chance(0.2) && !Actions.isDelete(blind)) {
             process.put(blind, outcome -> {});
         } else {

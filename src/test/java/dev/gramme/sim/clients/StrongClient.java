@@ -7,10 +7,10 @@ import dev.gramme.model.request.Actions;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
-import dev.gramme.model.request.Terms;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.table.StoredItems;
 import dev.gramme.model.version.Bytes;
@@ -18,7 +18,7 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Version;
-import dev.gramme.protocol.strong.Decision;
+import dev.gramme.protocol.strong.StrongKeyMachine;
 import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.Workload;
@@ -149,9 +149,15 @@ public final class StrongClient {
         if (dice < 6) {
             read(process, key);
         } else if (dice < 8) {
-            write(process, key, put, StrongOperation.Condition.ABSENT, new Terms(true, null, Terms.Tags.ANY), "");
+            write(
+                    process,
+                    key,
+                    put,
+                    StrongOperation.Condition.ABSENT,
+                    new Preconditions(true, null, Preconditions.Tags.ANY),
+                    "");
         } else if (dice < 12 && last != null) {
-            Terms ifMatch = new Terms(true, new Terms.Tags(false, List.of(last.dot)), null);
+            Preconditions ifMatch = new Preconditions(true, new Preconditions.Tags(false, List.of(last.dot)), null);
             write(
                     process,
                     key,
@@ -160,14 +166,14 @@ public final class StrongClient {
                     ifMatch,
                     "");
         } else if (dice < 13) {
-            write(process, key, put, StrongOperation.Condition.NONE, Terms.NONE, "");
+            write(process, key, put, StrongOperation.Condition.NONE, Preconditions.NONE, "");
         } else if (dice < 16) {
             write(
                     process,
                     key,
                     StrongOperation.Kind.PATCH,
                     StrongOperation.Condition.NONE,
-                    new Terms(true, null, null),
+                    new Preconditions(true, null, null),
                     "");
         } else if (dice < 19) {
             String test = "\"if\":{\"/count\":{\"lessThan\":" + MOST_NAMES + "}},";
@@ -176,10 +182,10 @@ public final class StrongClient {
                     key,
                     StrongOperation.Kind.PATCH,
                     StrongOperation.Condition.hasFewerThan(MOST_NAMES),
-                    Terms.NONE,
+                    Preconditions.NONE,
                     test);
         } else {
-            write(process, key, StrongOperation.Kind.DELETE, StrongOperation.Condition.NONE, Terms.NONE, "");
+            write(process, key, StrongOperation.Kind.DELETE, StrongOperation.Condition.NONE, Preconditions.NONE, "");
         }
     }
 
@@ -196,7 +202,7 @@ public final class StrongClient {
         read.sent();
         new ReplyOrTimeout<GetOutcome>(timeline, patienceNanos(), outcome -> {
                     if (outcome instanceof GetOutcome.Read found) {
-                        Version version = Decision.versionOf(found.visible());
+                        Version version = StrongKeyMachine.versionOf(found.visible());
                         read.answered(
                                 StrongOperation.Result.DONE,
                                 learn(key, version.dot(), version.content()),
@@ -216,7 +222,7 @@ public final class StrongClient {
             Key key,
             StrongOperation.Kind kind,
             StrongOperation.Condition condition,
-            Terms terms,
+            Preconditions preconditions,
             String test) {
         StrongOperation write = record(key, kind, condition);
         String names = "[\"" + write.name() + "\"]";
@@ -235,9 +241,9 @@ public final class StrongClient {
         PutCommand command = new PutCommand(
                 key, CausalContext.EMPTY, 0, Actions.withIdempotencyKey(action, Bytes.utf8(write.name())), withTtl);
         if (name.equals(JAVA_CLIENT)) {
-            writeAsJavaClient(write, command.withMode(terms));
+            writeAsJavaClient(write, command.withMode(preconditions));
         } else {
-            attempt(process, write, command.withMode(terms), 1, timeline.nowNanos() + cluster.maxRetryNanos());
+            attempt(process, write, command.withMode(preconditions), 1, timeline.nowNanos() + cluster.maxRetryNanos());
         }
     }
 
@@ -257,8 +263,8 @@ public final class StrongClient {
         write.sent();
         new ReplyOrTimeout<PutOutcome>(timeline, patienceNanos(), outcome -> {
                     StrongOperation.Result result = resultOf(outcome);
-                    Set<String> shown = outcome instanceof PutOutcome.Written written && written.shown() != null
-                            ? learn(command.key(), written.dot(), written.shown())
+                    Set<String> shown = outcome instanceof PutOutcome.Written written && written.returnedValue() != null
+                            ? learn(command.key(), written.dot(), written.returnedValue())
                             : null;
                     write.answered(result, shown, timeline.nowNanos());
                     boolean isOpen = result.compareTo(StrongOperation.Result.DONE) < 0;

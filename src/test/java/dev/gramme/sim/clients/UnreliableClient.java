@@ -37,11 +37,11 @@ public final class UnreliableClient implements LocalClient, Transactions.Node {
     private final BiConsumer<NodeId, Message> sender;
     private int stalled;
 
-    public UnreliableClient(SimNode node, NodeProcess process, long runId, BiConsumer<NodeId, Message> sender) {
+    public UnreliableClient(SimNode node, NodeProcess process, long bootId, BiConsumer<NodeId, Message> sender) {
         this.sender = sender;
         this.node = node;
         this.process = process;
-        this.random = node.cluster().random().fork("commands of " + node.id() + " in run " + runId);
+        this.random = node.cluster().random().fork("commands of " + node.id() + " in run " + bootId);
     }
 
     @Override

@@ -4,10 +4,10 @@ import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
-import dev.gramme.model.request.Terms;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
@@ -139,7 +139,7 @@ final class HeavyClient {
     void transact(SimNode node, List<PutCommand> writes, Consumer<Transaction.Outcome> then) {
         writes.forEach(write -> run.addVolume(sizeOf(write)));
         List<Transaction.Operation> operations = writes.stream()
-                .map(write -> new Transaction.Operation(write.withMode(Terms.NONE), true))
+                .map(write -> new Transaction.Operation(write.withMode(Preconditions.NONE), true))
                 .toList();
         Transaction transaction =
                 new Transaction(newName(), newName(), operations, RequestOptions.DEFAULT_TIMEOUT_MILLIS, 60_000);

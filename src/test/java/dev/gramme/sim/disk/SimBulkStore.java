@@ -80,7 +80,7 @@ public final class SimBulkStore implements BulkStore {
             }
             failIf(snapshot.isEmpty()
                     || node.disk().readErrors().affects(partition)
-                    || node.disk().corruptRecords().isAny(partition));
+                    || node.disk().corruptStates().isAny(partition));
             int index = position.isEmpty() ? 0 : Integer.parseInt(position.text());
             ByteWriter part =
                     FieldCodec.writeKey(new ByteWriter(64), snapshot.get(index).getKey());

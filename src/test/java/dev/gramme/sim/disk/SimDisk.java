@@ -44,7 +44,7 @@ public final class SimDisk {
     private SavedMarks snapshotMarks = SavedMarks.NONE;
     private long forces;
     private final QuickEvents quickEvents = new QuickEvents();
-    private final CorruptRecords corruptRecords = new CorruptRecords();
+    private final CorruptStates corruptStates = new CorruptStates();
     private final SimReadErrors readErrors = new SimReadErrors();
     private SimIncompletePartitions incompletePartitions = new SimIncompletePartitions();
     private SimIncompletePartitions snapshotIncompletePartitions = new SimIncompletePartitions();
@@ -61,7 +61,7 @@ public final class SimDisk {
     private boolean breaksAtNextForce;
     private long slowdown = 1;
     private long stalledUntilNanos;
-    private int runId;
+    private int bootId;
     private long bytesPerSecond;
     private long writtenBytes;
 
@@ -110,8 +110,8 @@ public final class SimDisk {
         return readErrors;
     }
 
-    public CorruptRecords corruptRecords() {
-        return corruptRecords;
+    public CorruptStates corruptStates() {
+        return corruptStates;
     }
 
     /** Replaces a stored state without leaving a trace of it, as faulty memory would. */
@@ -156,7 +156,7 @@ public final class SimDisk {
     public void quarantine(int partition) {
         DiskContents before = visible.copy();
         incompletePartitions.markDamaged(partition);
-        corruptRecords.removePartition(partition);
+        corruptStates.removePartition(partition);
         nextGeneration(partition);
         durable.apply(new Mutation.QuarantinePartition(partition));
         visible.apply(new Mutation.QuarantinePartition(partition));
@@ -270,7 +270,7 @@ public final class SimDisk {
     public boolean append(List<Mutation> mutations, Runnable durable, Runnable broken) {
         List<Mutation> nowVisible = full ? visibleOfRefused(mutations) : mutations;
         nowVisible.forEach(visible::apply);
-        nowVisible.forEach(corruptRecords::apply);
+        nowVisible.forEach(corruptStates::apply);
         for (Mutation mutation : nowVisible) {
             if (mutation instanceof Mutation.DropPartition || mutation instanceof Mutation.QuarantinePartition) {
                 nextGeneration(mutation.partition());
@@ -347,7 +347,7 @@ public final class SimDisk {
 
     /** Ends the process without warning. A random prefix of the unforced records survives. */
     public void crash() {
-        runId++;
+        bootId++;
         int survivors = random.below(unforced.size() + 1);
         for (int i = 0; i < survivors; i++) {
             unforced.remove().mutations().forEach(durable::apply);
@@ -365,7 +365,7 @@ public final class SimDisk {
             crash();
             return false;
         }
-        runId++;
+        bootId++;
         durable = visible;
         reopen();
         return true;
@@ -375,7 +375,7 @@ public final class SimDisk {
     public void wipe() {
         marks = SavedMarks.NONE;
         durable = new DiskContents();
-        corruptRecords.clear();
+        corruptStates.clear();
         incompletePartitions = new SimIncompletePartitions();
         reopen();
     }
@@ -396,7 +396,7 @@ public final class SimDisk {
     public void rollBack() {
         marks = snapshotMarks;
         durable = snapshot.copy();
-        corruptRecords.clear();
+        corruptStates.clear();
         incompletePartitions = snapshotIncompletePartitions.copy();
         reopen();
     }
@@ -460,9 +460,9 @@ public final class SimDisk {
     }
 
     private void inThisRun(long delayNanos, Runnable action) {
-        int now = runId;
+        int now = bootId;
         timeline.after(delayNanos, () -> {
-            if (runId == now) {
+            if (bootId == now) {
                 action.run();
             }
         });

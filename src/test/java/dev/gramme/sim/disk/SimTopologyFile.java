@@ -19,7 +19,7 @@ public final class SimTopologyFile {
     private final Deque<PersistedTopology> pending = new ArrayDeque<>();
     private @Nullable PersistedTopology content;
     private long lastNanos;
-    private int runId;
+    private int bootId;
 
     public SimTopologyFile(Timeline timeline, SimDisk disk, Randomness random) {
         this.timeline = timeline;
@@ -37,11 +37,11 @@ public final class SimTopologyFile {
      *     ends first
      */
     public void replace(PersistedTopology topology, Consumer<String> done) {
-        int now = runId;
+        int now = bootId;
         pending.add(topology);
         lastNanos = Math.max(lastNanos, timeline.nowNanos() + disk.forceNanos(random));
         timeline.at(lastNanos, () -> {
-            if (runId == now) {
+            if (bootId == now) {
                 done.accept(write(pending.remove()));
             }
         });
@@ -57,7 +57,7 @@ public final class SimTopologyFile {
 
     /** Ends the process. Some of the pending replacements may still have reached the disk. */
     public void processEnded() {
-        runId++;
+        bootId++;
         int survivors = random.below(pending.size() + 1);
         for (int i = 0; i < survivors; i++) {
             write(pending.remove());

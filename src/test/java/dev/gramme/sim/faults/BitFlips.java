@@ -35,7 +35,7 @@ final class BitFlips {
             node.note("has a bit flip in its record of " + key);
             VersionSet read =
                     flipped(record.getValue(), dice.pick(record.getValue().values()), dice);
-            node.disk().corruptRecords().add(node.cluster().partitionOf(key), key, read);
+            node.disk().corruptStates().add(node.cluster().partitionOf(key), key, read);
         }
     }
 

@@ -257,7 +257,7 @@ public final class FaultInjector {
                 });
             case FLIP_STORED_BITS -> {
                 if (cluster.nodes().stream()
-                        .noneMatch(n -> n.disk().corruptRecords().isAny())) {
+                        .noneMatch(n -> n.disk().corruptStates().isAny())) {
                     ifFirstLoss(() -> BitFlips.flipStoredBits(node, dice));
                 }
             }

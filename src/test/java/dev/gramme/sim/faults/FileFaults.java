@@ -146,7 +146,7 @@ final class FileFaults {
         if (cluster.history().anyDiskLost()
                 || !cluster.quorums().mayLoseDisk()
                 || cluster.nodes().stream()
-                        .anyMatch(any -> any.disk().corruptRecords().isAny())) {
+                        .anyMatch(any -> any.disk().corruptStates().isAny())) {
             return false;
         }
         cluster.disturbed();

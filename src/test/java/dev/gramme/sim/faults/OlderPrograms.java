@@ -59,7 +59,7 @@ public final class OlderPrograms {
             return view;
         }
         SortedMap<NodeId, Integer> older = new TreeMap<>();
-        for (NodeId node : view.runIds().keySet()) {
+        for (NodeId node : view.bootIds().keySet()) {
             int format = Math.min(formatOf(self), formatOf(node));
             if (!node.equals(self) && format < MessageCodec.FORMAT) {
                 older.put(node, format);
@@ -70,7 +70,7 @@ public final class OlderPrograms {
                 view.liveness(),
                 view.nonMembers(),
                 older,
-                view.runIds(),
+                view.bootIds(),
                 view.isCurrent(),
                 view.sites(),
                 view.isDiskChecked());
@@ -82,17 +82,17 @@ public final class OlderPrograms {
         if (!isMixed || message instanceof Message.Clock) {
             return message;
         }
-        if (message instanceof Message.Exchange exchange && exchange.provenance() != null) {
+        if (message instanceof Message.Sync sync && sync.provenance() != null) {
             // The records of these nodes name the present format, so they need the handshake.
-            return translate(from, to, exchange.withProvenance(null)) instanceof Message.Exchange older
-                    ? older.withProvenance(exchange.provenance())
+            return translate(from, to, sync.withProvenance(null)) instanceof Message.Sync older
+                    ? older.withProvenance(sync.provenance())
                     : null;
         }
         int newest = Math.min(formatOf(from), formatOf(to));
         if (message instanceof Message.DiskMarks m && newest < Formats.DISK_MARKS) {
             // In production, the member's record tells that it remembers no marks.
             return new Message.DiskMarks(
-                    m.runId(), m.receiverRunId(), DiskMark.NONE, DiskMark.NONE, false, m.isAnswer());
+                    m.bootId(), m.receiverBootId(), DiskMark.NONE, DiskMark.NONE, false, m.isAnswer());
         }
         Message understood =
                 FormatDowngrade.of(newest < Formats.CATALOGUES ? withOlderBuckets(message) : message, newest);
@@ -101,10 +101,10 @@ public final class OlderPrograms {
 
     /** The sender does this itself in production, where the records of members tell their versions. */
     private static Message withOlderBuckets(Message message) {
-        if (!(message instanceof Message.Exchange m) || m.buckets() == null) {
+        if (!(message instanceof Message.Sync m) || m.buckets() == null) {
             return message;
         }
-        return new Message.Exchange(
+        return new Message.Sync(
                 m.cluster(),
                 m.partitions(),
                 m.replicas(),

@@ -8,10 +8,10 @@ import dev.gramme.model.request.Action;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
-import dev.gramme.model.request.Terms;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
@@ -212,7 +212,7 @@ class WrongClockTest {
                     : new Action.Put(
                             Content.value(Bytes.utf8(item), "text/plain").withIdempotencyKey(name));
             PutCommand put = new PutCommand(Key.of(bucket, "k" + i), CausalContext.EMPTY, 0, action, options);
-            wrong.process().put(bucket.equals(Bucket.STRONG) ? put.withMode(Terms.NONE) : put, outcomes::add);
+            wrong.process().put(bucket.equals(Bucket.STRONG) ? put.withMode(Preconditions.NONE) : put, outcomes::add);
         }
         advance(1_000);
         return outcomes;

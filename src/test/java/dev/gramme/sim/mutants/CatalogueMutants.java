@@ -3,9 +3,9 @@ package dev.gramme.sim.mutants;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
-import dev.gramme.model.request.Terms;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Now;
 import dev.gramme.model.version.VersionSet;
@@ -16,7 +16,7 @@ import dev.gramme.protocol.core.Event;
 import dev.gramme.protocol.core.LocalClient;
 import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.strong.Decision;
+import dev.gramme.protocol.strong.StrongKeyMachine;
 import dev.gramme.sim.Tampering;
 import dev.gramme.sim.clients.ForwardingClient;
 import java.util.List;
@@ -46,12 +46,12 @@ final class CatalogueMutants {
                     after(
                             0,
                             now -> then.accept(
-                                    GetOutcome.Read.ofStrongKey(Decision.versionOf(VersionSet.EMPTY), 1), now));
+                                    GetOutcome.Read.ofStrongKey(StrongKeyMachine.versionOf(VersionSet.EMPTY), 1), now));
                 }
 
                 @Override
                 public void put(PutCommand command, BiConsumer<PutOutcome, Now> then) {
-                    after(0, now -> then.accept(Decision.found(VersionSet.EMPTY, new NodeId("any"), 1), now));
+                    after(0, now -> then.accept(StrongKeyMachine.found(VersionSet.EMPTY, new NodeId("any"), 1), now));
                 }
             };
         }
@@ -63,7 +63,7 @@ final class CatalogueMutants {
         public Event event(NodeId self, Event event) {
             return event instanceof DataEvent.Put(long request, PutCommand put)
                             && put.key().bucket().equals(Catalogue.AGREEMENTS)
-                    ? new DataEvent.Put(request, put.withMode(Terms.NONE))
+                    ? new DataEvent.Put(request, put.withMode(Preconditions.NONE))
                     : event;
         }
     }
@@ -74,8 +74,8 @@ final class CatalogueMutants {
         public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
             for (Effect effect : effects) {
                 if (effect instanceof ControlEffect.PublishBuckets published) {
-                    Message.BucketTable whole =
-                            new Message.BucketTable(published.buckets().list(Catalogue.Kind.ANY));
+                    Message.CataloguePage whole =
+                            new Message.CataloguePage(published.buckets().list(Catalogue.Kind.ANY));
                     return effects.stream()
                             .map(each -> withBuckets(each, whole))
                             .toList();
@@ -84,11 +84,11 @@ final class CatalogueMutants {
             return effects;
         }
 
-        private static Effect withBuckets(Effect effect, Message.BucketTable table) {
-            return effect instanceof ControlEffect.Send(NodeId to, Message.Exchange m, long deadline)
+        private static Effect withBuckets(Effect effect, Message.CataloguePage table) {
+            return effect instanceof ControlEffect.Send(NodeId to, Message.Sync m, long deadline)
                     ? new ControlEffect.Send(
                             to,
-                            new Message.Exchange(
+                            new Message.Sync(
                                     m.cluster(),
                                     m.partitions(),
                                     m.replicas(),

@@ -6,10 +6,10 @@ import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.ListCommand;
 import dev.gramme.model.request.ListOutcome;
+import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
-import dev.gramme.model.request.Terms;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.CausalContext;
@@ -229,7 +229,7 @@ final class ChangeMutants {
     static final class OverwritesHeads extends ChangesRequests {
         @Override
         void put(LocalClient client, PutCommand command, BiConsumer<PutOutcome, Now> then) {
-            client.put(command.withMode(Terms.NONE), then);
+            client.put(command.withMode(Preconditions.NONE), then);
         }
     }
 
@@ -277,7 +277,7 @@ final class ChangeMutants {
         @Override
         void put(LocalClient client, PutCommand command, BiConsumer<PutOutcome, Now> then) {
             if (command.key().bucket().equals(ChangeStream.PAGES)
-                    && command.mode().equals(Terms.NONE)) {
+                    && command.mode().equals(Preconditions.NONE)) {
                 client.after(1, now -> then.accept(DONE, now));
             } else {
                 client.put(command, then);
@@ -299,14 +299,14 @@ final class ChangeMutants {
     }
 
     private static PutCommand trim(PutCommand like, Action.Trim trim) {
-        return new PutCommand(like.key(), CausalContext.EMPTY, 0, trim, like.options()).withMode(Terms.NONE);
+        return new PutCommand(like.key(), CausalContext.EMPTY, 0, trim, like.options()).withMode(Preconditions.NONE);
     }
 
     /** Reads the unsent changes of a key, and trims all of them. */
     private static void readAndTrim(LocalClient client, PutCommand like, BiConsumer<PutOutcome, Now> then) {
         client.put(trim(like, new Action.Trim(null)), (outcome, now) -> {
             List<ValueChange> found =
-                    outcome instanceof PutOutcome.Written written && written.shown() instanceof Content shown
+                    outcome instanceof PutOutcome.Written written && written.returnedValue() instanceof Content shown
                             ? UnsentChanges.Oldest.decode(shown.value()).changes()
                             : List.of();
             if (found.isEmpty()) {

@@ -17,9 +17,9 @@ public final class IdentityMutants {
     private IdentityMutants() {}
 
     private static Event changed(Event event, UnaryOperator<Provenance> change) {
-        return event instanceof ControlEvent.Received(NodeId from, Message.Exchange exchange)
-                        && exchange.provenance() instanceof Provenance theirs
-                ? new ControlEvent.Received(from, exchange.withProvenance(change.apply(theirs)))
+        return event instanceof ControlEvent.Received(NodeId from, Message.Sync sync)
+                        && sync.provenance() instanceof Provenance theirs
+                ? new ControlEvent.Received(from, sync.withProvenance(change.apply(theirs)))
                 : event;
     }
 

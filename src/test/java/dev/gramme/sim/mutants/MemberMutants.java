@@ -23,7 +23,7 @@ final class MemberMutants {
                             view.liveness(),
                             view.nonMembers(),
                             view.olderFormats(),
-                            view.runIds(),
+                            view.bootIds(),
                             true,
                             view.sites()))
                     : event;
@@ -44,7 +44,7 @@ final class MemberMutants {
                     liveness,
                     view.nonMembers(),
                     view.olderFormats(),
-                    view.runIds(),
+                    view.bootIds(),
                     view.isCurrent(),
                     view.sites()));
         }
@@ -60,7 +60,7 @@ final class MemberMutants {
                             view.liveness(),
                             view.nonMembers(),
                             new TreeMap<>(),
-                            view.runIds(),
+                            view.bootIds(),
                             view.isCurrent(),
                             view.sites()))
                     : event;

@@ -231,11 +231,11 @@ enum Mutant {
     VOUCHES_WHILE_INCOMPLETE(
             "bad sectors",
             LossesHaveWitnesses.class,
-            () -> new DiskMutants.Testifies(ReplicaStatus.LACKING, ReplicaStatus.OK)),
+            () -> new DiskMutants.Testifies(ReplicaStatus.INCOMPLETE, ReplicaStatus.OK)),
     NEVER_VOUCHES(
             "bad sectors",
             ClusterConverges.class,
-            () -> new DiskMutants.Testifies(ReplicaStatus.OK, ReplicaStatus.LACKING)),
+            () -> new DiskMutants.Testifies(ReplicaStatus.OK, ReplicaStatus.INCOMPLETE)),
     USES_VERSIONS_FROM_BEFORE_PURGES(
             "truncated files", DeletedValuesStayDeleted.class, DiskMutants.UsesVersionsFromBeforePurges::new),
     IGNORES_CHECKSUMS("bits flip in files", ValuesAreAsWritten.class, DiskMutants.IgnoresChecksums::new),

@@ -178,7 +178,7 @@ final class RequestMutants {
             }
             PutCommand put = m.command();
             PutCommand now = new PutCommand(put.key(), put.seen(), put.seenTime(), put.action(), put.options());
-            return new DataEvent.Received(from, new Message.CoordinatePut(m.id(), now, m.fence(), m.runId()));
+            return new DataEvent.Received(from, new Message.CoordinatePut(m.id(), now, m.fence(), m.bootId()));
         }
     }
 

@@ -48,7 +48,7 @@ final class RingChangeMutants {
                                     view.liveness(),
                                     view.nonMembers(),
                                     view.olderFormats(),
-                                    view.runIds()))
+                                    view.bootIds()))
                             : effect);
         }
 

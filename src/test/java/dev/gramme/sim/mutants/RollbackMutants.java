@@ -22,7 +22,7 @@ final class RollbackMutants {
     private RollbackMutants() {}
 
     private static Message.DiskMarks withoutEvidence(Message.DiskMarks m) {
-        return new Message.DiskMarks(m.runId(), m.receiverRunId(), m.own(), DiskMark.NONE, false, m.isAnswer());
+        return new Message.DiskMarks(m.bootId(), m.receiverBootId(), m.own(), DiskMark.NONE, false, m.isAnswer());
     }
 
     /** A node votes and answers strict reads as soon as it has started. */
@@ -35,7 +35,7 @@ final class RollbackMutants {
                             view.liveness(),
                             view.nonMembers(),
                             view.olderFormats(),
-                            view.runIds(),
+                            view.bootIds(),
                             view.isCurrent(),
                             view.sites()))
                     : event;
@@ -117,9 +117,9 @@ final class RollbackMutants {
         }
 
         private boolean wasTold(Message.DiskMarks m) {
-            long run = m.remembered().runId();
-            return run != m.receiverRunId()
-                    && nextRuns.computeIfAbsent(run, first -> m.receiverRunId()) != m.receiverRunId();
+            long run = m.remembered().bootId();
+            return run != m.receiverBootId()
+                    && nextRuns.computeIfAbsent(run, first -> m.receiverBootId()) != m.receiverBootId();
         }
     }
 

@@ -67,7 +67,7 @@ final class SiteMutants {
                             view.liveness(),
                             view.nonMembers(),
                             view.olderFormats(),
-                            view.runIds(),
+                            view.bootIds(),
                             view.isCurrent(),
                             change.apply(view.sites())))
                     : event;
@@ -114,7 +114,7 @@ final class SiteMutants {
                     .getLast();
             meant.put(self + " " + put.id(), to);
             return new DataEffect.Send(
-                    far, new Message.CoordinatePut(put.id(), put.command(), put.fence(), view.runId(far)));
+                    far, new Message.CoordinatePut(put.id(), put.command(), put.fence(), view.bootId(far)));
         }
     }
 

@@ -5,9 +5,9 @@ import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.ListCommand;
 import dev.gramme.model.request.ListOutcome;
+import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
-import dev.gramme.model.request.Terms;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Content;
@@ -24,7 +24,7 @@ import dev.gramme.protocol.dataplane.DataEffect;
 import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.replica.ReplicaStore;
-import dev.gramme.protocol.strong.Decision;
+import dev.gramme.protocol.strong.StrongKeyMachine;
 import dev.gramme.protocol.transaction.TransactionRecord;
 import dev.gramme.sim.SimNode;
 import dev.gramme.sim.Tampering;
@@ -82,7 +82,7 @@ public final class TransactionMutants {
     }
 
     private static void pretend(LocalClient client, BiConsumer<PutOutcome, Now> then) {
-        client.after(0, now -> then.accept(Decision.found(VersionSet.EMPTY, new NodeId("n1"), 2), now));
+        client.after(0, now -> then.accept(StrongKeyMachine.found(VersionSet.EMPTY, new NodeId("n1"), 2), now));
     }
 
     /** A value gets the time of its release, however long after the commit that is. */
@@ -97,7 +97,9 @@ public final class TransactionMutants {
     static final class CommitsWithoutCondition extends OfCommands {
         @Override
         void put(LocalClient client, PutCommand command, BiConsumer<PutOutcome, Now> then) {
-            client.put(writes(command, TransactionRecord.State.DECIDED) ? command.withMode(Terms.NONE) : command, then);
+            client.put(
+                    writes(command, TransactionRecord.State.DECIDED) ? command.withMode(Preconditions.NONE) : command,
+                    then);
         }
     }
 
@@ -105,7 +107,9 @@ public final class TransactionMutants {
     static final class ReadsWithoutDeciding extends OfCommands {
         @Override
         void put(LocalClient client, PutCommand command, BiConsumer<PutOutcome, Now> then) {
-            client.put(writes(command, TransactionRecord.State.ENDED) ? command.withMode(Terms.NONE) : command, then);
+            client.put(
+                    writes(command, TransactionRecord.State.ENDED) ? command.withMode(Preconditions.NONE) : command,
+                    then);
         }
     }
 
@@ -261,7 +265,7 @@ public final class TransactionMutants {
         @Override
         public ReplicaStore store(NodeId self, ReplicaStore store) {
             return changingLocked(store, state -> {
-                Version held = Decision.versionOf(state);
+                Version held = StrongKeyMachine.versionOf(state);
                 return held.content().isExpired(clock.now().wallMillis())
                         ? new VersionSet(
                                 state.context(),

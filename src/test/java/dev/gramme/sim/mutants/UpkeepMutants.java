@@ -15,7 +15,7 @@ import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Now;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.LocalClient;
-import dev.gramme.protocol.strong.Decision;
+import dev.gramme.protocol.strong.StrongKeyMachine;
 import dev.gramme.sim.Tampering;
 import dev.gramme.sim.clients.ForwardingClient;
 import dev.gramme.sim.history.Bucket;
@@ -67,7 +67,8 @@ final class UpkeepMutants {
                         after(
                                 0,
                                 now -> then.accept(
-                                        GetOutcome.Read.ofStrongKey(Decision.versionOf(VersionSet.EMPTY), 1), now));
+                                        GetOutcome.Read.ofStrongKey(StrongKeyMachine.versionOf(VersionSet.EMPTY), 1),
+                                        now));
                     } else {
                         client.get(command, then);
                     }
@@ -124,7 +125,10 @@ final class UpkeepMutants {
                 @Override
                 public void put(PutCommand command, BiConsumer<PutOutcome, Now> then) {
                     if (TableBuckets.isOfEmptying(command.action())) {
-                        after(0, now -> then.accept(Decision.found(VersionSet.EMPTY, new NodeId("any"), 1), now));
+                        after(
+                                0,
+                                now -> then.accept(
+                                        StrongKeyMachine.found(VersionSet.EMPTY, new NodeId("any"), 1), now));
                     } else {
                         client.put(command, then);
                     }

@@ -4,9 +4,9 @@ import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.document.Change;
 import dev.gramme.model.request.Action;
+import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.RequestOptions;
-import dev.gramme.model.request.Terms;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
@@ -27,8 +27,8 @@ import dev.gramme.protocol.core.Event;
 import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.PurgeRequest;
-import dev.gramme.protocol.strong.Decision;
 import dev.gramme.protocol.strong.RestoredVersions;
+import dev.gramme.protocol.strong.StrongKeyMachine;
 import dev.gramme.protocol.transaction.Transaction;
 import dev.gramme.protocol.transaction.TransactionRecord;
 import dev.gramme.sim.SimCluster;
@@ -88,7 +88,7 @@ final class BankRestoreSimulation {
     /** Is overwritten or deleted after the backup. */
     private static final Key NOTE = Key.of(BANK.bucket(), "note");
 
-    private static final Terms NEVER_HOLDS = Terms.replacing(new Dot(5, 5));
+    private static final Preconditions NEVER_HOLDS = Preconditions.replacing(new Dot(5, 5));
     private static final int TIMEOUT_MILLIS = 5_000;
     private static final int UNTIL_PURGED_MILLIS = 8_000;
     private static final long DAY_MILLIS = 86_400_000;
@@ -149,7 +149,7 @@ final class BankRestoreSimulation {
                                         m.ring(),
                                         m.fence(),
                                         m.purgedFence(),
-                                        m.runId(),
+                                        m.bootId(),
                                         isInternal))
                         : event;
             }
@@ -213,10 +213,11 @@ final class BankRestoreSimulation {
         Transaction transfer = transfer();
         Key record = new Key(Catalogue.TRANSACTIONS, transfer.name());
         Key payer = transfer.operations().getFirst().key();
-        Dot before = Decision.versionOf(source.cluster.mergedState(payer)).dot();
+        Dot before =
+                StrongKeyMachine.versionOf(source.cluster.mergedState(payer)).dot();
         TransactionRecord.State step = dice.pick(List.of(TransactionRecord.State.values()));
         BooleanSupplier isReached = dice.chance(0.5)
-                ? () -> !Decision.versionOf(source.cluster.mergedState(payer))
+                ? () -> !StrongKeyMachine.versionOf(source.cluster.mergedState(payer))
                         .dot()
                         .equals(before)
                 : () -> source.cluster.mergedState(record).values().stream()
@@ -275,7 +276,7 @@ final class BankRestoreSimulation {
     }
 
     private static PutCommand command(Key key, Action action) {
-        return new PutCommand(key, CausalContext.EMPTY, 0, action, RequestOptions.DEFAULT).withMode(Terms.NONE);
+        return new PutCommand(key, CausalContext.EMPTY, 0, action, RequestOptions.DEFAULT).withMode(Preconditions.NONE);
     }
 
     private Bytes nextName() {
@@ -333,7 +334,10 @@ final class BankRestoreSimulation {
                 .accepted()
                 .isAbove(Register.of(current).accepted());
         return RestoredVersions.replaces(
-                new Action.Restore(record.state(), PurgeFence.NONE, false), Decision.versionOf(current), isHigher, 0);
+                new Action.Restore(record.state(), PurgeFence.NONE, false),
+                StrongKeyMachine.versionOf(current),
+                isHigher,
+                0);
     }
 
     private void checkReport(List<Message.KeyState> records, RestoreOptions check) {

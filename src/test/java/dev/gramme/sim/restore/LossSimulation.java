@@ -6,10 +6,10 @@ import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.request.ListCommand;
 import dev.gramme.model.request.ListOutcome;
+import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
-import dev.gramme.model.request.Terms;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
@@ -92,7 +92,7 @@ final class LossSimulation {
         pass(3_000);
         client.set(NAMES);
         client.put(put(value, "kept"));
-        client.put(put(name, "kept").withMode(Terms.NONE));
+        client.put(put(name, "kept").withMode(Preconditions.NONE));
         pass(1_000);
         List<Message.KeyState> backup = client.backUp();
 
@@ -190,7 +190,7 @@ final class LossSimulation {
                             || backup.page().keyStates().stream()
                                     .anyMatch(state -> state.key().equals(value)),
                     "a backup omits a lost key");
-            PutCommand claim = put(name, "taken").withMode(Terms.replacing(null));
+            PutCommand claim = put(name, "taken").withMode(Preconditions.replacing(null));
             PutOutcome claimed = askOnce((node, answer) -> node.put(claim, answer));
             expect(!(claimed instanceof PutOutcome.Written), "a name is given out twice");
             pass(dice.below(1_000));

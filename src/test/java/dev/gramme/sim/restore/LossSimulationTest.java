@@ -43,12 +43,12 @@ class LossSimulationTest {
 
     @Test
     void an_owner_that_does_not_inherit_the_loss_is_noticed() {
-        assertNoticed(mistaking(ReplicaStatus.DAMAGED, ReplicaStatus.LACKING), "is read as absent");
+        assertNoticed(mistaking(ReplicaStatus.DAMAGED, ReplicaStatus.INCOMPLETE), "is read as absent");
     }
 
     @Test
     void an_owner_that_overlooks_an_intact_copy_is_noticed() {
-        assertNoticed(mistaking(ReplicaStatus.OK, ReplicaStatus.LACKING), "stays lost");
+        assertNoticed(mistaking(ReplicaStatus.OK, ReplicaStatus.INCOMPLETE), "stays lost");
     }
 
     private static void assertNoticed(Tampering flaw, String finding) {

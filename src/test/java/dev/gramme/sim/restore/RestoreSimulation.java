@@ -5,9 +5,9 @@ import dev.gramme.model.bucket.Index;
 import dev.gramme.model.bucket.Indexes;
 import dev.gramme.model.bucket.TableDefinition;
 import dev.gramme.model.request.Action;
+import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.RequestOptions;
-import dev.gramme.model.request.Terms;
 import dev.gramme.model.request.WriteMode;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
@@ -65,7 +65,8 @@ final class RestoreSimulation {
             .indexes(Indexes.of(List.of(Index.of("city", List.of("/city")))))
             .build();
 
-    private static final Terms NEVER_HOLDS = new Terms(false, new Terms.Tags(false, List.of(new Dot(5, 5))), null);
+    private static final Preconditions NEVER_HOLDS =
+            new Preconditions(false, new Preconditions.Tags(false, List.of(new Dot(5, 5))), null);
     private static final int OPERATIONS = 16;
 
     /** A key as the application names it: by its bucket or table. */

@@ -3,9 +3,9 @@ package dev.gramme.sim.restore;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.document.Change;
 import dev.gramme.model.request.Action;
+import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.RequestOptions;
-import dev.gramme.model.request.Terms;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
@@ -119,7 +119,8 @@ final class SnapshotSimulation implements SnapshotAttempt.Members {
         Action patch = Change.patch(Bytes.utf8("{\"increment\":{\"/sum\":" + amount + "}}"))
                 .asPatch(Bytes.utf8("p" + ++names));
         return new Transaction.Operation(
-                new PutCommand(account, CausalContext.EMPTY, 0, patch, RequestOptions.DEFAULT).withMode(Terms.NONE),
+                new PutCommand(account, CausalContext.EMPTY, 0, patch, RequestOptions.DEFAULT)
+                        .withMode(Preconditions.NONE),
                 true);
     }
 

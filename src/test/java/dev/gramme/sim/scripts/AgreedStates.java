@@ -7,7 +7,7 @@ import dev.gramme.model.version.Ballot;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
-import dev.gramme.protocol.strong.Decision;
+import dev.gramme.protocol.strong.StrongKeyMachine;
 import dev.gramme.protocol.transaction.TransactionRecord;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -32,7 +32,7 @@ final class AgreedStates {
             return Optional.empty();
         }
         String line = key.bucket().equals(Catalogue.TRANSACTIONS)
-                ? "the record is " + record(key, Decision.versionOf(state))
+                ? "the record is " + record(key, StrongKeyMachine.versionOf(state))
                 : "the key has " + Notation.siblings(state)
                         + (Register.of(state).lock() == null ? "" : ", and is locked");
         return line.equals(shown.put(key, line)) ? Optional.empty() : Optional.of(line);

@@ -3,10 +3,10 @@ package dev.gramme.sim.scripts;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
-import dev.gramme.model.request.Terms;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
@@ -83,10 +83,10 @@ final class Interpreter {
     private void act(String command, String[] words) {
         Notation names = cluster.notation();
         switch (command) {
-            case String c when c.matches("put \\w+ via \\w") -> put(words[1], words[3], Terms.NONE);
+            case String c when c.matches("put \\w+ via \\w") -> put(words[1], words[3], Preconditions.NONE);
             case String c
             when c.matches("put \\w+ via \\w if \\w+") && isStrong -> put(words[1], words[3], ifIs(words[5]));
-            case String c when c.matches("delete via \\w") -> write(Content.delete(), words[2], Terms.NONE);
+            case String c when c.matches("delete via \\w") -> write(Content.delete(), words[2], Preconditions.NONE);
             case String c when c.matches("get via \\w") -> get(words[2]);
             case "summarize" -> cluster.summarize();
             case String c when c.matches("leave \\w") -> leave(words[1]);
@@ -116,7 +116,8 @@ final class Interpreter {
 
     private void transact(String value, String via) {
         Bytes name = Bytes.utf8("w" + ++writes);
-        PutCommand put = command(Content.value(Bytes.utf8(value), "text/plain").withIdempotencyKey(name), Terms.NONE);
+        PutCommand put =
+                command(Content.value(Bytes.utf8(value), "text/plain").withIdempotencyKey(name), Preconditions.NONE);
         Transaction transaction = new Transaction(
                 name,
                 name,
@@ -132,18 +133,18 @@ final class Interpreter {
                         outcome -> cluster.print(node.id(), "tells the client: " + outcome));
     }
 
-    private Terms ifIs(String value) {
+    private Preconditions ifIs(String value) {
         Dot dot = Objects.requireNonNull(dots.get(value), value + " was never written");
-        return new Terms(false, new Terms.Tags(false, List.of(dot)), null);
+        return new Preconditions(false, new Preconditions.Tags(false, List.of(dot)), null);
     }
 
-    private void put(String value, String via, Terms terms) {
-        write(Content.value(Bytes.utf8(value), "text/plain"), via, terms);
+    private void put(String value, String via, Preconditions preconditions) {
+        write(Content.value(Bytes.utf8(value), "text/plain"), via, preconditions);
     }
 
-    private void write(Content content, String via, Terms terms) {
+    private void write(Content content, String via, Preconditions preconditions) {
         NodeProcess process = cluster.process(via);
-        process.put(command(content.withIdempotencyKey(Bytes.utf8("w" + ++writes)), terms), outcome -> {
+        process.put(command(content.withIdempotencyKey(Bytes.utf8("w" + ++writes)), preconditions), outcome -> {
             if (outcome instanceof PutOutcome.Written written) {
                 context = written.context();
                 dots.put(content.value().text(), written.dot());
@@ -153,9 +154,9 @@ final class Interpreter {
         });
     }
 
-    private PutCommand command(Content content, Terms terms) {
+    private PutCommand command(Content content, Preconditions preconditions) {
         return isStrong
-                ? new PutCommand(key, CausalContext.EMPTY, 0, content, OPTIONS).withMode(terms)
+                ? new PutCommand(key, CausalContext.EMPTY, 0, content, OPTIONS).withMode(preconditions)
                 : new PutCommand(key, context, 0, content, OPTIONS);
     }
 

@@ -107,8 +107,8 @@ public sealed class FaultyDisk implements Disk permits PowerFailureDisk {
     }
 
     @Override
-    public void forceNames(Path directory) throws IOException {
-        REAL.forceNames(directory);
+    public void fsyncDirectory(Path directory) throws IOException {
+        REAL.fsyncDirectory(directory);
         try (Stream<Path> all = Files.list(directory)) {
             all.forEach(names::add);
         }

@@ -25,8 +25,8 @@ import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.Fixture;
 import dev.gramme.storage.NodeStorage;
+import dev.gramme.storage.file.StateKeys;
 import dev.gramme.storage.log.LogFormat;
-import dev.gramme.storage.record.RecordKeys;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -347,7 +347,7 @@ class IncompletePartitionsFileTest {
             assertEquals(Set.of(1), incomplete(storage));
         }
         Path kept = directory().resolve("quarantine").resolve("0001.mv");
-        assertEquals(state(7, "in memory"), Fixture.readFile(kept, file -> file.read(RecordKeys.of(key(1)))));
+        assertEquals(state(7, "in memory"), Fixture.readFile(kept, file -> file.read(StateKeys.of(key(1)))));
     }
 
     @Test

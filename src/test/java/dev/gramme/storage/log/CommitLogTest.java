@@ -12,7 +12,7 @@ import dev.gramme.storage.StorageSettings;
 import dev.gramme.storage.directory.Disk;
 import dev.gramme.storage.directory.LogEndMark;
 import dev.gramme.storage.directory.LogSalt;
-import dev.gramme.storage.record.UnavailableFiles;
+import dev.gramme.storage.file.UnavailableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

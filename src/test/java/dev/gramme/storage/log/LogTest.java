@@ -20,7 +20,7 @@ import dev.gramme.storage.directory.Disk;
 import dev.gramme.storage.directory.FaultyDisk;
 import dev.gramme.storage.directory.LogEndMark;
 import dev.gramme.storage.directory.LogSalt;
-import dev.gramme.storage.record.UnavailableFiles;
+import dev.gramme.storage.file.UnavailableFiles;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;

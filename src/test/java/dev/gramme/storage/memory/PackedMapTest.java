@@ -33,7 +33,7 @@ class PackedMapTest {
         for (int step = 0; step < 5_000; step++) {
             byte[] key = key(random);
             if (random.nextInt(3) == 0) {
-                assertEquals(model.remove(Bytes.of(key)) != null, map.remove(key, map.stamp()));
+                assertEquals(model.remove(Bytes.of(key)) != null, map.remove(key, map.sequenceNumber()));
             } else {
                 byte[] value = new byte[random.nextInt(random.nextInt(20) == 0 ? 40_000 : 400)];
                 random.nextBytes(value);
@@ -70,10 +70,10 @@ class PackedMapTest {
     void a_key_that_was_put_again_after_a_stamp_is_not_removed() {
         map.put(number(1), number(10));
         map.put(number(2), number(20));
-        long stamp = map.stamp();
+        long sequenceNumber = map.sequenceNumber();
         map.put(number(2), number(21));
-        assertTrue(map.remove(number(1), stamp));
-        assertFalse(map.remove(number(2), stamp));
+        assertTrue(map.remove(number(1), sequenceNumber));
+        assertFalse(map.remove(number(2), sequenceNumber));
         assertArrayEquals(number(21), map.get(number(2), WHOLE));
         assertArrayEquals(Arrays.copyOf(number(21), 3), map.get(number(2), 3));
         assertEquals(cells.usedBytes(), map.bytes());

@@ -2,8 +2,8 @@ package dev.gramme.storage.partition;
 
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.VersionSet;
-import dev.gramme.storage.record.MemtableEntry;
-import dev.gramme.storage.record.RecordKeys;
+import dev.gramme.storage.file.MemtableEntry;
+import dev.gramme.storage.file.StateKeys;
 import dev.gramme.storage.run.Batch;
 import dev.gramme.storage.run.Changes;
 import java.util.Collections;
@@ -17,7 +17,7 @@ public final class ForgedRuns {
 
     public static void add(PartitionFiles files, int partition, Map<Key, MemtableEntry> states) {
         Batch batch = new Batch();
-        states.forEach((key, entry) -> batch.put(RecordKeys.of(key), entry));
+        states.forEach((key, entry) -> batch.put(StateKeys.of(key), entry));
         files.writer().flush(partition, revision -> batch);
         files.known().changedUnseen(partition);
     }
@@ -27,7 +27,7 @@ public final class ForgedRuns {
         files.writer().flush(partition, revision -> new Changes() {
             @Override
             public Iterator<byte[]> byToken() {
-                return List.of(RecordKeys.of(key)).iterator();
+                return List.of(StateKeys.of(key)).iterator();
             }
 
             @Override

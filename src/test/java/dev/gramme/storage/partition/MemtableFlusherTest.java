@@ -14,14 +14,14 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.message.KeyDigest;
-import dev.gramme.storage.CheckpointMark;
+import dev.gramme.storage.CheckpointFile;
 import dev.gramme.storage.PersistCallback;
 import dev.gramme.storage.StorageContext;
 import dev.gramme.storage.directory.DataDirectory;
 import dev.gramme.storage.directory.Disk;
 import dev.gramme.storage.directory.IncompletePartitionsFile;
+import dev.gramme.storage.file.MemtableEntry;
 import dev.gramme.storage.memory.Cells;
-import dev.gramme.storage.record.MemtableEntry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,7 +51,7 @@ class MemtableFlusherTest {
                 new TreeMap<>(),
                 IncompletePartitionsFile.read(directory, PARTITIONS),
                 damage -> {});
-        states = new StateStore(files, settings(directory), memory, CheckpointMark.NONE, () -> true);
+        states = new StateStore(files, settings(directory), memory, CheckpointFile.NONE, () -> true);
     }
 
     @AfterEach

@@ -12,8 +12,8 @@ import dev.gramme.storage.StorageContext;
 import dev.gramme.storage.directory.DataDirectory;
 import dev.gramme.storage.directory.FaultyDisk;
 import dev.gramme.storage.directory.IncompletePartitionsFile;
-import dev.gramme.storage.record.MemtableEntry;
-import dev.gramme.storage.record.RecordKeys;
+import dev.gramme.storage.file.MemtableEntry;
+import dev.gramme.storage.file.StateKeys;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -43,7 +43,7 @@ class OpenPartitionFilesTest {
             VersionSet read = files.exclusively(
                     2,
                     () -> Fixture.await(CompletableFuture.supplyAsync(() ->
-                            files.exclusively(1, () -> files.query(1, file -> file.read(RecordKeys.of(key(1))))))));
+                            files.exclusively(1, () -> files.query(1, file -> file.read(StateKeys.of(key(1))))))));
             assertEquals(state(1, "one"), read);
             files.close();
         }

@@ -8,9 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.PurgeFence;
+import dev.gramme.storage.file.MemtableEntry;
+import dev.gramme.storage.file.StateKeys;
 import dev.gramme.storage.memory.Cells;
-import dev.gramme.storage.record.MemtableEntry;
-import dev.gramme.storage.record.RecordKeys;
 import java.util.HashSet;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -62,9 +62,9 @@ class PartitionMemtableTest {
         memtable.set(key(2), entry(1));
         long bytesOfOne = memtable.bytes();
         memtable.set(key(1), entry(1));
-        long stamp = memtable.top().states().byToken().stamp();
+        long sequenceNumber = memtable.top().states().byToken().sequenceNumber();
         memtable.set(key(2), entry(2));
-        memtable.remove(memtable.top(), stamp);
+        memtable.remove(memtable.top(), sequenceNumber);
         assertEquals(Set.of(key(2)), keys(memtable));
         assertEquals(bytesOfOne, memtable.bytes());
     }
@@ -75,7 +75,7 @@ class PartitionMemtableTest {
 
     private static Set<Key> keys(PartitionMemtable memtable) {
         Set<Key> keys = new HashSet<>();
-        memtable.top().states().byToken().entries(0).forEach(entry -> keys.add(RecordKeys.key(entry.key())));
+        memtable.top().states().byToken().entries(0).forEach(entry -> keys.add(StateKeys.key(entry.key())));
         return keys;
     }
 }

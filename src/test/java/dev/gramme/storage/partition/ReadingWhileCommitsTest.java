@@ -15,9 +15,9 @@ import dev.gramme.storage.StorageContext;
 import dev.gramme.storage.directory.DataDirectory;
 import dev.gramme.storage.directory.FaultyDisk;
 import dev.gramme.storage.directory.IncompletePartitionsFile;
-import dev.gramme.storage.record.MemtableEntry;
-import dev.gramme.storage.record.RecordFile;
-import dev.gramme.storage.record.RecordKeys;
+import dev.gramme.storage.file.MemtableEntry;
+import dev.gramme.storage.file.StateFile;
+import dev.gramme.storage.file.StateKeys;
 import dev.gramme.storage.run.Progress;
 import dev.gramme.storage.run.Snapshot;
 import java.io.IOException;
@@ -65,15 +65,15 @@ class ReadingWhileCommitsTest {
         commit(2);
         files.close();
         // Opened again, so that only the root page is in memory.
-        files = stores(files.known().extents());
+        files = stores(files.known().fileVersions());
         files.existing(PARTITION);
         disk.reading = (name, place) -> isBetween.getAndSet(true) ? null : commitsBetween();
     }
 
-    private PartitionFiles stores(SortedMap<Integer, RecordFile.Extent> extents) throws IOException {
+    private PartitionFiles stores(SortedMap<Integer, StateFile.FileVersion> fileVersions) throws IOException {
         context = new StorageContext(settings(directory), open, disk);
         return new PartitionFiles(
-                context, extents, IncompletePartitionsFile.read(directory, Fixture.PARTITIONS), damage -> {});
+                context, fileVersions, IncompletePartitionsFile.read(directory, Fixture.PARTITIONS), damage -> {});
     }
 
     @AfterEach
@@ -93,7 +93,7 @@ class ReadingWhileCommitsTest {
         keys.forEach(key -> states.put(key, MemtableEntry.of(stateOf(number))));
         ForgedRuns.add(files, PARTITION, states);
         files.existing(PARTITION).merge(Progress.unpaced());
-        context.marked().written(files.known().extents());
+        context.marked().written(files.known().fileVersions());
     }
 
     /** Runs when the reader has the root page, and not yet the leaf page. */
@@ -108,7 +108,7 @@ class ReadingWhileCommitsTest {
     }
 
     private VersionSet read(Snapshot file) {
-        return Objects.requireNonNull(file.read(RecordKeys.of(keys.get(RECORDS / 2))));
+        return Objects.requireNonNull(file.read(StateKeys.of(keys.get(RECORDS / 2))));
     }
 
     @Test

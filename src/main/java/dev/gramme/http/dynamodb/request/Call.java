@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.gramme.http.BodyMemory;
 import dev.gramme.http.Client;
 import dev.gramme.http.ProblemException;
-import dev.gramme.model.access.Right;
+import dev.gramme.model.access.Permission;
 import dev.gramme.model.table.Item;
 import dev.gramme.model.table.StoredItems;
 import dev.gramme.model.table.Table;
@@ -113,20 +113,20 @@ public record Call(
      *
      * @param partitionKey null for the whole table
      */
-    public void require(Right right, String table, @Nullable Value partitionKey) {
+    public void require(Permission permission, String table, @Nullable Value partitionKey) {
         if (client != null) {
-            client.require(right, forAccess(table), beginning(partitionKey));
+            client.require(permission, forAccess(table), beginning(partitionKey));
         }
     }
 
     /** The access key may have been rotated, removed or restricted since the request began. */
     public void requireAdminAgain(String table) {
-        authentication.get().require(Right.ADMIN, forAccess(table), Bytes.EMPTY);
+        authentication.get().require(Permission.ADMIN, forAccess(table), Bytes.EMPTY);
     }
 
     /** @param partitionKey null for all */
     public boolean mayRead(String table, @Nullable Value partitionKey) {
-        return client == null || client.may(Right.READ, forAccess(table), beginning(partitionKey));
+        return client == null || client.may(Permission.READ, forAccess(table), beginning(partitionKey));
     }
 
     public boolean mayRead(Table table, Item item) {
@@ -170,18 +170,18 @@ public record Call(
     /** Whether the client may do anything with the table, and so know of it. */
     public boolean maySee(String table) {
         return client == null
-                || Stream.of(Right.READ, Right.WRITE, Right.ADMIN)
-                        .anyMatch(right -> client.mayForSome(right, forAccess(table)));
+                || Stream.of(Permission.READ, Permission.WRITE, Permission.ADMIN)
+                        .anyMatch(permission -> client.mayForSome(permission, forAccess(table)));
     }
 
     public void requireToSee(String table) {
         if (!maySee(table)) {
-            require(Right.READ, table, null);
+            require(Permission.READ, table, null);
         }
     }
 
-    public void require(Right right, Table table, Item item) {
-        require(right, table.name(), item.get(table.key().hash().name()));
+    public void require(Permission permission, Table table, Item item) {
+        require(permission, table.name(), item.get(table.key().hash().name()));
     }
 
     /** Counts the parts of a batch or a transaction towards the rate limit of the access key. */

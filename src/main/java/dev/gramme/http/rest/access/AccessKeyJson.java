@@ -7,7 +7,7 @@ import dev.gramme.http.rest.JsonBody;
 import dev.gramme.model.access.AccessKey;
 import dev.gramme.model.access.AccessKeyTable;
 import dev.gramme.model.access.Grant;
-import dev.gramme.model.access.Right;
+import dev.gramme.model.access.Permission;
 import dev.gramme.model.access.Scope;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -34,7 +34,7 @@ final class AccessKeyJson {
         Grant grant = key.grant();
         return new AccessKeyList.Key(
                 grant.name(),
-                grant.rights().stream().map(Right::text).toList(),
+                grant.rights().stream().map(Permission::text).toList(),
                 grant.buckets(),
                 key.createdMillis() == 0 ? null : date(key.createdMillis()),
                 date(grant.endsMillis()),
@@ -54,15 +54,15 @@ final class AccessKeyJson {
     /** @throws ProblemException if a field is missing or has an impossible value */
     static Grant grant(AccessKeyRequest.Add wanted) {
         if (wanted.name() == null || wanted.rights().isEmpty()) {
-            throw JsonBody.invalid(
-                    "a key needs a name and at least one permission in rights; the permissions are " + Right.names());
+            throw JsonBody.invalid("a key needs a name and at least one permission in rights; the permissions are "
+                    + Permission.names());
         }
         if (wanted.requestsPerSecond() < 0 || wanted.bytesPerSecond() < 0) {
             throw JsonBody.invalid("a limit must be a whole number of 0 or more");
         }
         return new Grant(
                 wanted.name(),
-                wanted.rights().stream().map(AccessKeyJson::right).collect(Collectors.toCollection(TreeSet::new)),
+                wanted.rights().stream().map(AccessKeyJson::permission).collect(Collectors.toCollection(TreeSet::new)),
                 wanted.buckets().stream().map(Scope::escaped).toList(),
                 ends(wanted.ends()),
                 wanted.requestsPerSecond(),
@@ -80,10 +80,10 @@ final class AccessKeyJson {
         return seconds;
     }
 
-    private static Right right(String name) {
-        return Right.named(name)
+    private static Permission permission(String name) {
+        return Permission.named(name)
                 .orElseThrow(() -> JsonBody.invalid(
-                        "there is no permission '" + name + "'; the permissions are " + Right.names()));
+                        "there is no permission '" + name + "'; the permissions are " + Permission.names()));
     }
 
     private static long ends(@Nullable String text) {

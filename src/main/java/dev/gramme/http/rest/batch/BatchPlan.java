@@ -7,7 +7,7 @@ import dev.gramme.http.Problem;
 import dev.gramme.http.ProblemException;
 import dev.gramme.http.ProblemKind;
 import dev.gramme.http.ProblemReply;
-import dev.gramme.model.access.Right;
+import dev.gramme.model.access.Permission;
 import dev.gramme.model.ring.Key;
 import dev.gramme.protocol.deletion.BackgroundDeletes;
 import dev.gramme.runtime.beans.Buckets;
@@ -48,7 +48,7 @@ final class BatchPlan {
     private final Buckets buckets;
     private final Map<Key, List<Step>> steps = new LinkedHashMap<>();
     private final Map<Integer, Chunks> refusals = new LinkedHashMap<>();
-    private final Set<String> missingRights = new LinkedHashSet<>();
+    private final Set<String> missingPermissions = new LinkedHashSet<>();
     private boolean hasGets;
 
     /**
@@ -71,7 +71,7 @@ final class BatchPlan {
                 BatchOperation operation =
                         BatchOperation.parse(body.operations().get(i), options, uri, buckets, maxKeyBytes, client);
                 if (client != null) {
-                    checkRights(client, operation);
+                    checkPermissions(client, operation);
                 }
                 if (idempotencyKey != null) {
                     operation.setIdempotencyKey(idempotencyKey + '/' + i);
@@ -85,7 +85,7 @@ final class BatchPlan {
         }
     }
 
-    private static void checkRights(Client client, BatchOperation operation) {
+    private static void checkPermissions(Client client, BatchOperation operation) {
         Key key = operation.request().key();
         boolean isGet = operation.kind() == BatchOperation.Kind.GET;
         if (!isGet && key.bucket().equals(BackgroundDeletes.RECORDS.bucket())) {
@@ -93,9 +93,9 @@ final class BatchPlan {
             // request, a majority of the members first confirms the access key, and a batch has no such step.
             throw ProblemKind.RIGHT_MISSING.exception("records of background deletes can't be written in a batch");
         }
-        client.require(isGet ? Right.READ : Right.WRITE, key.bucket(), key.name());
+        client.require(isGet ? Permission.READ : Permission.WRITE, key.bucket(), key.name());
         if (operation.isConditional()) {
-            client.require(Right.READ, key.bucket(), key.name());
+            client.require(Permission.READ, key.bucket(), key.name());
         }
     }
 
@@ -103,7 +103,7 @@ final class BatchPlan {
         byte[] json = BatchAnswer.of(ProblemReply.of(problem, uri)).toBuffer().getBytes();
         refusals.put(index, Chunks.of(json));
         if (problem.kind() == ProblemKind.RIGHT_MISSING) {
-            missingRights.add(problem.detail());
+            missingPermissions.add(problem.detail());
         }
     }
 
@@ -126,8 +126,8 @@ final class BatchPlan {
     }
 
     /** The distinct reasons for which operations were not permitted. */
-    Set<String> missingRights() {
-        return missingRights;
+    Set<String> missingPermissions() {
+        return missingPermissions;
     }
 
     /**

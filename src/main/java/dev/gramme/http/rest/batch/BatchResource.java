@@ -99,7 +99,7 @@ public class BatchResource {
         BatchPlan plan = new BatchPlan(body, query.options(), idempotencyKey, http, buckets, limits.keyBytes());
         BatchRun run = new BatchRun(plan, query.asJson(), http, coordinator, reads, writes, idempotencyKeys, limits);
         // One line for each permission and bucket, however many operations lack it.
-        plan.missingRights().forEach(why -> auditLog.logRefusal(http, ProblemKind.RIGHT_MISSING.status(), why));
+        plan.missingPermissions().forEach(why -> auditLog.logRefusal(http, ProblemKind.RIGHT_MISSING.status(), why));
         return run;
     }
 

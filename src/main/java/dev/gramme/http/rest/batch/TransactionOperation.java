@@ -18,7 +18,7 @@ import dev.gramme.http.rest.kv.KvReplies;
 import dev.gramme.http.rest.kv.KvRequest;
 import dev.gramme.http.rest.kv.KvWrites;
 import dev.gramme.http.rest.kv.TableBucketGuard;
-import dev.gramme.model.access.Right;
+import dev.gramme.model.access.Permission;
 import dev.gramme.model.document.Change;
 import dev.gramme.model.request.Action;
 import dev.gramme.model.request.ClientContext;
@@ -94,9 +94,9 @@ record TransactionOperation(KvRequest request, Transaction.Operation operation) 
                     json, null, KeyPathFilter.uri(http), buckets, limits.keyBytes(), Client.of(http));
             Key key = asked.request().key();
             boolean writes = !isCheck && asked.kind() != BatchOperation.Kind.GET;
-            Client.check(http, key.bucket(), key.name(), writes ? Right.WRITE : Right.READ);
+            Client.check(http, key.bucket(), key.name(), writes ? Permission.WRITE : Permission.READ);
             if (asked.isConditional()) {
-                Client.check(http, key.bucket(), key.name(), Right.READ);
+                Client.check(http, key.bucket(), key.name(), Permission.READ);
             }
             if (!buckets.isStrong(key.bucket())) {
                 throw ProblemKind.BAD_REQUEST.exception(
@@ -139,13 +139,13 @@ record TransactionOperation(KvRequest request, Transaction.Operation operation) 
                     yield new Action.Put(Content.delete().withIdempotencyKey(name));
                 }
             };
-            boolean isShown = action instanceof Action.Patch
+            boolean returnsValue = action instanceof Action.Patch
                     && !isCheck
                     && asked.request().mayRead()
                     && Preferences.wantRepresentation(http.request().headers());
             ClientContext seen = ContextHeader.of(headers, key, contexts);
             return new PutCommand(key, seen.seen(), seen.time(), action, RequestOptions.DEFAULT.withTtlSeconds(ttl))
-                    .withMode(Conditions.of(headers).asTerms(isShown));
+                    .withMode(Conditions.of(headers).asPreconditions(returnsValue));
         }
 
         private Change change(BatchOperation asked, boolean isCheck) {
@@ -157,7 +157,7 @@ record TransactionOperation(KvRequest request, Transaction.Operation operation) 
                     : DocumentWrites.reading(asked.request().headers());
             Change change = DocumentWrites.parse(reading, asked.value(), DocumentWrites.HOW_TO_PATCH);
             if (change.hasConditions()) {
-                Client.check(http, key.bucket(), key.name(), Right.READ);
+                Client.check(http, key.bucket(), key.name(), Permission.READ);
             }
             return change;
         }

@@ -175,8 +175,8 @@ public class TransactionResource {
 
     private static Stream<Bytes> shownValues(Transaction.Decided decided) {
         return decided.outcomes().stream()
-                .map(each -> each instanceof PutOutcome.Written w && w.shown() != null
-                        ? w.shown().value()
+                .map(each -> each instanceof PutOutcome.Written w && w.returnedValue() != null
+                        ? w.returnedValue().value()
                         : Bytes.EMPTY);
     }
 

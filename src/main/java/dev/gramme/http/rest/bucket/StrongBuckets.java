@@ -12,7 +12,7 @@ import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.request.Reservation;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.text.Objection;
-import dev.gramme.protocol.catalogue.BucketTable;
+import dev.gramme.protocol.catalogue.CatalogueReplica;
 import dev.gramme.protocol.controlplane.admin.KeyComparison;
 import dev.gramme.runtime.beans.AccessKeys;
 import dev.gramme.runtime.beans.Buckets;
@@ -109,7 +109,7 @@ public final class StrongBuckets {
             return Uni.createFrom().voidItem();
         }
         // A change that is going to be refused must not end the stream.
-        Optional<Objection> objection = BucketTable.objection(wanted, named, buckets.replicas());
+        Optional<Objection> objection = CatalogueReplica.objection(wanted, named, buckets.replicas());
         if (objection.isPresent()) {
             throw new IllegalArgumentException(objection.get().reason());
         }

@@ -150,7 +150,7 @@ final class BackupPages {
             case DAMAGED ->
                 throw ProblemKind.DATA_LOST.exception(
                         node.id() + " and all other owners have lost a part of partition " + partition);
-            case LACKING ->
+            case INCOMPLETE ->
                 throw ProblemKind.PARTITION_LACKING.exception(
                         node.id() + " may have lost a part of partition " + partition);
             default ->

@@ -7,7 +7,7 @@ import dev.gramme.http.Client;
 import dev.gramme.http.MeasuredOperation;
 import dev.gramme.http.Reply;
 import dev.gramme.http.RequestRunner;
-import dev.gramme.model.access.Right;
+import dev.gramme.model.access.Permission;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.runtime.beans.AntiEntropy;
 import dev.gramme.runtime.beans.ClusterLoad;
@@ -76,7 +76,7 @@ public class DoctorResource {
     @GET
     public Uni<Reply> diagnosis(@Context RoutingContext http) {
         Client client = Client.of(http);
-        boolean maySeeKeys = client == null || client.may(Right.ADMIN, null);
+        boolean maySeeKeys = client == null || client.may(Permission.ADMIN, null);
         return requestRunner.run(
                 MeasuredOperation.CLUSTER,
                 http,

@@ -4,7 +4,7 @@ import dev.gramme.http.Client;
 import dev.gramme.http.MeasuredOperation;
 import dev.gramme.http.Reply;
 import dev.gramme.http.RequestRunner;
-import dev.gramme.model.access.Right;
+import dev.gramme.model.access.Permission;
 import dev.gramme.runtime.beans.ClusterTraffic;
 import io.smallrye.mutiny.Uni;
 import io.vertx.ext.web.RoutingContext;
@@ -34,7 +34,7 @@ public class TopResource {
     @GET
     public Uni<Reply> top(@Context RoutingContext http) {
         Client client = Client.of(http);
-        boolean maySeeKeys = client == null || client.may(Right.ADMIN, null);
+        boolean maySeeKeys = client == null || client.may(Permission.ADMIN, null);
         return requestRunner.run(
                 MeasuredOperation.CLUSTER,
                 http,

@@ -17,7 +17,7 @@ import dev.gramme.http.Reply;
 import dev.gramme.http.RestLimits;
 import dev.gramme.http.rest.ContextHeader;
 import dev.gramme.http.rest.RangeParameters;
-import dev.gramme.model.access.Right;
+import dev.gramme.model.access.Permission;
 import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.ring.FullName;
 import dev.gramme.model.version.Bytes;
@@ -98,7 +98,7 @@ public final class BulkDeleteRequests {
                 ? records(query, bucket, path.keyOfRecords(buckets))
                 : new KeyRange(bucket, prefix(query, limits.keyBytes()), Bytes.EMPTY).in(buckets.properties(bucket));
         // The read permission is needed too, because the status reveals how many keys were deleted.
-        Client.check(http, bucket, range.prefix(), Right.WRITE, Right.READ);
+        Client.check(http, bucket, range.prefix(), Permission.WRITE, Permission.READ);
         Bytes idempotencyKey = idempotencyKeys.of(http.request().getHeader(IdempotencyKeys.HEADER));
         // The delete must find every acknowledged write, so it reads enough owners to overlap with the write quorum.
         int r = buckets.properties(bucket).ownersToMeetWrites(ring.view());
@@ -119,7 +119,8 @@ public final class BulkDeleteRequests {
             }
             List<DeleteStatus> readable = all.deletes().stream()
                     .filter(delete -> client == null
-                            || client.may(Right.READ, bucket, delete.range().prefix()))
+                            || client.may(
+                                    Permission.READ, bucket, delete.range().prefix()))
                     .map(delete -> json(http, delete))
                     .toList();
             return Reply.json(200, new DeleteList(bucket, readable));
@@ -131,7 +132,7 @@ public final class BulkDeleteRequests {
         // An access key may be for this bucket or prefix only.
         return deletes.find(id)
                 .chain(answer -> {
-                    checkRights(http, bucket, answer, Right.WRITE);
+                    checkPermissions(http, bucket, answer, Permission.WRITE);
                     return isOf(bucket, answer)
                             ? deletes.cancel(id)
                             : Uni.createFrom().item(answer);
@@ -139,7 +140,8 @@ public final class BulkDeleteRequests {
                 .map(answer -> reply(http, answer, bucket, 200, null));
     }
 
-    private static void checkRights(RoutingContext http, String bucket, DeleteAnswer answer, Right... rights) {
+    private static void checkPermissions(
+            RoutingContext http, String bucket, DeleteAnswer answer, Permission... rights) {
         if (answer instanceof DeleteAnswer.Found found && isOf(bucket, answer)) {
             Client.check(http, bucket, found.delete().range().prefix(), rights);
         }
@@ -153,7 +155,7 @@ public final class BulkDeleteRequests {
     /** @param idempotencyKey for a retry; null if the request needs none */
     private Reply reply(
             RoutingContext http, DeleteAnswer answer, String bucket, int status, @Nullable Bytes idempotencyKey) {
-        checkRights(http, bucket, answer, Right.READ);
+        checkPermissions(http, bucket, answer, Permission.READ);
         if (answer instanceof DeleteAnswer.Failed failed) {
             throw problem(failed, idempotencyKey).toException();
         }

@@ -62,7 +62,7 @@ final class ConditionalWrite {
 
     /** Writes to a strong bucket, if the conditions hold at that moment. */
     Uni<Reply> putIfHolds(PutCommand command) {
-        return put(command.withMode(conditions.asTerms(false)));
+        return put(command.withMode(conditions.asPreconditions(false)));
     }
 
     /**

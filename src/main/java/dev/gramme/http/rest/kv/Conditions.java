@@ -3,7 +3,7 @@ package dev.gramme.http.rest.kv;
 import dev.gramme.http.ProblemException;
 import dev.gramme.http.ProblemKind;
 import dev.gramme.http.rest.EntityTag;
-import dev.gramme.model.request.Terms;
+import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.version.Version;
 import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpHeaders;
@@ -40,11 +40,13 @@ public record Conditions(
      * Returns the conditions in the form that travels with a write to a strong bucket, where the key's owners check
      * them atomically with the write.
      *
-     * @param isShown whether the write's outcome is to include the new value
+     * @param returnsValue whether the write's outcome is to include the new value
      */
-    public Terms asTerms(boolean isShown) {
-        return new Terms(
-                isShown, match == null ? null : match.asTags(false), noneMatch == null ? null : noneMatch.asTags(true));
+    public Preconditions asPreconditions(boolean returnsValue) {
+        return new Preconditions(
+                returnsValue,
+                match == null ? null : match.asTags(false),
+                noneMatch == null ? null : noneMatch.asTags(true));
     }
 
     /** Whether {@code If-Match} is absent or has {@code *}. It then does not say which versions the client has seen. */

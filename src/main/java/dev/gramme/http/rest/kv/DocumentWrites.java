@@ -16,12 +16,12 @@ import dev.gramme.model.request.Action;
 import dev.gramme.model.request.ClientContext;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.Quorum;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.request.Reservation;
-import dev.gramme.model.request.Terms;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
@@ -121,7 +121,7 @@ public final class DocumentWrites {
         var metadata = ContentHeaders.metadata(headers, limits.metadataBytes());
         Bytes idempotencyKey = idempotencyKeys.of(headers.get(IdempotencyKeys.HEADER));
         // Whether the answer is to contain the new document (Prefer: return=representation).
-        boolean isShown = request.mayRead() && Preferences.wantRepresentation(headers);
+        boolean returnsValue = request.mayRead() && Preferences.wantRepresentation(headers);
         long beganNanos = requestContext.nanoTime();
         return body.get().chain(json -> {
             Change change = parse(reading, json, HOW_TO_PATCH);
@@ -132,11 +132,12 @@ public final class DocumentWrites {
             }
             // In a strong bucket, the owners check the conditions and apply the change atomically.
             if (buckets.isStrong(key.bucket())) {
-                return changeIfHolds(command.withMode(conditions.asTerms(isShown)), request, requestContext);
+                return changeIfHolds(
+                        command.withMode(conditions.asPreconditions(returnsValue)), request, requestContext);
             }
             // In a merging bucket, a change with If-Match or If-None-Match, or one that replaces something, reads the
             // key first. The command "found" then carries what was read.
-            Function<PutCommand, Uni<Reply>> write = isShown
+            Function<PutCommand, Uni<Reply>> write = returnsValue
                     ? found -> changeAndRead(found, request, requestContext, beganNanos)
                     : found -> change(found, request, requestContext, KvWrites.noContent());
             return conditions.isEmpty() && !change.needsRead()
@@ -276,8 +277,9 @@ public final class DocumentWrites {
             return requestContext.put(command.withFound(read));
         }
         // In a strong bucket, the key must still have a value: without the client's If-Match, "If-Match: *" applies.
-        Terms asked = conditions.asTerms(/* isShown= */ false);
-        Terms.Tags match = Objects.requireNonNullElse(asked.match(), Terms.Tags.ANY);
-        return requestContext.put(command.withMode(new Terms(/* isShown= */ false, match, asked.noneMatch())));
+        Preconditions asked = conditions.asPreconditions(/* returnsValue= */ false);
+        Preconditions.Tags match = Objects.requireNonNullElse(asked.match(), Preconditions.Tags.ANY);
+        return requestContext.put(
+                command.withMode(new Preconditions(/* returnsValue= */ false, match, asked.noneMatch())));
     }
 }

@@ -1,7 +1,7 @@
 package dev.gramme.http.rest.kv;
 
 import dev.gramme.http.rest.EntityTag;
-import dev.gramme.model.request.Terms;
+import dev.gramme.model.request.Preconditions;
 import io.vertx.core.MultiMap;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,9 +39,9 @@ record EntityTagList(String text) {
      * Returns the list as the condition of a write to a strong bucket. There, an ETag encodes the dot (unique id) of
      * the write that made the value. Other ETags can match nothing, and are dropped.
      */
-    Terms.Tags asTags(boolean weakly) {
+    Preconditions.Tags asTags(boolean weakly) {
         List<String> members = members(weakly);
-        return new Terms.Tags(
+        return new Preconditions.Tags(
                 members.contains("*"),
                 members.stream().map(EntityTag::dotOf).filter(Objects::nonNull).toList());
     }

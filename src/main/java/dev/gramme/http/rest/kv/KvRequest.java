@@ -4,7 +4,7 @@ import dev.gramme.http.AcceptHeader;
 import dev.gramme.http.Client;
 import dev.gramme.http.KeyPathFilter;
 import dev.gramme.http.rest.RequestOptionsParser;
-import dev.gramme.model.access.Right;
+import dev.gramme.model.access.Permission;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
@@ -45,7 +45,7 @@ public record KvRequest(
 
     /** @param client null if the cluster has no access keys */
     public static boolean mayRead(@Nullable Client client, Key key) {
-        return client == null || client.may(Right.READ, key.bucket(), key.name());
+        return client == null || client.may(Permission.READ, key.bucket(), key.name());
     }
 
     /** Parses the query of a write: see {@link RequestOptionsParser#parse}. */

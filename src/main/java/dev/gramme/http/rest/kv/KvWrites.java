@@ -13,7 +13,7 @@ import dev.gramme.http.rest.ContextHeader;
 import dev.gramme.http.rest.EntityTag;
 import dev.gramme.http.rest.RequestContext;
 import dev.gramme.http.rest.RequestOptionsParser;
-import dev.gramme.model.access.Right;
+import dev.gramme.model.access.Permission;
 import dev.gramme.model.request.ClientContext;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
@@ -215,7 +215,7 @@ public final class KvWrites {
         long beganNanos = requestContext.nanoTime();
         // A renewal reveals whether the key exists, so it needs the read permission. The access filter misses that if
         // the empty body comes in chunks, because the request then looks like a change.
-        return nothing.invoke(() -> Client.check(http, key.bucket(), key.name(), Right.READ))
+        return nothing.invoke(() -> Client.check(http, key.bucket(), key.name(), Permission.READ))
                 .chain(none -> requestContext.get(new GetCommand(key, options)))
                 .chain(outcome -> {
                     Reply found = KvReplies.renewable(outcome, key, KeyPathFilter.uri(http), contexts);

@@ -21,7 +21,7 @@ import dev.gramme.http.rest.ContextHeader;
 import dev.gramme.http.rest.JsonWeight;
 import dev.gramme.http.rest.SiblingsBody;
 import dev.gramme.http.rest.ValueForm;
-import dev.gramme.model.access.Right;
+import dev.gramme.model.access.Permission;
 import dev.gramme.model.bucket.Index;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.ListOutcome;
@@ -78,7 +78,7 @@ public final class KeyListings {
         }
         Bytes key = path.isRange() ? path.keyOfRecords(buckets) : null;
         ListQuery query = ListQuery.parse(http.request().query(), bucket, key, buckets, limits.keyBytes());
-        Client.check(http, bucket, query.position().range().prefix(), Right.READ);
+        Client.check(http, bucket, query.position().range().prefix(), Permission.READ);
         return query.parts() > 0
                 ? Uni.createFrom().item(parts(http, query, Math.min(query.parts(), partitions)))
                 : new KeyListing(
@@ -91,7 +91,7 @@ public final class KeyListings {
 
     private Uni<Reply> listByIndex(RoutingContext http, String bucket) {
         // An index can find any key, and the next link reveals one, so a permission for a prefix is not enough.
-        Client.check(http, bucket, Bytes.EMPTY, Right.READ);
+        Client.check(http, bucket, Bytes.EMPTY, Permission.READ);
         IndexParameters asked = IndexParameters.parse(
                 String.valueOf(http.request().query()),
                 buckets.properties(bucket),

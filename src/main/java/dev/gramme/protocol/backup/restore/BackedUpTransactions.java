@@ -13,8 +13,8 @@ import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.strong.Decision;
 import dev.gramme.protocol.strong.RestoredVersions;
+import dev.gramme.protocol.strong.StrongKeyMachine;
 import dev.gramme.protocol.transaction.TransactionRecord;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -74,7 +74,7 @@ public final class BackedUpTransactions {
         return stored != null
                 && keyState.state().siblings().size() == 1
                 && stored.record().equals(stored.record().ended())
-                && Decision.versionOf(keyState.state()).content().expiresMillis() > wallMillis;
+                && StrongKeyMachine.versionOf(keyState.state()).content().expiresMillis() > wallMillis;
     }
 
     void add(Message.KeyState keyState) {
@@ -136,7 +136,7 @@ public final class BackedUpTransactions {
     public void compare(Message.KeyState keyState, boolean isOfAllMembers) {
         for (Write write : writes.getOrDefault(keyState.key(), List.of())) {
             states.put(keyState.key(), keyState.state());
-            Version found = Decision.versionOf(keyState.state());
+            Version found = StrongKeyMachine.versionOf(keyState.state());
             if (found.dot().equals(write.version.dot()) || (isOfAllMembers && !precedes(found, write.version))) {
                 committed.add(write.recordKey);
             }
@@ -170,7 +170,7 @@ public final class BackedUpTransactions {
                     .filter(write -> committed.contains(write.recordKey))
                     .map(Write::version)
                     .max(Comparator.comparingLong(Version::time))
-                    .filter(version -> precedes(Decision.versionOf(state), version))
+                    .filter(version -> precedes(StrongKeyMachine.versionOf(state), version))
                     .ifPresent(version -> completed.put(key, with(key, state, version)));
         });
         return completed;

@@ -6,8 +6,8 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.strong.Decision;
 import dev.gramme.protocol.strong.RestoredVersions;
+import dev.gramme.protocol.strong.StrongKeyMachine;
 import java.util.List;
 import java.util.Optional;
 
@@ -51,7 +51,7 @@ public record KeptValue(Key key, Reason reason) {
     }
 
     private static long writtenTime(VersionSet state) {
-        return RestoredVersions.writtenTime(Decision.versionOf(state));
+        return RestoredVersions.writtenTime(StrongKeyMachine.versionOf(state));
     }
 
     private static List<Bytes> values(VersionSet state, ConflictPolicy policy, long wallMillis) {

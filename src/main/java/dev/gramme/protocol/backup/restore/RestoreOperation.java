@@ -5,10 +5,10 @@ import dev.gramme.model.request.Action;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
-import dev.gramme.model.request.Terms;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.text.Objection;
 import dev.gramme.model.version.CausalContext;
@@ -30,8 +30,8 @@ import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.replica.BackupRestore;
 import dev.gramme.protocol.replica.Replica;
 import dev.gramme.protocol.replica.StoreBrokenException;
-import dev.gramme.protocol.strong.Decision;
 import dev.gramme.protocol.strong.RestoredVersions;
+import dev.gramme.protocol.strong.StrongKeyMachine;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -268,7 +268,8 @@ public final class RestoreOperation {
             // keeps the present version if that is later than the backup's.
             coordinator.put(
                     written -> ended.accept(outcomeOf(key, written)),
-                    new PutCommand(key, CausalContext.EMPTY, 0, restore, RequestOptions.DEFAULT).withMode(Terms.NONE),
+                    new PutCommand(key, CausalContext.EMPTY, 0, restore, RequestOptions.DEFAULT)
+                            .withMode(Preconditions.NONE),
                     context);
         }
     }
@@ -298,7 +299,7 @@ public final class RestoreOperation {
         long now = began.now().wallMillis();
         List<Version> values = restore.state().unexpired(now).values();
         boolean isMissing = cluster.policy(key) == ConflictPolicy.STRONG
-                ? !values.isEmpty() && RestoredVersions.replaces(restore, Decision.versionOf(found), false, now)
+                ? !values.isEmpty() && RestoredVersions.replaces(restore, StrongKeyMachine.versionOf(found), false, now)
                 : !values.stream().allMatch(value -> found.context().covers(value.dot()));
         boolean mayBePurged = restore.fence().isOlderThan(cluster.purgeFences().restoreFence(cluster.partitionOf(key)));
         return isMissing && !mayBePurged

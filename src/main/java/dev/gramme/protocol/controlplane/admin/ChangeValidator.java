@@ -8,7 +8,7 @@ import dev.gramme.model.ring.RingMember;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.model.text.Objection;
 import dev.gramme.protocol.codec.Formats;
-import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.StagedChange;
 import java.util.Collection;
 import java.util.List;
@@ -28,13 +28,13 @@ final class ChangeValidator {
     private static final Pattern ZONE = Pattern.compile("[^\\p{Cntrl}\\s]{0,64}");
 
     private final Topology topology;
-    private final SortedMap<NodeId, MemberRecord> records;
+    private final SortedMap<NodeId, MemberDescriptor> records;
     private final SortedMap<NodeId, Liveness> liveness;
     private final Catalogue buckets;
 
     ChangeValidator(
             Topology topology,
-            SortedMap<NodeId, MemberRecord> records,
+            SortedMap<NodeId, MemberDescriptor> records,
             SortedMap<NodeId, Liveness> liveness,
             Catalogue buckets) {
         this.topology = topology;
@@ -68,7 +68,7 @@ final class ChangeValidator {
 
     /** Why the node can't join; empty if it can. */
     Optional<Objection> objectionToJoin(NodeId node) {
-        MemberRecord record = records.get(node);
+        MemberDescriptor record = records.get(node);
         if (record == null) {
             return Objection.of(node
                     + " is not known here: start it with `--seeds` naming a member of this cluster, and ask again");
@@ -120,13 +120,13 @@ final class ChangeValidator {
                 .forEach(gone -> nodes.remove(gone.node()));
         records.keySet().stream().filter(this::isUp).forEach(nodes::add);
         for (NodeId node : nodes) {
-            MemberRecord record = records.get(node);
+            MemberDescriptor record = records.get(node);
             if (record == null) {
                 return Objection.of(
                         node + " has been down since this node started, and may run a version that does not support "
                                 + feature + ": start it with the new version first, or remove it");
             }
-            Optional<Objection> objection = MemberRecord.objectionTo(feature, Formats.PLACEMENT, List.of(record));
+            Optional<Objection> objection = MemberDescriptor.objectionTo(feature, Formats.PLACEMENT, List.of(record));
             if (objection.isPresent()) {
                 return objection;
             }

@@ -10,7 +10,7 @@ import dev.gramme.model.text.Objection;
 import dev.gramme.model.text.Units;
 import dev.gramme.protocol.controlplane.transition.RingTransition;
 import dev.gramme.protocol.controlplane.transition.StagedChanges;
-import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.StagedChange;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,7 +44,7 @@ public final class ClusterAdmin {
     private final RingTransition transition;
     private final StagedChanges staged;
     private final @Nullable Proposal rival;
-    private final SortedMap<NodeId, MemberRecord> records;
+    private final SortedMap<NodeId, MemberDescriptor> records;
     private final SortedMap<NodeId, Liveness> liveness;
     private final Catalogue buckets;
     private final ClaimCache claimCache;
@@ -56,7 +56,7 @@ public final class ClusterAdmin {
             RingTransition transition,
             StagedChanges staged,
             @Nullable Proposal rival,
-            SortedMap<NodeId, MemberRecord> records,
+            SortedMap<NodeId, MemberDescriptor> records,
             SortedMap<NodeId, Liveness> liveness,
             Catalogue buckets,
             ClaimCache claimCache,
@@ -175,7 +175,7 @@ public final class ClusterAdmin {
             return true;
         }
         return transition.topology().requiredMembers().stream().anyMatch(node -> {
-            MemberRecord record = records.get(node);
+            MemberDescriptor record = records.get(node);
             Phase phase = record == null ? null : record.progress().phase();
             return record != null
                     && phase != null

@@ -4,7 +4,7 @@ import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.controlplane.identity.Disputes;
 import dev.gramme.protocol.controlplane.transition.RingStatus;
-import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.TransitionProgress;
 import java.util.List;
 
@@ -49,7 +49,7 @@ public record ClusterSnapshot(
             long lastHeardMillis,
             int partitions,
             String problem,
-            MemberRecord.Standing standing,
+            MemberDescriptor.Standing standing,
             String program,
             long storedBytes,
             TransitionProgress progress,

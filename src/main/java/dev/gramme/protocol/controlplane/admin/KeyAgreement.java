@@ -4,7 +4,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.controlplane.ControlEffect;
-import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.MemberDescriptor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -60,7 +60,7 @@ public final class KeyAgreement {
      */
     public record Situation(
             Topology topology,
-            SortedMap<NodeId, MemberRecord> records,
+            SortedMap<NodeId, MemberDescriptor> records,
             Predicate<NodeId> isAlive,
             boolean isRingCurrent,
             boolean areKeysSaved) {}
@@ -94,13 +94,13 @@ public final class KeyAgreement {
     private boolean areMembersLost;
 
     /** @param mayLack whether this node may have forgotten keys with its disk */
-    public KeyAgreement(NodeId self, long runId, boolean mayLack, Pings pings, long nowNanos) {
+    public KeyAgreement(NodeId self, long bootId, boolean mayLack, Pings pings, long nowNanos) {
         this.self = self;
         this.pings = pings;
         this.mayLack = mayLack;
         this.startedNanos = nowNanos;
         // The top bits keep these pings apart from those of failure detection, and the run id from other runs.
-        this.firstSequence = 1L << 62 | runId >>> 24 << 20;
+        this.firstSequence = 1L << 62 | bootId >>> 24 << 20;
     }
 
     /**

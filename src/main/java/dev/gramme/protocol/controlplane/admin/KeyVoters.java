@@ -5,7 +5,7 @@ import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.protocol.codec.Formats;
-import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.MemberDescriptor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +24,7 @@ import java.util.function.Predicate;
  * @param rings the voters of each ring: none if there is no ring, otherwise one set, or two during a change of members
  */
 record KeyVoters(List<SortedSet<NodeId>> rings) {
-    static KeyVoters of(Topology topology, Map<NodeId, MemberRecord> records) {
+    static KeyVoters of(Topology topology, Map<NodeId, MemberDescriptor> records) {
         List<SortedSet<NodeId>> rings = new ArrayList<>();
         for (Ring ring : List.of(topology.settled(), topology.latest())) {
             SortedSet<NodeId> voters = new TreeSet<>(ring.memberIds());
@@ -33,7 +33,7 @@ record KeyVoters(List<SortedSet<NodeId>> rings) {
                 voters.removeAll(proposal.excluded());
             }
             voters.removeIf(id -> {
-                MemberRecord record = records.get(id);
+                MemberDescriptor record = records.get(id);
                 return record != null && record.wireFormat() < Formats.ACCESS_KEYS;
             });
             if (!voters.isEmpty() && !rings.contains(voters)) {

@@ -4,7 +4,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingDiff;
 import dev.gramme.model.ring.RingMember;
-import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.MemberDescriptor;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -105,7 +105,7 @@ final class PlanWarnings {
     }
 
     /** Warns of members that were started in another zone than the ring gives them. */
-    static List<String> ofConfiguredZones(Ring after, Collection<MemberRecord> records) {
+    static List<String> ofConfiguredZones(Ring after, Collection<MemberDescriptor> records) {
         return records.stream()
                 .filter(record -> !record.zone().equals(RingMember.UNLABELLED_ZONE))
                 .filter(record -> after.members().containsKey(record.id())

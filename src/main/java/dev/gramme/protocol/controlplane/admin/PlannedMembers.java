@@ -3,7 +3,7 @@ package dev.gramme.protocol.controlplane.admin;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
-import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.StagedChange;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,7 +44,7 @@ final class PlannedMembers {
     }
 
     /** @param records what each node has gossiped about itself, which gives a new member its zone and weight */
-    void apply(StagedChange change, SortedMap<NodeId, MemberRecord> records) {
+    void apply(StagedChange change, SortedMap<NodeId, MemberDescriptor> records) {
         NodeId node = change.node();
         NodeId successor = change.successor();
         RingMember member = byId.get(node);
@@ -75,7 +75,7 @@ final class PlannedMembers {
                 needsClaim |= replicas != settled.replicas();
             }
             case REPLACE -> {
-                MemberRecord record = successor == null ? null : records.get(successor);
+                MemberDescriptor record = successor == null ? null : records.get(successor);
                 if (member != null && record != null) {
                     replace(member, record);
                 }
@@ -83,8 +83,8 @@ final class PlannedMembers {
         }
     }
 
-    private void join(NodeId node, SortedMap<NodeId, MemberRecord> records) {
-        MemberRecord record = records.get(node);
+    private void join(NodeId node, SortedMap<NodeId, MemberDescriptor> records) {
+        MemberDescriptor record = records.get(node);
         if (record != null) {
             byId.put(node, new RingMember(node, record.zone(), record.weight()));
             needsClaim = true;
@@ -95,7 +95,7 @@ final class PlannedMembers {
      * The successor takes the weight, too: it takes exactly the places of the old member, so it can't have a share of
      * its own.
      */
-    private void replace(RingMember old, MemberRecord record) {
+    private void replace(RingMember old, MemberDescriptor record) {
         RingMember successor = new RingMember(record.id(), record.zone(), old.weight());
         byId.remove(old.id());
         byId.put(successor.id(), successor);

@@ -13,7 +13,7 @@ import dev.gramme.protocol.controlplane.transition.StagedChanges;
 import dev.gramme.protocol.controlplane.transition.TransferProgress;
 import dev.gramme.protocol.controlplane.transition.TransferRefusals;
 import dev.gramme.protocol.controlplane.transition.TransitionBlockers;
-import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.TransitionProgress;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,7 +51,7 @@ public final class RingOperations {
 
     /** @param rival a higher proposal that this node can't switch to; null if there is none */
     public ClusterAdmin clusterAdmin(
-            @Nullable Proposal rival, SortedMap<NodeId, MemberRecord> known, SortedMap<NodeId, Liveness> liveness) {
+            @Nullable Proposal rival, SortedMap<NodeId, MemberDescriptor> known, SortedMap<NodeId, Liveness> liveness) {
         return new ClusterAdmin(
                 settings.self(),
                 transition,

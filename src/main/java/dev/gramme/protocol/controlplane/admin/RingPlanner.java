@@ -7,7 +7,7 @@ import dev.gramme.model.ring.RingDiff;
 import dev.gramme.model.ring.RingMember;
 import dev.gramme.model.text.Objection;
 import dev.gramme.protocol.codec.Formats;
-import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.StagedChange;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -29,14 +29,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class RingPlanner {
     private final Ring settled;
-    private final SortedMap<NodeId, MemberRecord> records;
+    private final SortedMap<NodeId, MemberDescriptor> records;
     private final ChangeValidator changeValidator;
     private final ClaimCache claimCache;
     private final boolean hasSites;
 
     RingPlanner(
             Ring settled,
-            SortedMap<NodeId, MemberRecord> records,
+            SortedMap<NodeId, MemberDescriptor> records,
             ChangeValidator changeValidator,
             ClaimCache claimCache,
             boolean hasSites) {
@@ -86,7 +86,7 @@ final class RingPlanner {
         warnings.addAll(PlanWarnings.ofConfiguredZones(after, records.values()));
         List<NodeId> older = records.values().stream()
                 .filter(record -> record.wireFormat() < Formats.SHRINKING)
-                .map(MemberRecord::id)
+                .map(MemberDescriptor::id)
                 .toList();
         warnings.addAll(PlanWarnings.ofOlderMembers(settled, after, older));
         if (hasSites) {
@@ -210,7 +210,7 @@ final class RingPlanner {
         long bytes = 0;
         long places = 0;
         for (NodeId member : settled.memberIds()) {
-            MemberRecord record = records.get(member);
+            MemberDescriptor record = records.get(member);
             if (record != null && record.storedBytes() > 0) {
                 bytes += record.storedBytes();
                 places += settled.ownedPartitions(member);

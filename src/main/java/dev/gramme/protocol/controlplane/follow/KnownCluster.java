@@ -4,7 +4,7 @@ import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.protocol.codec.Formats;
-import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.PodStatus;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record KnownCluster(
         Topology topology,
-        SortedMap<NodeId, MemberRecord> records,
+        SortedMap<NodeId, MemberDescriptor> records,
         SortedMap<NodeId, Liveness> liveness,
         boolean hasSites) {
     boolean hasRing() {
@@ -39,7 +39,7 @@ public record KnownCluster(
 
     /** Whether the node runs a version that answers no polls. */
     boolean isOlder(NodeId id) {
-        MemberRecord record = records.get(id);
+        MemberDescriptor record = records.get(id);
         return record != null && record.wireFormat() < Formats.FOLLOWING;
     }
 

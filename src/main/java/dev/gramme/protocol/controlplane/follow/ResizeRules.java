@@ -5,7 +5,7 @@ import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
 import dev.gramme.model.text.Objection;
 import dev.gramme.protocol.controlplane.admin.ClusterCommand;
-import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.PodStatus;
 import dev.gramme.protocol.message.StagedChange;
 import java.util.ArrayList;
@@ -81,7 +81,7 @@ final class ResizeRules {
             if (obstacle.isPresent()) {
                 return new RingStep.Blocked(obstacle.get().reason());
             }
-            MemberRecord record =
+            MemberDescriptor record =
                     Objects.requireNonNull(situation.cluster().records().get(pod));
             members.add(new RingMember(pod, record.zone(), record.weight()));
         }
@@ -154,7 +154,7 @@ final class ResizeRules {
             return moved;
         }
         for (RingMember member : cluster.topology().settled().members().values()) {
-            MemberRecord record = cluster.records().get(member.id());
+            MemberDescriptor record = cluster.records().get(member.id());
             if (record != null
                     && pods.contains(member.id())
                     && !NO_ZONES.contains(record.zone())

@@ -58,11 +58,11 @@ public final class SizeFollower {
 
     private long roundNanos;
 
-    /** @param runId keeps answers to an earlier process from counting */
-    public SizeFollower(NodeId self, long runId, FollowTimings timings) {
+    /** @param bootId keeps answers to an earlier process from counting */
+    public SizeFollower(NodeId self, long bootId, FollowTimings timings) {
         this.self = self;
         this.pods = PodSet.of(self);
-        this.round = runId;
+        this.round = bootId;
         this.timers = new FollowTimers(timings);
     }
 

@@ -3,7 +3,7 @@ package dev.gramme.protocol.controlplane.follow;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.model.text.Objection;
-import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.PodStatus;
 import java.util.Objects;
 import java.util.Optional;
@@ -82,8 +82,9 @@ final class StopRules {
      * still need this node to complete a change.
      */
     private static boolean hasSameRing(NodeId member, Situation situation) {
-        MemberRecord theirs = situation.cluster().records().get(member);
-        MemberRecord own = Objects.requireNonNull(situation.cluster().records().get(situation.self()));
+        MemberDescriptor theirs = situation.cluster().records().get(member);
+        MemberDescriptor own =
+                Objects.requireNonNull(situation.cluster().records().get(situation.self()));
         return theirs != null
                 && theirs.progress().settled() == own.progress().settled()
                 && Objects.equals(theirs.progress().proposal(), own.progress().proposal());

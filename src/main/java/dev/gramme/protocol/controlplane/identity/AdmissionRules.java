@@ -6,7 +6,7 @@ import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.model.text.Objection;
 import dev.gramme.protocol.codec.Formats;
-import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.Provenance;
 import dev.gramme.protocol.message.Provenance.Fact;
 import java.util.List;
@@ -29,7 +29,7 @@ record AdmissionRules(NodeId self, Topology topology, ClusterIdentity identity, 
     record Witness(NodeId node, long ringVersion, boolean isBacked) {}
 
     /** Returns why the sender is refused, in words that suit both sides; empty if it is accepted. */
-    Optional<Objection> objection(MemberRecord sender, Provenance theirs, Supplier<List<Witness>> witnesses) {
+    Optional<Objection> objection(MemberDescriptor sender, Provenance theirs, Supplier<List<Witness>> witnesses) {
         if (topology.settled().version() == 0 || theirs.ringVersion() == 0 || hasFoundedByMistake(theirs)) {
             return Optional.empty();
         }
@@ -43,7 +43,7 @@ record AdmissionRules(NodeId self, Topology topology, ClusterIdentity identity, 
     }
 
     /** Returns what shows, without any witness, that the directory is not of this cluster; empty if nothing does. */
-    Optional<Objection> objectionToIdentity(MemberRecord sender, Provenance theirs) {
+    Optional<Objection> objectionToIdentity(MemberDescriptor sender, Provenance theirs) {
         NodeId node = sender.id();
         boolean isListed = topology.members().contains(node);
         // Such a founder may be a member that has lost its disk. It refuses this node unless it gives up its cluster.

@@ -3,7 +3,7 @@ package dev.gramme.protocol.controlplane.identity;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.text.Objection;
 import dev.gramme.protocol.membership.MemberWarnings;
-import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.Provenance;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -24,7 +24,7 @@ final class Callers {
      * @param sinceNanos when the objections began
      */
     record Caller(
-            MemberRecord record,
+            MemberDescriptor record,
             Provenance provenance,
             Optional<Objection> objection,
             long sinceNanos,
@@ -38,14 +38,14 @@ final class Callers {
     /** By run id, because two clusters may use the same node ids. */
     private final SortedMap<Long, Caller> byRun = new TreeMap<>();
 
-    void heard(MemberRecord record, Provenance provenance, Optional<Objection> objection, long nowNanos) {
-        Caller before = byRun.get(record.runId());
+    void heard(MemberDescriptor record, Provenance provenance, Optional<Objection> objection, long nowNanos) {
+        Caller before = byRun.get(record.bootId());
         if (before == null) {
             byRun.values().removeIf(earlier -> earlier.record().bridge().equals(record.bridge()));
         }
         if (before != null || byRun.size() < MAX_CALLERS) {
             long sinceNanos = before == null || before.objection().isEmpty() ? nowNanos : before.sinceNanos();
-            byRun.put(record.runId(), new Caller(record, provenance, objection, sinceNanos, nowNanos));
+            byRun.put(record.bootId(), new Caller(record, provenance, objection, sinceNanos, nowNanos));
         }
     }
 
@@ -54,8 +54,8 @@ final class Callers {
     }
 
     @Nullable
-    Caller of(long runId) {
-        return byRun.get(runId);
+    Caller of(long bootId) {
+        return byRun.get(bootId);
     }
 
     Stream<Caller> all() {

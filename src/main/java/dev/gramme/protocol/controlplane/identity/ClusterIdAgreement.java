@@ -7,7 +7,7 @@ import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.controlplane.RingAgreement;
 import dev.gramme.protocol.membership.MembershipEffects;
 import dev.gramme.protocol.membership.Swim;
-import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.Provenance;
 import dev.gramme.protocol.message.Provenance.Fact;
 import java.util.List;
@@ -92,18 +92,18 @@ public final class ClusterIdAgreement {
                                 !member.equals(self) && !Objects.equals(withoutId.get(member), settled.hash()))
                         .toList();
         if (toAsk.isEmpty() && (settled.members().size() == 1 || nowNanos - startedNanos >= ASK_NANOS)) {
-            drawn = new SplittableRandom(~swim.localRecord().runId()).nextLong();
+            drawn = new SplittableRandom(~swim.localRecord().bootId()).nextLong();
             ring.setIdentity(ring.identity().withId(drawn));
         } else if (!toAsk.isEmpty() && nowNanos >= nextQuestionNanos) {
             nextQuestionNanos = nowNanos + ASK_NANOS / 2;
-            out.exchange(toAsk.getFirst(), /* everything= */ false);
+            out.sync(toAsk.getFirst(), /* everything= */ false);
         }
     }
 
     private boolean canAgree(Ring settled) {
         return ring.newestTopology().target() == null
                 && settled.memberIds().stream()
-                        .allMatch(member -> swim.records().get(member) instanceof MemberRecord record
+                        .allMatch(member -> swim.records().get(member) instanceof MemberDescriptor record
                                 && record.wireFormat() >= Formats.CLUSTER_IDS
                                 && swim.isAlive(member));
     }

@@ -26,10 +26,10 @@ public final class HeldMessages {
 
     /** Whether a message needs no holding. Gossip has its own checks, and reports are only shown to operators. */
     public static boolean passes(NodeId from, Message message, ClusterView view) {
-        return view.runId(from) != 0
+        return view.bootId(from) != 0
                 || message instanceof Message.WithGossip
                 || message instanceof Message.Refusal
-                || message instanceof Message.Load;
+                || message instanceof Message.ReportMessage;
     }
 
     /** Keeps a message, unless too many wait already. */
@@ -46,7 +46,7 @@ public final class HeldMessages {
         expire(nowNanos);
         for (int left = held.size(); left > 0; left--) {
             Held next = held.remove();
-            if (view.runId(next.from()) == 0) {
+            if (view.bootId(next.from()) == 0) {
                 held.add(next);
             } else {
                 bytes -= next.bytes();

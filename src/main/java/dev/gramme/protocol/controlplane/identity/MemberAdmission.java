@@ -10,7 +10,7 @@ import dev.gramme.protocol.controlplane.identity.AdmissionRules.Witness;
 import dev.gramme.protocol.controlplane.identity.Callers.Caller;
 import dev.gramme.protocol.membership.SenderKind;
 import dev.gramme.protocol.membership.Swim;
-import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.Provenance;
 import dev.gramme.protocol.message.Provenance.Fact;
@@ -74,26 +74,25 @@ public final class MemberAdmission {
         callers.expire(nowNanos);
     }
 
-    public Step judge(MemberRecord sender, Message.Exchange exchange, long nowNanos) {
+    public Step judge(MemberDescriptor sender, Message.Sync sync, long nowNanos) {
         boolean isOlder = sender.wireFormat() < Formats.CLUSTER_IDS;
         Provenance theirs = isOlder
-                ? OlderProvenance.of(
-                        sender, exchange.ring(), ring.newestTopology().latest())
-                : exchange.provenance();
+                ? OlderProvenance.of(sender, sync.ring(), ring.newestTopology().latest())
+                : sync.provenance();
         boolean hasRing = (theirs == null ? sender.progress().settled() : theirs.ringVersion()) > 0;
         if (!hasRing && disputes().isShutOut()) {
             // An empty node takes the first ring that it gets.
             return Step.IGNORE;
         }
         if (theirs == null) {
-            boolean isAdmitted = swim.senderKind(sender.id(), sender.runId()) == SenderKind.MEMBER;
-            return !hasRing || (isAdmitted && !isInDispute(sender.runId())) ? Step.MERGE : Step.ANSWER;
+            boolean isAdmitted = swim.senderKind(sender.id(), sender.bootId()) == SenderKind.MEMBER;
+            return !hasRing || (isAdmitted && !isInDispute(sender.bootId())) ? Step.MERGE : Step.ANSWER;
         }
-        boolean hasJudged = isOlder || theirs.judgedRun() == swim.localRecord().runId();
+        boolean hasJudged = isOlder || theirs.judgedRun() == swim.localRecord().bootId();
         Optional<Objection> ours = objectionTo(sender, theirs);
         boolean isDecided = hasJudged || !hasRing;
         Optional<Objection> objection = ours.isEmpty() && hasJudged ? Objection.fromText(theirs.objection()) : ours;
-        if (!isDecided && objection.isEmpty() && callers.of(sender.runId()) instanceof Caller before) {
+        if (!isDecided && objection.isEmpty() && callers.of(sender.bootId()) instanceof Caller before) {
             // The message was meant for this node's previous process, so it ends no dispute.
             objection = before.objection();
         }
@@ -104,10 +103,10 @@ public final class MemberAdmission {
         if (!hasJudged) {
             return Step.ANSWER;
         }
-        return isOlder || exchange.answersToFollow() == 0 ? Step.IGNORE : Step.ANSWER_LAST;
+        return isOlder || sync.answersToFollow() == 0 ? Step.IGNORE : Step.ANSWER_LAST;
     }
 
-    private Optional<Objection> objectionTo(MemberRecord sender, Provenance theirs) {
+    private Optional<Objection> objectionTo(MemberDescriptor sender, Provenance theirs) {
         AdmissionRules rules = new AdmissionRules(
                 self, ring.newestTopology(), ring.identity(), storedBytes.getAsLong() == 0, ring.isFirstRun());
         return isJoining.getAsBoolean()
@@ -125,7 +124,7 @@ public final class MemberAdmission {
                 });
     }
 
-    private static Witness witness(MemberRecord node, Provenance provenance) {
+    private static Witness witness(MemberDescriptor node, Provenance provenance) {
         return new Witness(node.id(), provenance.ringVersion(), provenance.has(Fact.BACKED));
     }
 
@@ -140,7 +139,7 @@ public final class MemberAdmission {
     }
 
     /** Returns what to show to this process; null if it is unknown, or would not understand it. */
-    public @Nullable Provenance provenanceFor(@Nullable MemberRecord to) {
+    public @Nullable Provenance provenanceFor(@Nullable MemberDescriptor to) {
         if (to == null || to.wireFormat() < Formats.CLUSTER_IDS) {
             return null;
         }
@@ -149,13 +148,13 @@ public final class MemberAdmission {
                 ? new Provenance(0, 0, 0, EnumSet.noneOf(Fact.class), 0, "")
                 : new Provenance(
                         clusterId.announced(), settled.version(), settled.hash(), facts(settled, to.id()), 0, "");
-        Caller caller = callers.of(to.runId());
+        Caller caller = callers.of(to.bootId());
         if (caller != null) {
             return own.judging(
-                    to.runId(),
+                    to.bootId(),
                     caller.objection().isEmpty() ? "" : Objection.toText(objectionTo(to, caller.provenance())));
         }
-        return swim.senderKind(to.id(), to.runId()) == SenderKind.MEMBER ? own.judging(to.runId(), "") : own;
+        return swim.senderKind(to.id(), to.bootId()) == SenderKind.MEMBER ? own.judging(to.bootId(), "") : own;
     }
 
     private Set<Fact> facts(Ring settled, NodeId to) {
@@ -176,14 +175,14 @@ public final class MemberAdmission {
         };
     }
 
-    private Stream<MemberRecord> admitted() {
-        return swim.records().values().stream().filter(record -> !isInDispute(record.runId()));
+    private Stream<MemberDescriptor> admitted() {
+        return swim.records().values().stream().filter(record -> !isInDispute(record.bootId()));
     }
 
     private boolean hasMajority(Ring settled) {
         return 2
                         * admitted()
-                                .map(MemberRecord::id)
+                                .map(MemberDescriptor::id)
                                 .filter(settled.memberIds()::contains)
                                 .count()
                 > settled.members().size();
@@ -196,8 +195,8 @@ public final class MemberAdmission {
     }
 
     /** Whether nothing but the handshake may be taken from this process, even if gossip has introduced it. */
-    public boolean isInDispute(long runId) {
-        return callers.of(runId) instanceof Caller caller && caller.isInDispute();
+    public boolean isInDispute(long bootId) {
+        return callers.of(bootId) instanceof Caller caller && caller.isInDispute();
     }
 
     public Disputes disputes() {

@@ -14,7 +14,7 @@ final class MarkJournal {
     /** The time between two writes, unless a node has started or a rollback was found. */
     private static final long INTERVAL_NANOS = 1_000_000_000L;
 
-    private final long runId;
+    private final long bootId;
     private SavedMarks latest;
     private SavedMarks durable;
     private ControlEffect.@Nullable SaveMarks inFlight;
@@ -27,8 +27,8 @@ final class MarkJournal {
     private boolean isChanged;
     private long nextWriteNanos = Long.MIN_VALUE;
 
-    MarkJournal(long runId, SavedMarks saved) {
-        this.runId = runId;
+    MarkJournal(long bootId, SavedMarks saved) {
+        this.bootId = bootId;
         this.latest = saved;
         this.durable = saved;
     }
@@ -49,18 +49,18 @@ final class MarkJournal {
     /** Makes this run's first mark. It waits for a witness, so that a crash loop does not fill the history. */
     void beginRun() {
         if (!hasBegun()) {
-            change(latest.withNextMark(runId), /* isUrgent= */ true);
+            change(latest.withNextMark(bootId), /* isUrgent= */ true);
         }
     }
 
     void logAdvanced() {
         if (hasBegun()) {
-            change(latest.withNextMark(runId), /* isUrgent= */ false);
+            change(latest.withNextMark(bootId), /* isUrgent= */ false);
         }
     }
 
     private boolean hasBegun() {
-        return !latest.latestOf(runId).equals(DiskMark.NONE);
+        return !latest.latestOf(bootId).equals(DiskMark.NONE);
     }
 
     void wiped(DiskMark lost) {
@@ -69,7 +69,7 @@ final class MarkJournal {
     }
 
     private void beginGenerationAfter(DiskMark lost) {
-        change(latest.withGenerationAfter(lost, runId), /* isUrgent= */ true);
+        change(latest.withGenerationAfter(lost, bootId), /* isUrgent= */ true);
     }
 
     void rolledBack(DiskMark lost, NodeId by) {

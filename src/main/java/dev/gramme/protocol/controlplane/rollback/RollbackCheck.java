@@ -10,7 +10,7 @@ import dev.gramme.protocol.controlplane.ControlSettings;
 import dev.gramme.protocol.membership.SenderKind;
 import dev.gramme.protocol.membership.Swim;
 import dev.gramme.protocol.message.DiskMark;
-import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.Message;
 import java.util.List;
 import java.util.Objects;
@@ -30,11 +30,11 @@ public final class RollbackCheck {
     private static final long NEVER = Long.MAX_VALUE;
 
     private final NodeId self;
-    private final long runId;
+    private final long bootId;
     private final long roundTripNanos;
     private final boolean isDiskNew;
     private final MarkJournal journal;
-    private final SortedMap<NodeId, Witness> witnesses = new TreeMap<>();
+    private final SortedMap<NodeId, MarkWitness> witnesses = new TreeMap<>();
     private final SortedSet<NodeId> sharingPartitions = new TreeSet<>();
     private Topology topology;
     private long deadlineNanos = NEVER;
@@ -46,10 +46,10 @@ public final class RollbackCheck {
     /** @param isDiskNew whether the disk holds no ring */
     public RollbackCheck(ControlSettings settings, SavedMarks saved, boolean isDiskNew, Topology topology) {
         this.self = settings.self();
-        this.runId = settings.runId();
+        this.bootId = settings.bootId();
         this.roundTripNanos = settings.timings().zoneRoundTripMillis() * 1_000_000L;
         this.isDiskNew = isDiskNew;
-        this.journal = new MarkJournal(runId, saved);
+        this.journal = new MarkJournal(bootId, saved);
         this.topology = topology;
         findWitnesses();
         this.hasHeardEnough = hasRing() && awaited().isEmpty();
@@ -81,16 +81,16 @@ public final class RollbackCheck {
             return false;
         }
         boolean isRolledBack = false;
-        if (swim.senderKind(from, marks.runId()) == SenderKind.MEMBER && marks.receiverRunId() == runId) {
+        if (swim.senderKind(from, marks.bootId()) == SenderKind.MEMBER && marks.receiverBootId() == bootId) {
             journal.remember(from, marks.own());
-            Witness witness = witnesses.get(from);
+            MarkWitness witness = witnesses.get(from);
             if (witness != null) {
                 witness.heard(marks);
                 isRolledBack = compare(marks.remembered(), from);
             }
         }
         if (!marks.isAnswer()) {
-            effects.add(answer(from, marks.runId()));
+            effects.add(answer(from, marks.bootId()));
         }
         return isRolledBack;
     }
@@ -100,7 +100,7 @@ public final class RollbackCheck {
             journal.beginRun();
             return false;
         }
-        if (isDiskNew && remembered.runId() != runId) {
+        if (isDiskNew && remembered.bootId() != bootId) {
             journal.wiped(remembered);
             return false;
         }
@@ -114,7 +114,7 @@ public final class RollbackCheck {
         journal.writeEnded(outcome);
         journal.durable().ofMembers().forEach((member, mark) -> {
             if (!mark.isOfSameRun(before.of(member))) {
-                effects.add(answer(member, mark.runId()));
+                effects.add(answer(member, mark.bootId()));
             }
         });
     }
@@ -126,12 +126,12 @@ public final class RollbackCheck {
         }
         journal.writeIfDue(nowNanos, effects);
         witnesses.forEach((member, witness) -> {
-            MemberRecord record = swim.records().get(member);
+            MemberDescriptor record = swim.records().get(member);
             if (record != null && swim.isAlive(member) && !isOlder(record)) {
-                DiskMark mark = witness.markToTell(journal.durable(), runId);
+                DiskMark mark = witness.markToTell(journal.durable(), bootId);
                 if (witness.isDue(mark, sharingPartitions.contains(member), roundTripNanos, nowNanos)) {
                     witness.sent(mark, nowNanos);
-                    effects.add(message(member, record.runId(), mark, /* isAnswer= */ false));
+                    effects.add(message(member, record.bootId(), mark, /* isAnswer= */ false));
                 }
             }
         });
@@ -150,7 +150,7 @@ public final class RollbackCheck {
         }
         journal.retain(topology.members());
         witnesses.keySet().retainAll(topology.members());
-        topology.members().forEach(member -> witnesses.putIfAbsent(member, new Witness()));
+        topology.members().forEach(member -> witnesses.putIfAbsent(member, new MarkWitness()));
         witnesses.remove(self);
         sharingPartitions.clear();
         for (int partition = 0; partition < topology.settled().partitions(); partition++) {
@@ -184,28 +184,28 @@ public final class RollbackCheck {
 
     /** A member with an older version has nothing to tell, so it is enough to know of it. */
     private boolean isSilent(NodeId member, Swim swim) {
-        MemberRecord record = swim.records().get(member);
+        MemberDescriptor record = swim.records().get(member);
         return record == null
                 || !(isOlder(record)
                         || Objects.requireNonNull(witnesses.get(member)).hasAnswered());
     }
 
-    private static boolean isOlder(MemberRecord record) {
+    private static boolean isOlder(MemberDescriptor record) {
         return record.wireFormat() < Formats.DISK_MARKS;
     }
 
     private boolean isRunKnownToAll() {
-        return hasRing() && witnesses.values().stream().allMatch(witness -> witness.hasSavedRun(runId));
+        return hasRing() && witnesses.values().stream().allMatch(witness -> witness.hasSavedRun(bootId));
     }
 
-    private ControlEffect answer(NodeId to, long receiverRunId) {
-        return message(to, receiverRunId, DiskMark.NONE, /* isAnswer= */ true);
+    private ControlEffect answer(NodeId to, long receiverBootId) {
+        return message(to, receiverBootId, DiskMark.NONE, /* isAnswer= */ true);
     }
 
-    private ControlEffect message(NodeId to, long receiverRunId, DiskMark own, boolean isAnswer) {
+    private ControlEffect message(NodeId to, long receiverBootId, DiskMark own, boolean isAnswer) {
         DiskMark remembered = journal.latest().of(to);
         boolean isSaved = journal.durable().of(to).isOfSameRun(remembered);
         return new ControlEffect.Send(
-                to, new Message.DiskMarks(runId, receiverRunId, own, remembered, isSaved, isAnswer));
+                to, new Message.DiskMarks(bootId, receiverBootId, own, remembered, isSaved, isAnswer));
     }
 }

@@ -41,23 +41,23 @@ public record SavedMarks(List<DiskMark> own, SortedMap<NodeId, DiskMark> ofMembe
     }
 
     /** The latest mark if that run made it; otherwise {@link DiskMark#NONE}. */
-    DiskMark latestOf(long runId) {
-        return !own.isEmpty() && own.getLast().runId() == runId ? own.getLast() : DiskMark.NONE;
+    DiskMark latestOf(long bootId) {
+        return !own.isEmpty() && own.getLast().bootId() == bootId ? own.getLast() : DiskMark.NONE;
     }
 
     public DiskMark of(NodeId member) {
         return ofMembers.getOrDefault(member, DiskMark.NONE);
     }
 
-    SavedMarks withNextMark(long runId) {
+    SavedMarks withNextMark(long bootId) {
         List<DiskMark> next = new ArrayList<>(own);
-        next.removeIf(mark -> mark.runId() == runId);
-        next.add(new DiskMark(generation(), runId, latestOf(runId).count() + 1));
+        next.removeIf(mark -> mark.bootId() == bootId);
+        next.add(new DiskMark(generation(), bootId, latestOf(bootId).count() + 1));
         return new SavedMarks(next.subList(Math.max(0, next.size() - MAX_RUNS), next.size()), ofMembers);
     }
 
-    SavedMarks withGenerationAfter(DiskMark lost, long runId) {
-        return new SavedMarks(List.of(new DiskMark(lost.generation() + 1, runId, 1)), ofMembers);
+    SavedMarks withGenerationAfter(DiskMark lost, long bootId) {
+        return new SavedMarks(List.of(new DiskMark(lost.generation() + 1, bootId, 1)), ofMembers);
     }
 
     SavedMarks with(NodeId member, DiskMark mark) {

@@ -5,7 +5,7 @@ import dev.gramme.model.ring.Phase;
 import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.text.Objection;
-import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.RingSnapshot;
 import java.util.Objects;
 import java.util.Optional;
@@ -92,7 +92,7 @@ public final class RingAdoption {
     }
 
     /** Must be called with all known members before this node answers the next message. */
-    public void membersChanged(SortedMap<NodeId, MemberRecord> records) {
+    public void membersChanged(SortedMap<NodeId, MemberDescriptor> records) {
         wipedFirstNode.membersChanged(records);
     }
 
@@ -101,7 +101,8 @@ public final class RingAdoption {
      *
      * @param theirLineage 0 if it is not known
      */
-    public Verdict judge(RingSnapshot other, long theirLineage, NodeId from, SortedMap<NodeId, MemberRecord> records) {
+    public Verdict judge(
+            RingSnapshot other, long theirLineage, NodeId from, SortedMap<NodeId, MemberDescriptor> records) {
         Ring theirs = other.settled();
         Ring mine = transition.settled();
         if (theirs.version() == 0) {
@@ -128,7 +129,8 @@ public final class RingAdoption {
         return verdict;
     }
 
-    private Verdict judgeRingOfSameCluster(RingSnapshot other, NodeId from, SortedMap<NodeId, MemberRecord> records) {
+    private Verdict judgeRingOfSameCluster(
+            RingSnapshot other, NodeId from, SortedMap<NodeId, MemberDescriptor> records) {
         Ring theirs = other.settled();
         Ring mine = transition.settled();
         Proposal proposal = other.proposal();
@@ -176,7 +178,7 @@ public final class RingAdoption {
     }
 
     /** Whether this node took part in this transition before it lost its disk. */
-    private boolean hasForgottenTransition(@Nullable Proposal inProgress, SortedMap<NodeId, MemberRecord> records) {
+    private boolean hasForgottenTransition(@Nullable Proposal inProgress, SortedMap<NodeId, MemberDescriptor> records) {
         return inProgress != null && transition.proposal() == null && wipedFirstNode.tookPartIn(inProgress, records);
     }
 }

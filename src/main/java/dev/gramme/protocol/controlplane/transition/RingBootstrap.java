@@ -6,7 +6,7 @@ import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
 import dev.gramme.model.ring.claim.Claim;
-import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.StagedChange;
 import dev.gramme.protocol.message.TransitionProgress;
 import java.util.List;
@@ -53,17 +53,17 @@ public final class RingBootstrap {
     }
 
     /** The ring to use now that a member has answered; null if a member knows a later one, or there is none. */
-    public @Nullable Ring memberAnswered(SortedMap<NodeId, MemberRecord> records) {
+    public @Nullable Ring memberAnswered(SortedMap<NodeId, MemberDescriptor> records) {
         hasMemberAnswered = true;
         return membersChanged(records);
     }
 
     /** The same after the records of members have changed. */
-    public @Nullable Ring membersChanged(SortedMap<NodeId, MemberRecord> records) {
+    public @Nullable Ring membersChanged(SortedMap<NodeId, MemberDescriptor> records) {
         // The listed ring must not be used if some member has a ring, nor before any member has answered, because one
         // might have.
         boolean isRingKnown = hasReceivedRing || !hasMemberAnswered;
-        for (MemberRecord record : records.values()) {
+        for (MemberDescriptor record : records.values()) {
             isRingKnown |= record.progress().settled() > 0 && !record.id().equals(self);
         }
         Ring listed = listedRing;
@@ -71,7 +71,7 @@ public final class RingBootstrap {
     }
 
     /** Why there is no first ring yet, for operators; empty unless the zone of a member is missing. */
-    public List<String> waitingFor(SortedMap<NodeId, MemberRecord> records) {
+    public List<String> waitingFor(SortedMap<NodeId, MemberDescriptor> records) {
         Ring listed = listedRing;
         List<NodeId> missing = listed == null ? List.of() : missingZones(listed, records);
         return missing.isEmpty()
@@ -94,7 +94,7 @@ public final class RingBootstrap {
      * ask. Then any node that takes part is enough, as long as no known node reads from the owners of a rival.
      */
     public boolean mayAdoptTransitionFrom(
-            NodeId from, Ring settled, Proposal proposal, SortedMap<NodeId, MemberRecord> records) {
+            NodeId from, Ring settled, Proposal proposal, SortedMap<NodeId, MemberDescriptor> records) {
         boolean wasAlone = settled.members().size() == 1 && settled.members().containsKey(self);
         return !proposal.excluded().contains(from)
                 && (settled.members().containsKey(from)
@@ -149,7 +149,7 @@ public final class RingBootstrap {
      * @param listed the configured ring; a member of zone {@link RingMember#UNKNOWN_ZONE} reports its zone itself
      * @return null if a zone is still missing, or another node makes the ring
      */
-    private @Nullable Ring firstRing(Ring listed, SortedMap<NodeId, MemberRecord> records) {
+    private @Nullable Ring firstRing(Ring listed, SortedMap<NodeId, MemberDescriptor> records) {
         if (listed.members().values().stream().noneMatch(RingBootstrap::choosesItsZone)) {
             return listed;
         }
@@ -164,7 +164,7 @@ public final class RingBootstrap {
     }
 
     /** The members whose zones are not known yet. */
-    private static List<NodeId> missingZones(Ring listed, SortedMap<NodeId, MemberRecord> records) {
+    private static List<NodeId> missingZones(Ring listed, SortedMap<NodeId, MemberDescriptor> records) {
         return listed.members().values().stream()
                 .filter(member -> choosesItsZone(member) && !records.containsKey(member.id()))
                 .map(RingMember::id)
@@ -175,8 +175,8 @@ public final class RingBootstrap {
         return member.zone().equals(RingMember.UNKNOWN_ZONE);
     }
 
-    private static RingMember withReportedZone(RingMember member, SortedMap<NodeId, MemberRecord> records) {
-        MemberRecord record = Objects.requireNonNull(records.get(member.id()));
+    private static RingMember withReportedZone(RingMember member, SortedMap<NodeId, MemberDescriptor> records) {
+        MemberDescriptor record = Objects.requireNonNull(records.get(member.id()));
         return new RingMember(member.id(), record.zone(), member.weight());
     }
 }

@@ -4,7 +4,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.text.Objection;
-import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.RingSnapshot;
 import dev.gramme.protocol.message.StagedChange;
 import dev.gramme.protocol.message.TransitionProgress;
@@ -132,11 +132,11 @@ public final class RingGossip {
     public static SortedMap<NodeId, String> bridges(
             Collection<NodeId> members,
             NodeId self,
-            SortedMap<NodeId, MemberRecord> records,
+            SortedMap<NodeId, MemberDescriptor> records,
             SortedMap<NodeId, String> before) {
         SortedMap<NodeId, String> bridges = new TreeMap<>();
         for (NodeId member : members) {
-            MemberRecord record = records.get(member);
+            MemberDescriptor record = records.get(member);
             String bridge = record == null ? before.get(member) : record.bridge();
             if (bridge != null && !bridge.isEmpty() && !member.equals(self)) {
                 bridges.put(member, bridge);

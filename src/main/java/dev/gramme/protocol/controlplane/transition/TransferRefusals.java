@@ -12,7 +12,7 @@ import java.util.TreeSet;
 /**
  * Explains to operators why a ring change is stuck. When the ring changes, this node copies each partition that it
  * gains from a former owner. That source refuses if its data may include deleted values (OUTDATED), may be incomplete
- * (LACKING), or can't be read. This class keeps the latest refusal for each partition until data arrives.
+ * (INCOMPLETE), or can't be read. This class keeps the latest refusal for each partition until data arrives.
  */
 public final class TransferRefusals {
     /** Partitions named in one line; the others are only counted. */
@@ -56,7 +56,7 @@ public final class TransferRefusals {
                     + "it sends them once it has compared them with all their other owners, and each of these must be"
                     + " up";
         }
-        return refusal.status() == ReplicaStatus.LACKING
+        return refusal.status() == ReplicaStatus.INCOMPLETE
                 ? source + " may have lost some of partitions " + which
                         + "it sends them once it has compared them with their other owners, which needs room on its"
                         + " disk; if that takes long, this node asks all owners for what they hold, and each of them"

@@ -5,7 +5,7 @@ import dev.gramme.model.ring.Phase;
 import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.claim.Claim;
-import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.TransitionProgress;
 import java.util.List;
 import java.util.SortedMap;
@@ -45,11 +45,11 @@ public final class WipedFirstNode {
     }
 
     /** Must be called with all known members before this node answers the next message. */
-    public void membersChanged(SortedMap<NodeId, MemberRecord> records) {
+    public void membersChanged(SortedMap<NodeId, MemberDescriptor> records) {
         if (!isAlone) {
             return;
         }
-        for (MemberRecord record : records.values()) {
+        for (MemberDescriptor record : records.values()) {
             if (!record.id().equals(self)) {
                 isAlone = false;
                 if (record.progress().settled() > 0) {
@@ -64,7 +64,7 @@ public final class WipedFirstNode {
      * if a member is further than any can be before all are PREPARED; or if one of the joining nodes knew the ring
      * before this node published it.
      */
-    public boolean tookPartIn(Proposal inProgress, SortedMap<NodeId, MemberRecord> records) {
+    public boolean tookPartIn(Proposal inProgress, SortedMap<NodeId, MemberDescriptor> records) {
         return !inProgress.isWithdrawal()
                 && !inProgress.excluded().contains(self)
                 && (inProgress.proposer().equals(self)
@@ -103,7 +103,7 @@ public final class WipedFirstNode {
      * Whether another member has received partitions for this change. Copying begins only when all members are
      * PREPARED, so this node must have been.
      */
-    private boolean isAhead(MemberRecord record, Proposal inProgress) {
+    private boolean isAhead(MemberDescriptor record, Proposal inProgress) {
         TransitionProgress progress = record.progress();
         Proposal.Id theirs = progress.proposal();
         return !record.id().equals(self)

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The candidates are the key's owners and, unless the quorum is <i>strict</i>, other nodes that may keep hints for
  * them. A <i>suspect</i> is a node that has missed a ping but is not declared down. An answer is <i>incomplete</i>
- * ({@code LACKING}) if the replica may have lost part of the partition.
+ * ({@code INCOMPLETE}) if the replica may have lost part of the partition.
  */
 final class ReplicaReader {
     private final long id;
@@ -129,7 +129,7 @@ final class ReplicaReader {
     /** Records the reply of another node, and how long it took. */
     void take(Message.ReplicaGetReply reply, ReadAttempt attempt, EventContext event) {
         attempt.status = reply.status();
-        boolean incomplete = reply.status() == ReplicaStatus.LACKING || reply.status() == ReplicaStatus.DAMAGED;
+        boolean incomplete = reply.status() == ReplicaStatus.INCOMPLETE || reply.status() == ReplicaStatus.DAMAGED;
         if (reply.status() != ReplicaStatus.OK && !incomplete) {
             attempts.refused(attempt);
             return;

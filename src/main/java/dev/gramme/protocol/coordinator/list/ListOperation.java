@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The page of an owner with an incomplete partition does not count. If R others can't be reached, a sloppy listing
  * settles for the pages that it has. A strict one never does. Fallbacks are not asked, because hints are not listed.
  *
- * <p>The <i>owners</i> of a partition are its N replicas. An owner's partition is <i>incomplete</i> ({@code LACKING})
+ * <p>The <i>owners</i> of a partition are its N replicas. An owner's partition is <i>incomplete</i> ({@code INCOMPLETE})
  * if it may have lost some of it, for example with a disk. A <i>suspect</i> has missed a ping but is not declared down.
  * A <i>fence</i> is a number that grows with each purge of tombstones, and tells how recent data is.
  */
@@ -208,7 +208,7 @@ public final class ListOperation extends Operation {
     private void take(NodeId from, ListReply reply, EventContext event) {
         switch (reply.status()) {
             case OK -> complete.add(reply);
-            case LACKING, DAMAGED -> {
+            case INCOMPLETE, DAMAGED -> {
                 isAnyDamaged |= reply.status() == ReplicaStatus.DAMAGED;
                 if (!from.equals(context.self())) {
                     context.incompleteReplicas().add(from, partition, event.nanos());

@@ -21,8 +21,8 @@ import dev.gramme.protocol.coordinator.ReplicaSelector;
 import dev.gramme.protocol.coordinator.Wait;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
-import dev.gramme.protocol.core.Patience;
 import dev.gramme.protocol.core.RequestOrigin;
+import dev.gramme.protocol.core.RetryTimeout;
 import dev.gramme.protocol.core.UnsentChanges;
 import dev.gramme.protocol.message.Message;
 import java.util.ArrayList;
@@ -184,7 +184,7 @@ public final class ForwardedPut extends Operation {
             case Action.Patch patch -> patch.change();
             case Action.Repeatable other -> CommandCodec.contentOf(other).value();
         };
-        return Patience.millis((request.isStrong() ? 1L : 3L) * limits.replicaTimeoutMillis(), value.size());
+        return RetryTimeout.millis((request.isStrong() ? 1L : 3L) * limits.replicaTimeoutMillis(), value.size());
     }
 
     /**
@@ -213,8 +213,8 @@ public final class ForwardedPut extends Operation {
         PutCommand rest = command.withTimeoutMillis((int) leftMillis);
         // The candidate does not carry out the put if it has restarted since (another run id), or has purged tombstones
         // since the put began (a higher fence). In both cases a late copy could bring back a deleted value.
-        long runId = event.cluster().view().runId(candidate);
-        event.out().send(candidate, new Message.CoordinatePut(id, rest, fence, runId), lastSendNanos());
+        long bootId = event.cluster().view().bootId(candidate);
+        event.out().send(candidate, new Message.CoordinatePut(id, rest, fence, bootId), lastSendNanos());
     }
 
     /**

@@ -64,7 +64,7 @@ public final class ForwardedPutFilter {
      * have written the put or refused it. This run can't know, so it answers that the outcome is indeterminate.
      */
     private boolean refusesPreviousRun(NodeId from, Message.CoordinatePut message, EventContext event) {
-        if (message.runId() == 0 || message.runId() == event.cluster().view().runId(self)) {
+        if (message.bootId() == 0 || message.bootId() == event.cluster().view().bootId(self)) {
             return false;
         }
         event.out().count(MetricEvent.FORMER_LIFE_REFUSED);

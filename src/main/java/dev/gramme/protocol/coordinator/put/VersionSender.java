@@ -8,7 +8,7 @@ import dev.gramme.protocol.coordinator.CoordinatorContext;
 import dev.gramme.protocol.coordinator.put.WriteAttempt.State;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
-import dev.gramme.protocol.core.Patience;
+import dev.gramme.protocol.core.RetryTimeout;
 import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.message.Message;
 import java.util.Objects;
@@ -80,7 +80,7 @@ final class VersionSender {
     void startTimer(WriteAttempt attempt, EventContext event) {
         int millis = context.limits().replicaTimeoutMillis()
                 + event.cluster().sites().extraMillis(attempt.node);
-        long idleMillis = Patience.millis(millis, key.isRecord() ? 0 : StateCodec.sizeHint(state));
+        long idleMillis = RetryTimeout.millis(millis, key.isRecord() ? 0 : StateCodec.sizeHint(state));
         // A fallback must still have time to answer.
         long halfLeftMillis = (put.deadlineNanos() - event.nanos()) / EventContext.NANOS_PER_MILLI / 2;
         long underLoadMillis =

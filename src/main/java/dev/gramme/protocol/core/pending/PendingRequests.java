@@ -5,8 +5,8 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.core.Backoff;
 import dev.gramme.protocol.core.EventContext;
-import dev.gramme.protocol.core.Patience;
 import dev.gramme.protocol.core.RequestOrigin;
+import dev.gramme.protocol.core.RetryTimeout;
 import dev.gramme.protocol.message.Message;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -18,7 +18,7 @@ import java.util.Map;
  * event loop of a node has one such table. Not thread-safe. The same rules hold for all requests:
  *
  * <ul>
- *   <li>The timeout grows with the bytes in flight ({@link Patience}) and with the distance to the node. It starts
+ *   <li>The timeout grows with the bytes in flight ({@link RetryTimeout}) and with the distance to the node. It starts
  *       again with each {@link Message.Progress}, a report that a large message is still on its way.
  *   <li>A request that has not begun to leave by its first timeout is dropped from the connection's send queue. So a
  *       retry neither queues behind its predecessor nor overlaps a transfer that is advancing.
@@ -77,7 +77,7 @@ public final class PendingRequests {
             long baseMillis =
                     sizeBytes > MAX_SMALL_BYTES ? Math.max(timeoutMillis, LARGE_TIMEOUT_MILLIS) : timeoutMillis;
             patienceMillis =
-                    Patience.millis(baseMillis + event.cluster().sites().extraMillis(node), group.bytesInFlight);
+                    RetryTimeout.millis(baseMillis + event.cluster().sites().extraMillis(node), group.bytesInFlight);
             timeoutNanos = event.nanosIn(patienceMillis);
             sendByNanos = timeoutNanos;
             if (inFlight++ == 0 || timeoutNanos - nextTimeoutNanos < 0) {

@@ -10,7 +10,7 @@ import dev.gramme.http.RawHttp;
 import dev.gramme.http.RawHttp.Answer;
 import dev.gramme.http.access.AuditLines;
 import dev.gramme.model.access.Grant;
-import dev.gramme.model.access.Right;
+import dev.gramme.model.access.Permission;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.controlplane.admin.KeyComparison;
 import dev.gramme.runtime.security.NewKeyFile;
@@ -58,7 +58,7 @@ class AccessKeyResourceTest {
         node.accessKeys(node.table().with(NewKeyFile.key(grant, secret(grant.name()), 0)));
     }
 
-    private void add(String name, Right right, String... buckets) {
+    private void add(String name, Permission right, String... buckets) {
         add(new Grant(name, List.of(right), List.of(buckets)));
     }
 
@@ -76,7 +76,7 @@ class AccessKeyResourceTest {
 
     @Test
     void the_routes_of_quarkus_need_a_key_too_but_for_the_probes() throws IOException {
-        add("monitor", Right.METRICS, Grant.ALL);
+        add("monitor", Permission.METRICS, Grant.ALL);
         for (String path : List.of("/q/metrics", "/q/openapi", "/q/swagger-ui", "/q/health/group/cluster")) {
             assertEquals(401, ask("GET", path, null).status(), path);
         }
@@ -86,8 +86,8 @@ class AccessKeyResourceTest {
 
     @Test
     void a_key_that_sends_too_much_is_told_when_to_come_back() throws IOException {
-        add(new Grant("app", new TreeSet<>(Set.of(Right.READ)), ALL, Grant.NEVER, 1, 0, "", false));
-        add("other", Right.READ, Grant.ALL);
+        add(new Grant("app", new TreeSet<>(Set.of(Permission.READ)), ALL, Grant.NEVER, 1, 0, "", false));
+        add("other", Permission.READ, Grant.ALL);
         assertEquals(404, ask("GET", "/v1/kv/carts/k", "app").status());
         Answer answer = ask("GET", "/v1/kv/carts/k", "app");
         // A slow machine may let one pass each second.
@@ -206,7 +206,7 @@ class AccessKeyResourceTest {
     @Test
     void the_audit_log_names_who_changed_what_and_who_was_refused() throws Exception {
         add(Grant.everything("admin"));
-        add("app", Right.READ, "carts");
+        add("app", Permission.READ, "carts");
         try (AuditLines lines = new AuditLines()) {
             ask("GET", "/v1/kv/carts/private", "admin");
             send("PUT", "/v1/buckets/carts", "{\"ttlSeconds\":60}");
@@ -235,7 +235,7 @@ class AccessKeyResourceTest {
 
     @Test
     void the_audit_log_names_each_right_that_a_batch_lacked() throws Exception {
-        add("admin", Right.READ, "carts");
+        add("admin", Permission.READ, "carts");
         String operations = "["
                 + "{\"op\":\"get\",\"bucket\":\"carts\",\"key\":\"a\"},"
                 + "{\"op\":\"get\",\"bucket\":\"users\",\"key\":\"a\"},"
@@ -253,7 +253,7 @@ class AccessKeyResourceTest {
     @Test
     void a_client_that_may_not_read_learns_nothing_of_what_is_stored() throws IOException {
         add(Grant.everything("admin"));
-        add("sensor", Right.WRITE, "carts");
+        add("sensor", Permission.WRITE, "carts");
         for (String method : List.of("PUT", "DELETE")) {
             assertEquals(204, send("PUT", "/v1/kv/carts/old", "1").status());
             Answer met = ask(method, "/v1/kv/carts/old", "sensor");

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.request.Action;
 import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
-import dev.gramme.model.request.Terms;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
@@ -74,7 +74,7 @@ class RestoreOfStrongKeysTest {
                 new Action.Restore(BACKED_UP, fence, true),
                 RequestOptions.DEFAULT,
                 0,
-                Terms.NONE);
+                Preconditions.NONE);
     }
 
     /** The owners get no message that 976330dd does not understand. */
@@ -102,7 +102,7 @@ class RestoreOfStrongKeysTest {
 
     @Test
     void one_upgraded_owner_is_enough_for_a_round() {
-        Terms ifPresent = new Terms(false, Terms.Tags.ANY, null);
+        Preconditions ifPresent = new Preconditions(false, Preconditions.Tags.ANY, null);
         five.send(outsider, five.command(KEY, CausalContext.EMPTY, "refused").withMode(ifPresent));
         runReleasedVersionAt(five.owners(KEY).subList(0, 2));
 
@@ -205,7 +205,9 @@ class RestoreOfStrongKeysTest {
                 .filter(key -> five.ring.partitionOf(key) == five.ring.partitionOf(KEY))
                 .findFirst()
                 .orElseThrow();
-        five.send(outsider, five.command(KEY, CausalContext.EMPTY, "refused").withMode(Terms.replacing(new Dot(5, 5))));
+        five.send(
+                outsider,
+                five.command(KEY, CausalContext.EMPTY, "refused").withMode(Preconditions.replacing(new Dot(5, 5))));
         five.pass(60_000);
         assertThat(five.disks
                         .get(outsider)

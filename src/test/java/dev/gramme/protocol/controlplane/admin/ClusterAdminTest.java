@@ -27,7 +27,7 @@ import dev.gramme.protocol.controlplane.transition.PersistedTopology;
 import dev.gramme.protocol.controlplane.transition.PersistedTopologyCodec;
 import dev.gramme.protocol.membership.CompatibilityCheck;
 import dev.gramme.protocol.membership.Timings;
-import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.message.RingSnapshot;
 import dev.gramme.protocol.message.StagedChange;
@@ -52,7 +52,7 @@ class ClusterAdminTest {
     private static final NodeId N5 = new NodeId("n5");
     private static final NodeId N6 = new NodeId("n6");
 
-    private final TreeMap<NodeId, MemberRecord> records = new TreeMap<>();
+    private final TreeMap<NodeId, MemberDescriptor> records = new TreeMap<>();
     private final TreeMap<NodeId, Liveness> liveness = new TreeMap<>();
     private Catalogue buckets = Catalogue.EMPTY;
     private int format = 1;
@@ -101,11 +101,11 @@ class ClusterAdminTest {
     private void publishes(NodeId id, String zone, int weight, TransitionProgress progress) {
         records.put(
                 id,
-                new MemberRecord(
+                new MemberDescriptor(
                         id,
                         1,
                         1,
-                        MemberRecord.Standing.SERVING,
+                        MemberDescriptor.Standing.SERVING,
                         "b",
                         "h",
                         zone,
@@ -445,7 +445,7 @@ class ClusterAdminTest {
                     NOW);
         }
         assertContains(waitingFor(), "[12, 13, 14, 15, 16, 17, 18, 19] and 3 more");
-        agreement.handle(new ControlEvent.TransferRefused(proposal().id(), 12, N4, ReplicaStatus.LACKING), NOW);
+        agreement.handle(new ControlEvent.TransferRefused(proposal().id(), 12, N4, ReplicaStatus.INCOMPLETE), NOW);
         assertContains(waitingFor(), "n4 may have lost some of partitions [12],", "room on its disk");
         assertEquals(
                 "",
@@ -572,7 +572,7 @@ class ClusterAdminTest {
 
     @Test
     void an_older_node_is_kept_out_while_a_change_of_n_is_pending() {
-        MemberRecord older = records.get(N2);
+        MemberDescriptor older = records.get(N2);
         upgradeAll();
         assertEquals(Optional.empty(), CompatibilityCheck.objectionToReplicas(3, older, agreement.table(), true));
         assertContains(

@@ -10,7 +10,7 @@ import dev.gramme.model.ring.Topology;
 import dev.gramme.model.ring.claim.Claim;
 import dev.gramme.model.text.Objection;
 import dev.gramme.protocol.codec.Formats;
-import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.PodStatus;
 import dev.gramme.protocol.message.PodStatus.Stage;
@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 class SizeFollowerTest implements SizeFollower.Out {
     private static final PodSet PODS = new PodSet("g");
 
-    private final SortedMap<NodeId, MemberRecord> records = new TreeMap<>();
+    private final SortedMap<NodeId, MemberDescriptor> records = new TreeMap<>();
     private final SortedMap<NodeId, Liveness> liveness = new TreeMap<>();
     private final Map<NodeId, PodStatus> unusualAnswers = new TreeMap<>();
     private final Map<NodeId, Long> questions = new TreeMap<>();
@@ -230,11 +230,11 @@ class SizeFollowerTest implements SizeFollower.Out {
         NodeId id = PODS.pod(pod);
         records.put(
                 id,
-                new MemberRecord(
+                new MemberDescriptor(
                         id,
                         1,
                         1,
-                        MemberRecord.Standing.SERVING,
+                        MemberDescriptor.Standing.SERVING,
                         "",
                         "",
                         zone,

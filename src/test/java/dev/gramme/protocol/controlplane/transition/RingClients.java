@@ -22,7 +22,7 @@ public final class RingClients {
 
     private final class Operation {
         final RingProcess at;
-        final int runId;
+        final int bootId;
         final int partition;
         final long epoch;
         final TreeSet<NodeId> waitingFor = new TreeSet<>();
@@ -33,7 +33,7 @@ public final class RingClients {
 
         Operation(RingProcess at, int partition, int write) {
             this.at = at;
-            this.runId = at.runId;
+            this.bootId = at.bootId;
             this.partition = partition;
             this.epoch = at.view(partition).epoch();
             this.write = write;
@@ -41,7 +41,7 @@ public final class RingClients {
         }
 
         void end() {
-            if (!over && at.runId == runId) {
+            if (!over && at.bootId == bootId) {
                 over = true;
                 inProgress.remove(this);
                 at.reportCaughtUp();
@@ -134,7 +134,7 @@ public final class RingClients {
     }
 
     private void answered(Operation operation, NodeId owner, Set<Integer> answer) {
-        if (operation.over || operation.at.runId != operation.runId) {
+        if (operation.over || operation.at.bootId != operation.bootId) {
             return;
         }
         operation.seen.addAll(answer);

@@ -12,7 +12,7 @@ import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.protocol.controlplane.RingAgreement;
 import dev.gramme.protocol.controlplane.admin.ClusterCommand;
 import dev.gramme.protocol.controlplane.admin.ClusterCommandOutcome;
-import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.RingSnapshot;
 import dev.gramme.protocol.message.TransitionProgress;
 import java.util.BitSet;
@@ -27,7 +27,7 @@ public final class RingProcess {
     private final RingSimulation world;
     private @Nullable RingAgreement agreement;
     private @Nullable PersistedTopology disk;
-    private SortedMap<NodeId, MemberRecord> records = new TreeMap<>();
+    private SortedMap<NodeId, MemberDescriptor> records = new TreeMap<>();
     private Topology published;
     private final Topology[] views = new Topology[RingSimulation.LOOPS];
     private final long[] reportedEpochs = new long[RingSimulation.LOOPS];
@@ -35,7 +35,7 @@ public final class RingProcess {
     private long incarnation;
 
     /** Grows when the process ends, so that events for the previous run are lost. */
-    int runId;
+    int bootId;
 
     /** The node never starts again. */
     public boolean isGoneForGood;
@@ -72,7 +72,7 @@ public final class RingProcess {
         return agreement().topology();
     }
 
-    public SortedMap<NodeId, MemberRecord> records() {
+    public SortedMap<NodeId, MemberDescriptor> records() {
         return records;
     }
 
@@ -93,7 +93,7 @@ public final class RingProcess {
 
     public void crash() {
         agreement = null;
-        runId++;
+        bootId++;
         world.data.forget(this);
     }
 
@@ -123,7 +123,7 @@ public final class RingProcess {
     public void exchangeWith(RingProcess peer, boolean answerWanted) {
         RingSnapshot table = agreement().table();
         long lineage = agreement().lineage();
-        TreeMap<NodeId, MemberRecord> known = new TreeMap<>(records);
+        TreeMap<NodeId, MemberDescriptor> known = new TreeMap<>(records);
         world.send(id, peer.id, () -> peer.hears(this, table, lineage, known, answerWanted));
     }
 
@@ -131,13 +131,13 @@ public final class RingProcess {
             RingProcess from,
             RingSnapshot table,
             long lineage,
-            SortedMap<NodeId, MemberRecord> known,
+            SortedMap<NodeId, MemberDescriptor> known,
             boolean answerWanted) {
         if (agreement == null) {
             return;
         }
         known.forEach((node, record) -> {
-            MemberRecord mine = records.get(node);
+            MemberDescriptor mine = records.get(node);
             if (!node.equals(id) && (mine == null || record.incarnation() > mine.incarnation())) {
                 records.put(node, record);
             }
@@ -156,7 +156,7 @@ public final class RingProcess {
         RingAgreement running = agreement();
         for (int round = 0; round < 10; round++) {
             TransitionProgress progress = running.progress(world.now());
-            MemberRecord own = records.get(id);
+            MemberDescriptor own = records.get(id);
             if (own != null && own.progress().equals(progress)) {
                 break;
             }
@@ -175,12 +175,12 @@ public final class RingProcess {
         world.checks.check(this);
     }
 
-    private MemberRecord record(TransitionProgress progress) {
-        return new MemberRecord(
+    private MemberDescriptor record(TransitionProgress progress) {
+        return new MemberDescriptor(
                 id,
-                runId,
+                bootId,
                 incarnation,
-                MemberRecord.Standing.SERVING,
+                MemberDescriptor.Standing.SERVING,
                 "bridge-of-" + id,
                 "http-of-" + id,
                 "z",
@@ -193,7 +193,7 @@ public final class RingProcess {
     }
 
     private void keep(ControlEffect.PersistTopology keep) {
-        int now = runId;
+        int now = bootId;
         boolean full = world.random.nextInt(100) < fullDiskPercent;
         if (world.lyingDisks) {
             world.after(0, () -> inThisRun(now, () -> handle(new ControlEvent.TopologyPersisted(keep.sequence(), ""))));
@@ -217,7 +217,7 @@ public final class RingProcess {
 
     private void publish(Topology topology) {
         published = topology;
-        int now = runId;
+        int now = bootId;
         for (int i = 0; i < RingSimulation.LOOPS; i++) {
             int loop = i;
             world.after(world.random.nextInt(12), () -> inThisRun(now, () -> useTopology(loop, topology)));
@@ -239,7 +239,7 @@ public final class RingProcess {
 
     /** Reports each loop as caught up once all requests are answered that it began under an older topology. */
     void reportCaughtUp() {
-        int now = runId;
+        int now = bootId;
         for (int i = 0; i < RingSimulation.LOOPS; i++) {
             int loop = i;
             long epoch = views[loop].epoch();
@@ -269,7 +269,7 @@ public final class RingProcess {
     }
 
     private void pullSoon(int partition, Proposal.Id change) {
-        int now = runId;
+        int now = bootId;
         world.after(
                 1 + world.random.nextInt(80),
                 () -> inThisRun(now, () -> {
@@ -286,7 +286,7 @@ public final class RingProcess {
     }
 
     private void inThisRun(int ofRun, Runnable task) {
-        if (agreement != null && runId == ofRun) {
+        if (agreement != null && bootId == ofRun) {
             task.run();
         }
     }

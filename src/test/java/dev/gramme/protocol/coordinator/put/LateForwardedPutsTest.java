@@ -40,8 +40,8 @@ import org.junit.jupiter.api.Test;
 class LateForwardedPutsTest {
     private static final NodeId SELF = new NodeId("n1");
     private static final NodeId PEER = new NodeId("n2");
-    private static final long RUN_ID = 77;
-    private static final long PEERS_RUN_ID = 88;
+    private static final long BOOT_ID = 77;
+    private static final long PEERS_BOOT_ID = 88;
     private static final PutCommand PUT = put(Key.of("b", "k"));
 
     private static PutCommand put(Key key) {
@@ -52,7 +52,7 @@ class LateForwardedPutsTest {
     @Test
     void a_put_meant_for_a_previous_run_is_not_written_and_is_indeterminate() {
         DataPlane plane = plane(2);
-        List<DataEffect> effects = plane.handle(received(7, RUN_ID - 1), now(1));
+        List<DataEffect> effects = plane.handle(received(7, BOOT_ID - 1), now(1));
         assertTrue(minted(effects).isEmpty());
         assertTrue(refusals(effects).isEmpty());
         PutOutcome.Indeterminate unknown =
@@ -63,7 +63,7 @@ class LateForwardedPutsTest {
 
     @Test
     void puts_for_this_run_and_for_an_unknown_run_are_accepted() {
-        assertEquals(1, minted(plane(2).handle(received(7, RUN_ID), now(1))).size());
+        assertEquals(1, minted(plane(2).handle(received(7, BOOT_ID), now(1))).size());
         assertEquals(1, minted(plane(2).handle(received(7, 0), now(1))).size());
     }
 
@@ -71,8 +71,8 @@ class LateForwardedPutsTest {
     void a_late_copy_of_a_refused_put_is_ignored() {
         DataPlane plane = plane(2);
         plane.handle(new DataEvent.Tick(), now(1_000));
-        assertEquals(1, refusals(plane.handle(received(7, RUN_ID), now(3_000))).size(), "the process was paused");
-        assertTrue(plane.handle(received(7, RUN_ID), now(4_000)).isEmpty());
+        assertEquals(1, refusals(plane.handle(received(7, BOOT_ID), now(3_000))).size(), "the process was paused");
+        assertTrue(plane.handle(received(7, BOOT_ID), now(4_000)).isEmpty());
     }
 
     @Test
@@ -89,11 +89,11 @@ class LateForwardedPutsTest {
                 .map(DataEffect.Send.class::cast)
                 .findFirst()
                 .orElseThrow();
-        assertEquals(PEERS_RUN_ID, ((Message.CoordinatePut) passedOn.message()).runId());
+        assertEquals(PEERS_BOOT_ID, ((Message.CoordinatePut) passedOn.message()).bootId());
     }
 
-    private static DataEvent received(long id, long runId) {
-        return new DataEvent.Received(PEER, new Message.CoordinatePut(id, PUT, PurgeFence.NONE, runId));
+    private static DataEvent received(long id, long bootId) {
+        return new DataEvent.Received(PEER, new Message.CoordinatePut(id, PUT, PurgeFence.NONE, bootId));
     }
 
     private static Now now(long millis) {
@@ -132,12 +132,12 @@ class LateForwardedPutsTest {
         TreeMap<NodeId, Liveness> liveness = new TreeMap<>();
         liveness.put(SELF, Liveness.UP);
         liveness.put(PEER, Liveness.UP);
-        SortedMap<NodeId, Long> runIds = new TreeMap<>();
-        runIds.put(SELF, RUN_ID);
-        runIds.put(PEER, PEERS_RUN_ID);
+        SortedMap<NodeId, Long> bootIds = new TreeMap<>();
+        bootIds.put(SELF, BOOT_ID);
+        bootIds.put(PEER, PEERS_BOOT_ID);
         MemoryDisk disk = new MemoryDisk(1);
         ClusterView view =
-                Views.of(Topologies.settled(ring(replicas)), liveness, new TreeSet<>(), new TreeMap<>(), runIds);
+                Views.of(Topologies.settled(ring(replicas)), liveness, new TreeSet<>(), new TreeMap<>(), bootIds);
         return new DataPlane(
                 PlaneSettings.defaults(SELF, 1),
                 0,

@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
-import dev.gramme.model.request.Terms;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Phase;
@@ -219,7 +219,7 @@ class PutsAtTransitionEdgesTest {
         List<NodeId> owners = four.nodes.owners(key);
         List<MiniCluster.Flight> promises = new ArrayList<>();
         four.nodes.lost = flight -> flight.message() instanceof Vote && promises.add(flight);
-        PutCommand command = four.nodes.command(key, CausalContext.EMPTY, "v").withMode(Terms.NONE);
+        PutCommand command = four.nodes.command(key, CausalContext.EMPTY, "v").withMode(Preconditions.NONE);
         long request = four.nodes.send(owners.getFirst(), with(command, options(2, 2, true, 1_000)));
 
         four.setPhase(owners.getFirst(), null, false, new BitSet());
@@ -241,7 +241,7 @@ class PutsAtTransitionEdgesTest {
         five.nodes.ids.stream()
                 .filter(id -> !five.nodes.owners(key).contains(id))
                 .forEach(five.nodes::silentlyDown);
-        PutCommand command = five.nodes.command(key, CausalContext.EMPTY, "v").withMode(Terms.NONE);
+        PutCommand command = five.nodes.command(key, CausalContext.EMPTY, "v").withMode(Preconditions.NONE);
         long request = five.nodes.send(proposer, with(command, options(2, 2, true, 1_000)));
         five.nodes.pass(50);
         assertNull(five.nodes.puts.get(request));

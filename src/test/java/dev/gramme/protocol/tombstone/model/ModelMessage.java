@@ -24,17 +24,17 @@ sealed interface ModelMessage {
     /** Step 1, to every owner: asks for the keys of which it holds nothing but tombstones, and for its fences. */
     record Ask(int round) implements ModelMessage {}
 
-    /** @param runId of the owner that confirms */
-    record Candidates(int round, SortedMap<Integer, VersionSet> deleted, long fence, long purgedFence, int runId)
+    /** @param bootId of the owner that confirms */
+    record Candidates(int round, SortedMap<Integer, VersionSet> deleted, long fence, long purgedFence, int bootId)
             implements ModelMessage {}
 
     /**
      * Step 2, to every member: asks it to adopt this fence, and to promise that it keeps nothing older.
      *
      * @param purgedFence the highest of any owner
-     * @param runId to an owner: the run in which it confirmed
+     * @param bootId to an owner: the run in which it confirmed
      */
-    record Raise(int round, long fence, long purgedFence, int runId) implements ModelMessage {}
+    record Raise(int round, long fence, long purgedFence, int bootId) implements ModelMessage {}
 
     /** @param fence a fence other than the requested one is a refusal: the node already uses it */
     record Promised(int round, long fence) implements ModelMessage {}

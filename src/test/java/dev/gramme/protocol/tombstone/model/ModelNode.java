@@ -18,7 +18,7 @@ final class ModelNode {
     long fence;
 
     boolean incomplete;
-    private int runId;
+    private int bootId;
 
     private final SortedSet<Integer> comparedWith = new TreeSet<>();
     final ModelRequests requests = new ModelRequests(this);
@@ -38,7 +38,7 @@ final class ModelNode {
 
     /** Loses all that is only in memory. */
     void restart() {
-        runId++;
+        bootId++;
         requests.clear();
         round = null;
         fence = disk.promisedFence;
@@ -101,7 +101,7 @@ final class ModelNode {
                     model.send(
                             id,
                             from,
-                            new ModelMessage.Candidates(ask.round(), deleted(), fence, disk.purgedFence, runId));
+                            new ModelMessage.Candidates(ask.round(), deleted(), fence, disk.purgedFence, bootId));
                 }
             }
             case ModelMessage.Raise raise -> raise(from, raise);
@@ -173,7 +173,7 @@ final class ModelNode {
 
     private void raise(int from, ModelMessage.Raise raise) {
         heardOf(model.holds(Rule.NO_PROMISE_AFTER_DATA_LOSS) ? raise.purgedFence() : 0);
-        boolean isOtherRun = owns() && raise.runId() != runId && model.holds(Rule.NO_PROMISE_AFTER_DATA_LOSS);
+        boolean isOtherRun = owns() && raise.bootId() != bootId && model.holds(Rule.NO_PROMISE_AFTER_DATA_LOSS);
         if (incomplete || isOtherRun && model.holds(Rule.CONFIRM_BEFORE_PROMISE)) {
             model.send(id, from, new ModelMessage.Promised(raise.round(), -1));
             return;

@@ -65,8 +65,8 @@ final class ModelRound {
             for (int member = 0; member < members(); member++) {
                 if (!promisedBy.contains(member)) {
                     ModelMessage.Candidates owner = confirmed.get(member);
-                    int runId = owner == null ? 0 : owner.runId();
-                    model.send(leader.id, member, new ModelMessage.Raise(number, fence, purgedFence, runId));
+                    int bootId = owner == null ? 0 : owner.bootId();
+                    model.send(leader.id, member, new ModelMessage.Raise(number, fence, purgedFence, bootId));
                 }
             }
         }

@@ -1,0 +1,60 @@
+package dev.gramme.cli.bulk;
+
+import dev.gramme.tools.input.BadEntryException;
+import dev.gramme.tools.input.EntryReader;
+import dev.gramme.tools.input.ImportEntry;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the records of an import, that is, the rows or objects of its input, and numbers the valid ones from 1, which
+ * is how {@link ImportProgress} identifies them. An invalid record stops the import, or with {@code --skip-bad-rows} is
+ * reported and skipped.
+ */
+final class ValidEntries {
+    private final EntryReader reader;
+    private final boolean skipsBadRows;
+    private final int maxReported;
+    private long number;
+    private long skipped;
+
+    /** @param maxReported how many skipped records to print */
+    ValidEntries(EntryReader reader, boolean skipsBadRows, int maxReported) {
+        this.reader = reader;
+        this.skipsBadRows = skipsBadRows;
+        this.maxReported = maxReported;
+    }
+
+    /**
+     * Returns the next record, or null at the end. Only one thread may call this, and it blocks on a slow input.
+     *
+     * @throws IOException naming the line that can't be read
+     */
+    @Nullable
+    ImportEntry next() throws IOException {
+        while (true) {
+            try {
+                ImportEntry record = reader.next();
+                return record == null ? null : record.withNumber(++number);
+            } catch (BadEntryException e) {
+                if (!skip(String.valueOf(e.getMessage()))) {
+                    String remedy =
+                            "Correct the input and run the import again, or add --skip-bad-rows to skip such records";
+                    throw new IOException(e.getMessage() + "\n" + remedy, e);
+                }
+            }
+        }
+    }
+
+    /** Skips a record that is invalid, or that the cluster refuses. Returns false if it should stop the import. */
+    synchronized boolean skip(String problem) {
+        if (skipsBadRows && skipped++ < maxReported) {
+            System.err.println("skipped: " + problem);
+        }
+        return skipsBadRows;
+    }
+
+    synchronized long skippedRecords() {
+        return skipped;
+    }
+}

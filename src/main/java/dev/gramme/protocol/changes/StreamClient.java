@@ -1,0 +1,102 @@
+package dev.gramme.protocol.changes;
+
+import dev.gramme.model.request.Action;
+import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.Preconditions;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.request.Reservation;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Content;
+import dev.gramme.protocol.core.FanOut;
+import dev.gramme.protocol.core.InternalClient;
+import dev.gramme.protocol.core.LocalClient;
+import dev.gramme.protocol.core.RetryPolicy;
+import java.nio.ByteBuffer;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+import java.util.function.LongConsumer;
+
+/**
+ * The reads, writes and timers that the publishers and readers of change streams need. A stream is split into
+ * <em>shards</em>, each a sequence of <em>pages</em> of events. Pages are stored as the values of hidden strong keys,
+ * and the key with a shard's latest page is its <em>head</em>. This class reaches those keys, and the changed keys
+ * themselves, as a client of this node would. A method with two callbacks calls {@code otherwise} if it fails.
+ */
+final class StreamClient {
+    /** Publishing a page takes a {@link #trim} of each of its keys. On a busy node, one would always be refused. */
+    private static final RetryPolicy RETRIES = new RetryPolicy(8, 25, 100, RetryPolicy::isOverload);
+
+    final ChangeStreams.Node node;
+    private final InternalClient client;
+    private final String run;
+    private long writes;
+
+    /** @param run a name that is unique to this process, from which ids and idempotency keys are derived */
+    StreamClient(ChangeStreams.Node node, LocalClient client, String run) {
+        this.node = node;
+        this.client = new InternalClient(client);
+        this.run = run;
+    }
+
+    /** Returns a number that no other call is likely to return, in this process or another. */
+    long nextId() {
+        return ByteBuffer.wrap(Bytes.utf8(run + '/' + ++writes).sha256().array())
+                .getLong();
+    }
+
+    long nowNanos() {
+        return node.now().nanos();
+    }
+
+    void after(int millis, Runnable then) {
+        client.after(millis, now -> then.run());
+    }
+
+    /** Reads a key from a majority of its owners. */
+    void get(Key key, Consumer<ChangesOutcome> otherwise, Consumer<GetOutcome.Read> then) {
+        get(key, Reservation.UNCOUNTED, otherwise, then);
+    }
+
+    /** The same for a reader, whose memory is charged for the value. */
+    void get(Key key, Reservation memory, Consumer<ChangesOutcome> otherwise, Consumer<GetOutcome.Read> then) {
+        client.get(new GetCommand(key, RequestOptions.FROM_MAJORITY, memory), (outcome, now) -> {
+            switch (outcome) {
+                case GetOutcome.Read read -> then.accept(read);
+                case GetOutcome.Failed failed ->
+                    otherwise.accept(new ChangesOutcome.Failed(failed.failure(), failed.detail()));
+            }
+        });
+    }
+
+    /** Writes the head of a shard, or a page, if the conditions in {@code preconditions} hold. */
+    void put(Key key, Content content, int ttlSeconds, Preconditions preconditions, Consumer<PutOutcome> then) {
+        Content named = content.withIdempotencyKey(Bytes.utf8(run + '/' + ++writes));
+        RequestOptions options = RequestOptions.DEFAULT.withTtlSeconds(ttlSeconds);
+        send(new PutCommand(key, CausalContext.EMPTY, 0, named, options).withMode(preconditions), then);
+    }
+
+    /**
+     * A strong key keeps its changes until the stream has published them. This removes the published ones, or returns
+     * the oldest ones if the trim names none. Like every command for a strong key, it travels as a put.
+     */
+    void trim(Key key, Action.Trim trim, Consumer<PutOutcome> then) {
+        send(
+                new PutCommand(key, CausalContext.EMPTY, 0, trim, RequestOptions.DEFAULT).withMode(Preconditions.NONE),
+                then);
+    }
+
+    private void send(PutCommand command, Consumer<PutOutcome> then) {
+        client.put(command, RETRIES, node.now(), (outcome, now) -> then.accept(outcome));
+    }
+
+    /** Runs numbered requests until their answers would fill a page: see {@link FanOut#untilFull}. */
+    static void forEach(int count, long likelyBytes, BiConsumer<Integer, LongConsumer> request, IntConsumer then) {
+        FanOut.untilFull(count, likelyBytes, Page.MAX_BYTES, request, then);
+    }
+}

@@ -1,0 +1,110 @@
+package dev.gramme.protocol.controlplane;
+
+import dev.gramme.model.version.Now;
+import dev.gramme.protocol.codec.MessageCodec;
+import dev.gramme.protocol.membership.Swim;
+import dev.gramme.protocol.message.MemberDescriptor;
+import dev.gramme.protocol.message.MemberDescriptor.Standing;
+import dev.gramme.protocol.message.TransitionProgress;
+import java.util.Objects;
+
+/**
+ * Keeps this node's own {@link MemberDescriptor} up to date: the description of itself that gossip ({@link Swim}) spreads,
+ * with its addresses, whether it takes requests (its <em>standing</em>), and its progress in a ring change. The control
+ * plane, the state machine for members and ring, calls {@link #update} after each event.
+ *
+ * <p>Changes that other members must act on, such as a full disk or a new phase of a ring change, are published at
+ * once. Statistics, such as the stored bytes, are published at most once a second.
+ */
+final class LocalMemberDescriptor {
+    /** Time between two records that differ only in statistics, such as the stored bytes. */
+    private static final long MIN_INTERVAL_NANOS = 1_000_000_000L;
+
+    /** A change of the stored bytes by less than this, or by less than a sixteenth, is not published. */
+    private static final long MIN_CHANGE_BYTES = 64 * 1024;
+
+    private final ControlSettings settings;
+    /** False while this node is about to restart. */
+    private boolean ready = true;
+
+    private boolean writable = true;
+    private long storedBytes;
+    private long updatedNanos;
+
+    LocalMemberDescriptor(ControlSettings settings) {
+        this.settings = settings;
+    }
+
+    /** The first record of this process. Its <em>incarnation</em> is a version number: the highest record holds. */
+    MemberDescriptor initial(TransitionProgress progress, Now now) {
+        return new MemberDescriptor(
+                settings.self(),
+                settings.bootId(),
+                // The first incarnation is the time of day, so that it is normally above those of earlier runs.
+                Math.max(1, now.wallMillis()),
+                Standing.IDLE,
+                settings.bridge(),
+                settings.http(),
+                settings.zone(),
+                settings.weight(),
+                writable,
+                MessageCodec.FORMAT,
+                settings.program(),
+                0,
+                progress);
+    }
+
+    void changed(ControlEvent.SelfChanged event) {
+        ready = event.ready();
+        writable = event.writable();
+    }
+
+    void stored(ControlEvent.StoredBytesChanged event) {
+        storedBytes = event.bytes();
+    }
+
+    long storedBytes() {
+        return storedBytes;
+    }
+
+    /** @param serves whether this node is in the ring */
+    void update(Swim swim, TransitionProgress progress, boolean serves, Now now) {
+        MemberDescriptor published = swim.localRecord();
+        Standing whenReady = serves ? Standing.SERVING : Standing.IDLE;
+        Standing standing = ready ? whenReady : Standing.LEAVING_FOR_RESTART;
+        boolean urgent = standing != published.standing()
+                || writable != published.writable()
+                || isNewStep(progress, published.progress());
+        boolean due = now.nanos() - updatedNanos >= MIN_INTERVAL_NANOS;
+        if (urgent || (due && (!progress.equals(published.progress()) || isSignificant(published.storedBytes())))) {
+            updatedNanos = now.nanos();
+            swim.updateLocalRecord(
+                    new MemberDescriptor(
+                            published.id(),
+                            published.bootId(),
+                            published.incarnation(),
+                            standing,
+                            published.bridge(),
+                            published.http(),
+                            published.zone(),
+                            published.weight(),
+                            writable,
+                            published.wireFormat(),
+                            published.program(),
+                            storedBytes,
+                            progress),
+                    urgent);
+        }
+    }
+
+    private static boolean isNewStep(TransitionProgress now, TransitionProgress published) {
+        return now.settled() != published.settled()
+                || now.phase() != published.phase()
+                || !Objects.equals(now.proposal(), published.proposal());
+    }
+
+    private boolean isSignificant(long published) {
+        long difference = Math.abs(storedBytes - published);
+        return difference > Math.max(MIN_CHANGE_BYTES, published / 16) || (published == 0) != (storedBytes == 0);
+    }
+}

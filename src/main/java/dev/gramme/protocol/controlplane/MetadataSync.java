@@ -1,0 +1,395 @@
+package dev.gramme.protocol.controlplane;
+
+import dev.gramme.model.access.AccessKeyTable;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Topology;
+import dev.gramme.model.text.Objection;
+import dev.gramme.model.version.Now;
+import dev.gramme.protocol.compat.OlderCatalogue;
+import dev.gramme.protocol.controlplane.admin.ClusterJoin;
+import dev.gramme.protocol.controlplane.admin.KeyAgreement;
+import dev.gramme.protocol.membership.MemberWarnings;
+import dev.gramme.protocol.membership.MembershipEffects;
+import dev.gramme.protocol.membership.Swim;
+import dev.gramme.protocol.message.Gossip;
+import dev.gramme.protocol.message.MemberDescriptor;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.RingSnapshot;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps three tables equal on all members: the ring with any pending changes, the properties of all buckets (the
+ * <em>catalogue</em>), and the clients' access keys. {@link ControlMessageHandler} calls it for each message with
+ * gossip.
+ *
+ * <p>A table spreads in two ways. A member that has changed one {@linkplain #push pushes} it to a few others. And all
+ * gossip carries two digests, one of the ring and one of the buckets and keys together, so that a member that
+ * {@linkplain #compare notices a difference} begins an exchange of {@link Message.Sync}s. Of the bucket table, only
+ * the differences are sent: see {@link dev.gramme.protocol.catalogue}.
+ *
+ * <p>Two special cases run through the class. An <em>older</em> member runs a version with an earlier format of the
+ * catalogue, and so another digest. And while an operator has this node <em>join</em> another cluster
+ * ({@link ClusterJoin}), it sends none of its own tables, because it is about to give them up.
+ */
+final class MetadataSync {
+    /** A changed table goes to this many members at once. The others receive it from them, or notice by its digest. */
+    private static final int PUSH_FANOUT = 4;
+
+    /**
+     * Time between two exchanges with one member because of a difference, as the reply to the last one may still be on
+     * its way. Also the time after a change here, because members publish a table only when it is on their disk.
+     */
+    private static final long EXCHANGE_INTERVAL_NANOS = 200_000_000L;
+
+    /** Marks the digest of a member that has the same tables, but may have forgotten access keys with its disk. */
+    private static final long MAY_LACK_KEYS = 0x5DEECE66D1CE4E5BL;
+
+    /** A member's ring that can't be merged with ours. There is no use in trying again while the member keeps it. */
+    private record Conflict(long ringHash, String text) {}
+
+    private final ControlSettings settings;
+    private final BucketRegistry buckets;
+    private final AccessKeyRegistry accessKeys;
+    private final RingAgreement ring;
+    private final ClusterJoin clusterJoin;
+    private final Swim swim;
+    private final MemberWarnings memberWarnings;
+    private final MembershipEffects out;
+    private final SortedMap<NodeId, Long> lastExchangeNanos = new TreeMap<>();
+    private final SortedMap<NodeId, Conflict> conflicts = new TreeMap<>();
+    /** The digest of the ring table at the last {@link #push}; likewise {@link #pushedBucketsHash}. */
+    private long pushedRingHash;
+
+    private long pushedBucketsHash;
+    private long lastPushNanos;
+
+    /** Whether any member {@linkplain OlderCatalogue#isUsedBy is older}; cached until {@link Swim#changes} moves on. */
+    private boolean hasOlderMembers;
+
+    private long olderMembersCheckedAt = -1;
+    /** The digest of the ring table that was received last. */
+    private long receivedRingHash;
+
+    /** The members whose access keys this node has received. */
+    private final SortedSet<NodeId> accessKeysFrom = new TreeSet<>();
+
+    private final KeyAgreement keyAgreement;
+
+    MetadataSync(
+            ControlSettings settings,
+            BucketRegistry buckets,
+            AccessKeyRegistry accessKeys,
+            KeyAgreement keyAgreement,
+            RingAgreement ring,
+            ClusterJoin clusterJoin,
+            Swim swim,
+            MemberWarnings memberWarnings,
+            MembershipEffects out,
+            long nowNanos) {
+        this.settings = settings;
+        this.buckets = buckets;
+        this.accessKeys = accessKeys;
+        this.keyAgreement = keyAgreement;
+        this.ring = ring;
+        this.clusterJoin = clusterJoin;
+        this.swim = swim;
+        this.memberWarnings = memberWarnings;
+        this.out = out;
+        this.pushedRingHash = ring.tableHash();
+        this.pushedBucketsHash = bucketsHash();
+        this.lastPushNanos = nowNanos - EXCHANGE_INTERVAL_NANOS;
+    }
+
+    /** Makes gossip carry the digests of the present tables. */
+    void updateDigests() {
+        long keysHash = accessKeys.savedHash();
+        boolean lacksKeys = keysHash != 0 && keyAgreement.mayLack();
+        long ownHash = hasOlderMembers() ? buckets.older().hash() : buckets.hash();
+        swim.setTableHashes(ring.tableHash(), ownHash ^ keysHash ^ (lacksKeys ? MAY_LACK_KEYS : 0));
+    }
+
+    private boolean hasOlderMembers() {
+        if (olderMembersCheckedAt != swim.changes()) {
+            olderMembersCheckedAt = swim.changes();
+            hasOlderMembers = swim.records().values().stream().anyMatch(OlderCatalogue::isUsedBy);
+        }
+        return hasOlderMembers;
+    }
+
+    /** The digest of the buckets and the access keys together. Gossip has one field for both, named after buckets. */
+    private long bucketsHash() {
+        return buckets.hash() ^ accessKeys.hash();
+    }
+
+    void forgetRemovedMembers() {
+        lastExchangeNanos.keySet().retainAll(swim.records().keySet());
+        conflicts.keySet().retainAll(swim.records().keySet());
+        accessKeysFrom.retainAll(swim.records().keySet());
+    }
+
+    /**
+     * Merges the tables that a member has sent.
+     *
+     * @return how many messages are to follow, from each side in turn
+     */
+    int merge(NodeId from, Message.Sync sync, Now now, List<ControlEffect> effects) {
+        Gossip gossip = sync.gossip();
+        RingSnapshot theirs = sync.ring();
+        boolean joins = clusterJoin.isInProgress();
+        if (theirs != null) {
+            receivedRingHash = gossip.ringHash();
+            clusterJoin.answered(theirs.settled().version() > 0);
+        }
+        // Asked again, because answered() ends a join if the sender has a ring.
+        if (theirs != null && !clusterJoin.isInProgress()) {
+            mergeRing(from, sync, theirs, now);
+            // The ring is that of a cluster that this node did not know, so its own changes to the keys are void.
+            if (joins || ring.hasLostItsRing()) {
+                accessKeys.forgetOwnChanges();
+                keyAgreement.forget();
+                accessKeysFrom.clear();
+            }
+        } else if (gossip.ringHash() == ring.tableHash()) {
+            ring.memberAnswered();
+        }
+        Message.CataloguePage table = sync.buckets();
+        AccessKeyTable theirKeys = sync.accessKeys();
+        int answers = sync.answersToFollow();
+        if (table != null && !isOfAnotherRing(from, gossip)) {
+            boolean hasNews = buckets.merge(table, now, effects);
+            if (!table.segments().isEmpty()) {
+                // A large catalogue arrives in pages, along with segments: digests of parts of the sender's catalogue.
+                // While these differ from ours, one more round trip follows if this page brought news, or if the
+                // exchange is still going on and has brought only digests so far.
+                boolean isFetchingBuckets =
+                        (hasNews || (answers > 0 && table.buckets().isEmpty()))
+                                && buckets.table().differsFrom(table.segments());
+                answers = isFetchingBuckets ? Math.max(answers, 2) : answers;
+            }
+        }
+        if (theirKeys != null && !isOfAnotherRing(from, gossip) && !isBehind(from)) {
+            accessKeys.merge(theirKeys, effects);
+        }
+        if (table != null && !isOfAnotherRing(from, gossip)) {
+            accessKeysFrom.add(from);
+        }
+        noteSameKeys(from, gossip);
+        return answers;
+    }
+
+    /**
+     * Whether the member uses an older ring. It may have lost its disk and have started a cluster of its own, in which
+     * a removed key was valid. Its keys count once it has our ring.
+     */
+    private boolean isBehind(NodeId member) {
+        MemberDescriptor record = swim.records().get(member);
+        return record == null
+                || record.progress().settled() < ring.topology().settled().version();
+    }
+
+    /** @return whether the member's buckets and keys equal ours */
+    private boolean noteSameKeys(NodeId from, Gossip gossip) {
+        if (!hasSameBuckets(gossip) || isOfAnotherRing(from, gossip)) {
+            return false;
+        }
+        accessKeysFrom.add(from);
+
+        keyAgreement.sameKeys(from, isOurs(gossip.bucketsHash()));
+        return true;
+    }
+
+    /** Whether the sender has the same buckets and access keys, whether or not it may have forgotten keys. */
+    private boolean hasSameBuckets(Gossip gossip) {
+        return isOurs(gossip.bucketsHash()) || isOurs(gossip.bucketsHash() ^ MAY_LACK_KEYS);
+    }
+
+    /**
+     * Whether the digest is that of our buckets and keys, without {@link #MAY_LACK_KEYS}. With an older member in the
+     * cluster, either form of the buckets' hash counts, because the sender may not know of that member.
+     */
+    private boolean isOurs(long digest) {
+        long ofBuckets = digest ^ accessKeys.hash();
+        return ofBuckets == buckets.hash()
+                || (hasOlderMembers() && ofBuckets == buckets.older().hash());
+    }
+
+    /** A member has answered a ping. If it has the same keys, that counts towards {@link KeyAgreement}'s majority. */
+    void answered(NodeId from, long sequence, Gossip gossip) {
+        if (noteSameKeys(from, gossip)) {
+            keyAgreement.answered(from, sequence);
+        }
+    }
+
+    /**
+     * Whether this node has the access keys that a majority of the members know, itself included. A single member may
+     * have lost its disk too.
+     */
+    boolean areAccessKeysKnown() {
+        Topology topology = ring.topology();
+        long known = topology.members().stream()
+                .filter(id -> id.equals(settings.self()) || accessKeysFrom.contains(id))
+                .count();
+        return topology.settled().version() > 0
+                && 2 * known > topology.members().size();
+    }
+
+    private void mergeRing(NodeId from, Message.Sync sync, RingSnapshot theirs, Now now) {
+        ring.membersChanged(new TreeMap<>(swim.records()));
+        Optional<Objection> objection = ring.merge(theirs, sync.lineage(), from);
+        if (objection.isEmpty()) {
+            conflicts.remove(from);
+            ring.memberAnswered();
+        } else {
+            conflicts.put(
+                    from, new Conflict(sync.gossip().ringHash(), objection.get().reason()));
+            memberWarnings.warnAboutMember(from, objection.get().reason(), now.nanos());
+        }
+    }
+
+    /**
+     * Whether the sender's ring can't be merged with ours. Then it belongs to another cluster, with other buckets and
+     * other clients.
+     */
+    boolean isOfAnotherRing(NodeId from, Gossip gossip) {
+        Conflict conflict = conflicts.get(from);
+        return conflict != null && conflict.ringHash() == gossip.ringHash();
+    }
+
+    /** Begins an exchange if the member's ring or buckets differ from ours. */
+    void compare(NodeId from, Gossip gossip, long nowNanos) {
+        boolean ringsDiffer = gossip.ringHash() != ring.tableHash()
+                && !ring.isBeingPersisted(gossip.ringHash())
+                && !clusterJoin.isInProgress();
+        Conflict conflict = conflicts.get(from);
+        if (ringsDiffer && conflict != null && isOfAnotherRing(from, gossip)) {
+            memberWarnings.warnAboutMember(from, conflict.text(), nowNanos);
+            ringsDiffer = false;
+        }
+        noteSameKeys(from, gossip);
+        Long before = lastExchangeNanos.get(from);
+        boolean isDue = (before == null || nowNanos - before >= EXCHANGE_INTERVAL_NANOS)
+                && nowNanos - lastPushNanos >= EXCHANGE_INTERVAL_NANOS;
+        boolean bucketsDiffer = !hasSameBuckets(gossip) && !isOfAnotherRing(from, gossip);
+        if (isDue && (ringsDiffer || bucketsDiffer)) {
+            lastExchangeNanos.put(from, nowNanos);
+            out.send(from, message(from, false, 1, ringsDiffer(gossip), differences(from, gossip, null, nowNanos)));
+        }
+    }
+
+    /**
+     * A message with this node's member record alone.
+     *
+     * @param to null if the receiver's id is not known
+     * @param answers how often the two sides shall still reply
+     */
+    Message.Sync introduction(@Nullable NodeId to, boolean withAllMembers, int answers) {
+        return message(to, withAllMembers, answers, false, null);
+    }
+
+    /** A message with this node's member record and what the sender of {@code theirs} lacks. */
+    Message.Sync reply(NodeId to, boolean withAllMembers, Message.Sync theirs, int answers, long nowNanos) {
+        Gossip gossip = theirs.gossip();
+        return message(
+                to, withAllMembers, answers, ringsDiffer(gossip), differences(to, gossip, theirs.buckets(), nowNanos));
+    }
+
+    private boolean ringsDiffer(Gossip theirs) {
+        return theirs.ringHash() != ring.tableHash();
+    }
+
+    /**
+     * Returns what to send of the catalogue; null if the receiver has the same buckets and keys.
+     *
+     * @param theirs what the receiver has just sent of its catalogue; null if nothing
+     */
+    private Message.@Nullable CataloguePage differences(
+            NodeId to, Gossip gossip, Message.@Nullable CataloguePage theirs, long nowNanos) {
+        if (hasSameBuckets(gossip)) {
+            return null;
+        }
+        return isOlder(to)
+                ? buckets.older().answerTo(theirs)
+                : buckets.table().differences(theirs, TimeUnit.NANOSECONDS.toMillis(nowNanos));
+    }
+
+    private boolean isOlder(NodeId member) {
+        MemberDescriptor record = swim.records().get(member);
+        return record != null && OlderCatalogue.isUsedBy(record);
+    }
+
+    /**
+     * Builds an exchange. While this node is joining another cluster, it sends none of its tables.
+     *
+     * @param withAllMembers whether to send all member records, or only this node's own
+     * @param answers how many messages are to follow, from each side in turn
+     * @param lacksRing whether the receiver needs our ring table
+     * @param table null if the receiver has the same buckets and keys. Otherwise the access keys are sent with it
+     */
+    private Message.Sync message(
+            @Nullable NodeId to,
+            boolean withAllMembers,
+            int answers,
+            boolean lacksRing,
+            Message.@Nullable CataloguePage table) {
+        updateDigests();
+        boolean sendsRing = lacksRing && !clusterJoin.isInProgress();
+        boolean sendsBuckets = table != null && !clusterJoin.isInProgress();
+        return new Message.Sync(
+                settings.cluster(),
+                settings.partitions(),
+                ring.topology().settled().replicas(),
+                lineageFor(to),
+                answers,
+                withAllMembers ? swim.fullGossip() : swim.introduction(to),
+                sendsRing ? ring.table() : null,
+                sendsBuckets ? table : null,
+                sendsBuckets && !accessKeys.table().isOpen() ? accessKeys.table() : null);
+    }
+
+    /**
+     * The lineage to send, a number by which members recognise the rings of their own cluster. It is 0 (unknown) to
+     * nodes that are not known yet, and while this node is about to give up its ring.
+     */
+    private long lineageFor(@Nullable NodeId to) {
+        boolean isKnown = to != null && swim.records().containsKey(to);
+        return isKnown && !clusterJoin.isInProgress() ? ring.lineage() : 0;
+    }
+
+    /**
+     * Sends tables that have changed here to some members. Must be called at the end of each event.
+     *
+     * <p>A table that another member has just sent is not sent on in a small cluster, because that member has sent it
+     * to all others itself. Members that it could not reach notice the difference by the next digest. This matters: a
+     * table lists thousands of owners, and the loops that serve clients decode it. With five members, one change would
+     * otherwise be sent twenty times instead of four.
+     */
+    void push(long nowNanos) {
+        boolean ringChanged = ring.tableHash() != pushedRingHash && !clusterJoin.isInProgress();
+        boolean bucketsChanged = bucketsHash() != pushedBucketsHash;
+        if (!ringChanged && !bucketsChanged) {
+            return;
+        }
+        // compare() begins no exchange for one interval after lastPushNanos. Changes of buckets move it at most every
+        // second interval, so that a stream of them can't put off the exchange with a member that has missed one.
+        if (ringChanged || nowNanos - lastPushNanos >= 2 * EXCHANGE_INTERVAL_NANOS) {
+            lastPushNanos = nowNanos;
+        }
+        Message.CataloguePage changes = buckets.takeChanges();
+        boolean isKnownToAll = !bucketsChanged && ring.tableHash() == receivedRingHash;
+        if (!isKnownToAll || swim.someAlive(PUSH_FANOUT + 1).size() > PUSH_FANOUT) {
+            for (NodeId peer : swim.someAlive(PUSH_FANOUT)) {
+                Message.CataloguePage understood = isOlder(peer) ? OlderCatalogue.pageOf(changes.buckets()) : changes;
+                out.send(peer, message(peer, false, 0, ringChanged, bucketsChanged ? understood : null));
+            }
+        }
+        pushedRingHash = ringChanged ? ring.tableHash() : pushedRingHash;
+        pushedBucketsHash = bucketsHash();
+    }
+}

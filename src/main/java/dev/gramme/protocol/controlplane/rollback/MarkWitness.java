@@ -1,0 +1,57 @@
+package dev.gramme.protocol.controlplane.rollback;
+
+import dev.gramme.protocol.message.DiskMark;
+import dev.gramme.protocol.message.Message;
+import org.jspecify.annotations.Nullable;
+
+/** Another member, which remembers how far this node's disk has come. This class decides when it is due a message. */
+final class MarkWitness {
+    private static final long ASK_AGAIN_NANOS = 100_000_000L;
+    private static final long TELL_AGAIN_NANOS = 1_000_000_000L;
+    /** Members that share no partition with this node are told less often, because there may be many. */
+    private static final long TELL_OTHERS_NANOS = 10_000_000_000L;
+
+    /** Its last message to this process. */
+    private Message.@Nullable DiskMarks heard;
+
+    private @Nullable DiskMark sent;
+    private long sentNanos;
+
+    void heard(Message.DiskMarks marks) {
+        heard = marks;
+    }
+
+    boolean hasAnswered() {
+        return heard != null;
+    }
+
+    /** Whether this witness would still know after a crash that this node has run under that id. */
+    boolean hasSavedRun(long bootId) {
+        return heard != null && heard.isSaved() && heard.remembered().bootId() == bootId;
+    }
+
+    /** The mark to tell it. A new mark replaces its evidence, so the disk must account for that first. */
+    DiskMark markToTell(SavedMarks durable, long bootId) {
+        return heard != null && durable.accountsFor(heard.remembered()) ? durable.latestOf(bootId) : DiskMark.NONE;
+    }
+
+    boolean isDue(DiskMark mark, boolean sharesPartitions, long roundTripNanos, long nowNanos) {
+        if (heard != null && (mark.equals(DiskMark.NONE) || heard.remembered().equals(mark))) {
+            return false;
+        }
+        if (sent == null || (sharesPartitions ? !mark.equals(sent) : !mark.isOfSameRun(sent))) {
+            return true;
+        }
+        long waitedNanos = nowNanos - sentNanos - roundTripNanos;
+        if (heard == null) {
+            return waitedNanos >= ASK_AGAIN_NANOS;
+        }
+        boolean mayWait = !sharesPartitions && heard.remembered().isOfSameRun(mark);
+        return waitedNanos >= (mayWait ? TELL_OTHERS_NANOS : TELL_AGAIN_NANOS);
+    }
+
+    void sent(DiskMark mark, long nowNanos) {
+        sent = mark;
+        sentNanos = nowNanos;
+    }
+}

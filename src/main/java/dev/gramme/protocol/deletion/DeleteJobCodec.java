@@ -1,0 +1,69 @@
+package dev.gramme.protocol.deletion;
+
+import dev.gramme.model.encoding.ByteReader;
+import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.model.encoding.ContextCodec;
+import dev.gramme.model.encoding.MalformedException;
+import dev.gramme.model.request.KeyRange;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.protocol.codec.ListCodec;
+
+/**
+ * Encodes a {@link BackgroundDelete}, the progress of a bulk delete, as the value that is stored in the cluster (its
+ * <i>record</i>). {@code hasRecords} and {@link #FORMAT_OF_RECORDS} mean something else: that the range to delete
+ * includes sorted records, the values that have a sort key.
+ */
+final class DeleteJobCodec {
+    /** For a range of plain keys. Only the part that is left is stored; its bucket and prefix give the whole range. */
+    private static final int FORMAT = 1;
+
+    /** For a range with sorted records. The whole range is stored too, after the part that is left. */
+    private static final int FORMAT_OF_RECORDS = 2;
+
+    private DeleteJobCodec() {}
+
+    static Bytes encode(BackgroundDelete delete) {
+        ByteWriter out = new ByteWriter(128);
+        boolean hasRecords = delete.range().hasRecords();
+        out.u8(hasRecords ? FORMAT_OF_RECORDS : FORMAT)
+                .text(delete.id())
+                .int64(delete.began().wallMillis());
+        ContextCodec.writeContext(out, delete.began().lastDots());
+        out.count(delete.r()).u8(delete.state().ordinal()).text(delete.node().name());
+        out.varint(delete.revision()).count(delete.partition()).varint(delete.deleted());
+        ListCodec.writeRange(out, delete.left());
+        if (hasRecords) {
+            ListCodec.writeRange(out, delete.range());
+        }
+        return out.text(delete.problem()).toBytes();
+    }
+
+    /** @throws MalformedException if this is no record, or one of a newer version */
+    static BackgroundDelete decode(Bytes bytes) {
+        ByteReader in = new ByteReader(bytes);
+        int format = in.u8("format");
+        if (format != FORMAT && format != FORMAT_OF_RECORDS) {
+            throw in.malformed("a record of another format");
+        }
+        String id = in.text("id");
+        long wallMillis = in.int64("time");
+        Moment began = new Moment(ContextCodec.readContext(in), wallMillis);
+        int r = in.count("r", Integer.MAX_VALUE);
+        BackgroundDelete.State[] states = BackgroundDelete.State.values();
+        BackgroundDelete.State state = states[in.count("state", states.length - 1)];
+        NodeId node = new NodeId(in.text("node"));
+        long revision = in.varint("revision");
+        int partition = in.count("partition", Ring.MAX_PARTITIONS);
+        long deleted = in.varint("deleted keys");
+        KeyRange left = ListCodec.readRange(in, format == FORMAT_OF_RECORDS);
+        KeyRange range = left.hasRecords()
+                ? ListCodec.readRange(in, true)
+                : new KeyRange(left.bucket(), left.prefix(), Bytes.EMPTY);
+        BackgroundDelete delete = new BackgroundDelete(
+                id, began, r, state, node, revision, partition, range, left, deleted, in.text("problem"));
+        in.end("a record");
+        return delete;
+    }
+}

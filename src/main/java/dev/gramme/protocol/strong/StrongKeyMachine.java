@@ -1,0 +1,409 @@
+package dev.gramme.protocol.strong;
+
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.Catalogue;
+import dev.gramme.model.document.DocumentState;
+import dev.gramme.model.document.PlainDocument;
+import dev.gramme.model.document.RefusedChangeException;
+import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.model.item.ItemExpiry;
+import dev.gramme.model.item.ProposedItemWrite;
+import dev.gramme.model.request.Action;
+import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.Preconditions;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.text.Objection;
+import dev.gramme.model.version.Ballot;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.model.version.Content;
+import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.HybridLogicalClock;
+import dev.gramme.model.version.Invariants;
+import dev.gramme.model.version.KeyLock;
+import dev.gramme.model.version.Register;
+import dev.gramme.model.version.Version;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.core.UnsentChanges;
+import dev.gramme.protocol.core.ValueChange;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state machine of a strong key: it computes what commands do to the key, and knows nothing of messages or votes.
+ * The node that runs a {@link Round} of Paxos for the key (the <em>proposer</em>) creates one from the latest state,
+ * {@linkplain #carryOut carries out} the waiting commands one after the other, and asks the owners to accept the
+ * resulting {@link #proposal}. The outcomes are true only once a majority has accepted it, and must not reach clients
+ * before.
+ *
+ * <p>The state of a strong key has four parts:
+ *
+ * <ul>
+ *   <li>its one current version, which may be a tombstone, and whose id is a {@link Dot};
+ *   <li>its {@link RecentRequests}, the idempotency keys of the latest writes, so that a retry does not act twice;
+ *   <li>the lock of a transaction, if there is one. It keeps other writes out until a <em>release</em> removes it and
+ *       writes the transaction's value;
+ *   <li>its {@link UnsentChanges}, if the bucket has a change stream with old and new values (a <em>history</em>). Each
+ *       change stays in the key until the stream's publisher has published it and sends a <em>trim</em>.
+ * </ul>
+ */
+public final class StrongKeyMachine {
+    /** The dot in an outcome that can't name its version, as when a retry is answered after its write was replaced. */
+    public static final Dot OUTDATED = new Dot(1, 1);
+
+    /** Bounds the CPU time of a round, and the size of its answers. */
+    private static final int MAX_ITEM_BYTES = 1 << 20;
+
+    private static final PutOutcome LOCKED = new PutOutcome.Failed(Failure.LOCKED, "a transaction holds the key");
+
+    private final Outcomes outcomes;
+    private final Supplier<Dot> dots;
+    private final long wallMillis;
+    private final UnsentChanges unsent;
+    private RecentRequests requests;
+    /**
+     * The ballot (the number of the Paxos proposal) at which {@link #current} was accepted. If a backup has a higher
+     * one, {@link #restore} knows that the backup's version has not lost against {@code current}. Any other command
+     * sets this to null: its client is about to rely on {@code current}, so a higher ballot alone must no longer win.
+     */
+    private @Nullable Ballot accepted;
+
+    private Version current;
+    private @Nullable KeyLock lock;
+
+    /** The bytes of DynamoDB items and locked values that the commands so far have processed. */
+    private long itemBytes;
+
+    /**
+     * @param latest the state with the highest ballot among more than half of the owners
+     * @param votes how many owners must accept the result
+     * @param dots mints the dots of new versions
+     */
+    public StrongKeyMachine(
+            VersionSet latest,
+            BucketProperties bucket,
+            NodeId proposer,
+            int votes,
+            Supplier<Dot> dots,
+            long wallMillis) {
+        this.outcomes = new Outcomes(proposer, votes);
+        this.dots = dots;
+        this.wallMillis = wallMillis;
+        this.requests = new RecentRequests(Register.of(latest).requests(), wallMillis);
+        this.accepted = Register.of(latest).accepted();
+        this.current = versionOf(latest);
+        this.lock = Register.of(latest).lock();
+        this.unsent = new UnsentChanges(latest, bucket);
+        deleteIfExpired();
+    }
+
+    /**
+     * Returns a decision by which a transaction computes what a command does to a key that it has locked. Nothing is
+     * proposed, so no votes are counted. Nor does the value expire: the key's proposer has decided that when it granted
+     * the lock.
+     *
+     * @param lock the dot of the lock, which becomes that of the new version
+     */
+    public static StrongKeyMachine onLockedValue(Version value, BucketProperties bucket, NodeId coordinator, Dot lock) {
+        int noVotes = 0;
+        long beforeAnyExpiry = 0;
+        return new StrongKeyMachine(Register.alone(value), bucket, coordinator, noVotes, () -> lock, beforeAnyExpiry);
+    }
+
+    /** From now on an expired value is gone for all nodes, whatever their clocks say. A locked value stays. */
+    private void deleteIfExpired() {
+        if (lock == null && current.content().isExpired(wallMillis)) {
+            long time = Math.max(HybridLogicalClock.firstOf(wallMillis), current.time() + 1);
+            change(new Version(dots.get(), time, RestoredVersions.tombstoneOf(current)), /* isExpiry= */ true);
+        }
+    }
+
+    /** Returns the only version of a strong key. Of several from before the bucket was strong, the latest counts. */
+    public static Version versionOf(VersionSet state) {
+        if (state.isEmpty()) {
+            return new Version(Register.NEVER_WRITTEN, 0, Content.delete());
+        }
+
+        VersionSet returnedValue = DocumentState.resolve(state, ConflictPolicy.STRONG);
+        return Objects.requireNonNullElse(
+                returnedValue.latestValue(), returnedValue.siblings().getLast());
+    }
+
+    /** Returns the state after all commands so far. */
+    public VersionSet proposal(Ballot ballot) {
+        return Register.proposed(ballot, current, requests.encode(), lock, unsent.encode());
+    }
+
+    /**
+     * Applies one command to the state, and returns its outcome. Every success is a {@code Written}, even that of a
+     * read or a lock.
+     *
+     * @param command with {@link Preconditions} as its mode
+     */
+    public PutOutcome carryOut(PutCommand command) {
+        if (!(command.action() instanceof Action.Restore)) {
+            accepted = null;
+        }
+        return switch (command.action()) {
+            case Action.Read read -> outcomes.written(current, /* returnsValue= */ true);
+            case Action.Put put -> writeOnce(command, () -> put(put, command));
+            case Action.Patch patch -> writeOnce(command, () -> patch(patch, command));
+            case Action.ItemChange change -> writeOnce(command, () -> changeItem(change, command));
+            case Action.Restore restore
+            when command.key().bucket().equals(Catalogue.TRANSACTIONS) ->
+                restoreTransaction(versionOf(restore.state()));
+            case Action.Restore restore -> restore(restore);
+            case Action.Lock asked -> lock(asked, ((Preconditions) command.mode()).returnsValue());
+            case Action.Release release -> release(release, command.requestTime());
+            case Action.Trim trim -> trim(trim);
+        };
+    }
+
+    /**
+     * Carries out a command that has waited for so long that the key may have forgotten a copy of it. If the key is
+     * busy enough for that and does not know the command, it does nothing.
+     */
+    public PutOutcome carryOutLate(PutCommand command) {
+        return command.action() instanceof Action.Repeatable
+                        || !requests.mayHaveForgotten()
+                        || requests.find(command) != null
+                ? carryOut(command)
+                : new PutOutcome.Indeterminate(
+                        0,
+                        outcomes.votes(),
+                        "the write has waited for so long that its key can't tell whether it was applied");
+    }
+
+    /** Whether further commands should wait for the next round. */
+    boolean isFull() {
+        return itemBytes >= MAX_ITEM_BYTES;
+    }
+
+    /**
+     * Locks the key for an attempt of a transaction, or repeats the answer if that attempt holds it already. The
+     * outcome has the dot of the lock, and the current version as an encoded {@link LockedValue}.
+     */
+    private PutOutcome lock(Action.Lock asked, boolean showsValue) {
+        if (lock == null && unsent.isFull(current)) {
+            return UnsentChanges.FULL;
+        } else if (lock == null) {
+            lock = new KeyLock(asked.transaction(), asked.attempt(), dots.get());
+        } else if (!lock.attempt().equals(asked.attempt())) {
+            return LOCKED;
+        }
+        Content returnedValue = LockedValue.encode(current, showsValue);
+        itemBytes += returnedValue.value().size();
+        return outcomes.written(new Version(lock.dot(), current.time(), returnedValue), true);
+    }
+
+    /** Drops the lock, and writes the new value if there is one. A release of any other lock does nothing. */
+    private PutOutcome release(Action.Release release, long time) {
+        if (lock != null && lock.dot().equals(release.lock())) {
+            lock = null;
+            if (release.content() != null) {
+                replace(release.lock(), release.content(), time);
+                requests.committed(current.time());
+            }
+            deleteIfExpired();
+        }
+        return outcomes.written(current, false);
+    }
+
+    /**
+     * Whether so many unsent changes have piled up that writes should wait until the change stream has published some.
+     */
+    boolean isCrowded() {
+        return unsent.isCrowded(current, wallMillis);
+    }
+
+    /** Drops the unsent changes that a publisher has published, or shows it the oldest ones. */
+    private PutOutcome trim(Action.Trim trim) {
+        if (trim.last() instanceof Dot last) {
+            unsent.trim(last);
+            return outcomes.written(current, false);
+        }
+        return outcomes.withResult(unsent.oldest(current, trim.maxBytes()).encode(), current.time());
+    }
+
+    /** Replaces the current version by that of a backup, if {@link RestoredVersions} finds that one to be later. */
+    private PutOutcome restore(Action.Restore restore) {
+        if (lock != null) {
+            return LOCKED;
+        }
+        if (unsent.isFull(current)) {
+            return UnsentChanges.FULL;
+        }
+        try {
+            unsent.checkSize(versionOf(restore.state()).content());
+        } catch (RefusedChangeException e) {
+            return new PutOutcome.Failed(e.failure(), String.valueOf(e.getMessage()));
+        }
+        Register backedUp = Register.of(restore.state());
+        boolean hasHigherBallot = accepted != null && backedUp.accepted().isAbove(accepted);
+        boolean isSuccessor = hasHigherBallot || RestoredVersions.follows(restore.state(), current, requests.encode());
+        if (RestoredVersions.replaces(restore, current, isSuccessor, wallMillis)) {
+            change(RestoredVersions.restored(versionOf(restore.state()), current), /* isExpiry= */ false);
+            RecentRequests restored = new RecentRequests(backedUp.requests(), wallMillis);
+            if (hasHigherBallot && !restore.isForeign()) {
+                // Requests that only the lower ballot has were in a proposal that lost, so their retries must act.
+                requests = restored;
+                accepted = backedUp.accepted();
+            } else {
+                requests.addAll(restored);
+            }
+            deleteIfExpired();
+        }
+        return outcomes.written(current, false);
+    }
+
+    /**
+     * Restores the record of a finished transaction: the hidden key that keeps its outcome for retries. It replaces a
+     * tombstone of any age, because that only says that one attempt of the transaction was aborted. If the key has a
+     * record without an expiry, an attempt is still running and must end first, so the outcome is {@link #LOCKED}.
+     */
+    private PutOutcome restoreTransaction(Version ended) {
+        if (!hasValue()) {
+            change(RestoredVersions.restored(ended, current), /* isExpiry= */ false);
+        }
+        return hasValue() && current.content().expiresMillis() == 0 ? LOCKED : outcomes.written(current, false);
+    }
+
+    /** Runs {@code write} if the command's conditions hold, unless an earlier attempt has decided its outcome. */
+    private PutOutcome writeOnce(PutCommand command, Supplier<PutOutcome> write) {
+        Preconditions preconditions = (Preconditions) command.mode();
+        RecentRequests.Earlier earlier = requests.find(command);
+        if (earlier != null) {
+            RepeatedWrite repeated = new RepeatedWrite(command, earlier, current, outcomes);
+            itemBytes += repeated.itemBytes();
+            return repeated.outcome();
+        }
+        if (lock != null) {
+            return LOCKED;
+        }
+        if (unsent.isFull(current)) {
+            return UnsentChanges.FULL;
+        }
+        if (requests.isFull()) {
+            return new PutOutcome.Failed(
+                    Failure.OVERLOADED,
+                    command.key() + " has taken " + RecentRequests.MAX_REQUESTS + " requests within "
+                            + RecentRequests.ALL_SECONDS
+                            + " seconds, which is the limit: spread them over several keys");
+        }
+        Optional<Objection> objection = preconditions.objection(current, command.seen());
+        if (objection.isPresent()) {
+            return refuse(
+                    command,
+                    new RefusedChangeException(
+                            Failure.CONDITION_FAILED, objection.get().reason()));
+        }
+        try {
+            return write.get();
+        } catch (RefusedChangeException e) {
+            return refuse(command, e);
+        }
+    }
+
+    private PutOutcome put(Action.Put put, PutCommand command) {
+        replace(put.content(), command.requestTime());
+        return done(command);
+    }
+
+    /**
+     * Remembers a successful write with its expiry. A retry must get the same expiry, or a client that has lost a lease
+     * would think that it still has time.
+     */
+    private PutOutcome done(PutCommand command) {
+        long expires = current.content().expiresMillis();
+        Bytes answer = command.action().expiresMillis() == 0
+                ? Bytes.EMPTY
+                : new ByteWriter(Long.BYTES).int64(expires).toBytes();
+        requests.add(command, RecentRequests.Result.DONE, answer);
+        return outcomes.written(current, ((Preconditions) command.mode()).returnsValue());
+    }
+
+    private PutOutcome changeItem(Action.ItemChange change, PutCommand command) {
+        itemBytes += change.write().size() + current.content().value().size();
+        ProposedItemWrite applied = ProposedItemWrite.of(change, current.content());
+        replace(applied.content(), command.requestTime());
+        requests.add(
+                command, RecentRequests.Result.DONE, applied.isWorthRemembering() ? applied.result() : Bytes.EMPTY);
+        return outcomes.withResult(applied.result(), current.time());
+    }
+
+    private boolean hasValue() {
+        return !current.content().tombstone();
+    }
+
+    /** Applies a PATCH. A renewal only extends an existing expiry, and keeps the version's dot and so its ETag. */
+    private PutOutcome patch(Action.Patch asked, PutCommand command) {
+        if (!PlainDocument.isRenewal(asked)) {
+            replace(PlainDocument.patched(hasValue() ? current.content() : null, asked), command.requestTime());
+        } else if (hasValue() && current.content().expiresMillis() != 0) {
+            Invariants.check(lock == null, "no write renews a locked value");
+            unsent.checkSize(current.content());
+            long expires = Math.max(current.content().expiresMillis(), asked.expiresMillis());
+            change(new Version(current.dot(), current.time(), current.content().withExpiry(expires)), false);
+        }
+        return done(command);
+    }
+
+    private void replace(Content content, long time) {
+        unsent.checkSize(content);
+        replace(dots.get(), content, time);
+    }
+
+    /** Every write comes through here, also those of transactions. */
+    private void replace(Dot dot, Content content, long time) {
+        Invariants.check(lock == null, "no write replaces a locked value");
+        change(new Version(dot, Math.max(time, current.time() + 1), content), ItemExpiry.isBy(content));
+    }
+
+    /**
+     * Makes {@code next} the current version. If the bucket has a history, it also records the change, unless nothing
+     * has changed or one tombstone replaces another.
+     */
+    private void change(Version next, boolean isExpiry) {
+        if (unsent.areKept()
+                && !next.equals(current)
+                && (hasValue() || !next.content().tombstone())) {
+            unsent.add(new ValueChange(dots.get(), wallMillis, isExpiry, current, next));
+        }
+        current = next;
+    }
+
+    /**
+     * Remembers the refusal. Another owner may still have a copy of the request, which must not succeed after the
+     * client was told that it has failed.
+     */
+    private PutOutcome refuse(PutCommand command, RefusedChangeException why) {
+        boolean isCondition = why.failure() == Failure.CONDITION_FAILED;
+        String detail = String.valueOf(why.getMessage());
+        requests.add(
+                command,
+                isCondition ? RecentRequests.Result.CONDITION_FAILED : RecentRequests.Result.CHANGE_REFUSED,
+                command.action() instanceof Action.ItemChange ? Bytes.utf8(detail) : Bytes.EMPTY);
+        if (!hasValue()) {
+            // Tombstones are purged by age, together with the remembered requests. So date this one to now.
+            current = new Version(
+                    current.dot(),
+                    Math.max(current.time(), HybridLogicalClock.firstOf(wallMillis)),
+                    RestoredVersions.tombstoneOf(current));
+        }
+        return new PutOutcome.Failed(why.failure(), detail);
+    }
+
+    /** Returns the outcome of a read that has found more than half of the owners with this state. */
+    public static PutOutcome found(VersionSet settled, NodeId reader, int votes) {
+        return new Outcomes(reader, votes).written(versionOf(settled), true);
+    }
+
+    /** Returns the outcome of such a read of the unsent changes. */
+    static PutOutcome found(UnsentChanges.Oldest oldest, NodeId reader, int votes) {
+        return new Outcomes(reader, votes).withResult(oldest.encode(), 0);
+    }
+}

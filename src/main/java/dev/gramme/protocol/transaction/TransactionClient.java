@@ -1,0 +1,225 @@
+package dev.gramme.protocol.transaction;
+
+import dev.gramme.model.request.Action;
+import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.Preconditions;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.request.TimeToLive;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Content;
+import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.Version;
+import dev.gramme.protocol.core.FanOut;
+import dev.gramme.protocol.core.InternalClient;
+import dev.gramme.protocol.core.LocalClient;
+import dev.gramme.protocol.core.RetryPolicy;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends the commands of which a transaction consists, each to one strong key, as a client of this node would. The node
+ * that coordinates a transaction ({@link TransactionRun}) uses it, and so does one that cleans up after a failed
+ * coordinator ({@link Recovery}).
+ *
+ * <p>A transaction keeps its state in its <em>record</em>, a strong key in a hidden bucket, and proceeds as follows:
+ *
+ * <ol>
+ *   <li>It creates the record as <em>open</em> ({@link #write}). The dot (the id) of that version identifies this
+ *       <em>attempt</em>. Until the next write of the record, any node may {@link #abort} the attempt.
+ *   <li>It locks its keys ({@link #send}), and reads their values ({@link #readVersion}). Each lock has a dot too.
+ *   <li>It replaces the record by a <em>decided</em> one, which lists the new values. That write is the commit.
+ *   <li>It sends each key a {@link #release}, the command that removes the lock and writes the new value.
+ *   <li>It {@linkplain #end ends} the record, which then only keeps the outcome for retries of the client.
+ * </ol>
+ *
+ * <p>Every command travels as a {@link PutCommand} and succeeds with {@code Written}, even a read, because a strong key
+ * runs all its commands through the same Paxos code. A result is in the outcome's {@code returnedValue} content. All commands
+ * are idempotent, so they are retried a few times after transient failures. Of two callbacks, {@code then} runs after a
+ * success, and {@code otherwise} after a failure.
+ */
+final class TransactionClient {
+    /**
+     * A node refuses writes for half a second after its process has stalled, which these retries are meant to bridge.
+     * Trying for longer would only keep the transaction's other keys locked.
+     */
+    private static final RetryPolicy RETRIES = new RetryPolicy(5, 20, 320, RetryPolicy::isTransient);
+
+    /** The size that is assumed for a key's value if this node has not locked the key, and so has not learnt it. */
+    static final int UNKNOWN_BYTES = 256 << 10;
+
+    private final InternalClient client;
+    private final Transactions.Node node;
+    private final Supplier<Bytes> idempotencyKeys;
+    private final LongSupplier timeoutMillis;
+
+    /**
+     * @param idempotencyKeys supplies a new one for each write of a record, so that sending it again has no effect
+     * @param timeoutMillis is asked for each command
+     */
+    TransactionClient(
+            InternalClient client,
+            Transactions.Node node,
+            Supplier<Bytes> idempotencyKeys,
+            LongSupplier timeoutMillis) {
+        this.client = client;
+        this.node = node;
+        this.idempotencyKeys = idempotencyKeys;
+        this.timeoutMillis = timeoutMillis;
+    }
+
+    /** Returns a copy that sends its commands through another client. */
+    TransactionClient through(LocalClient other) {
+        return new TransactionClient(new InternalClient(other), node, idempotencyKeys, timeoutMillis);
+    }
+
+    TransactionClient withTimeout(LongSupplier millis) {
+        return new TransactionClient(client, node, idempotencyKeys, millis);
+    }
+
+    void after(long millis, Runnable then) {
+        client.after((int) millis, now -> then.run());
+    }
+
+    /**
+     * Sends any command to a strong key.
+     *
+     * @param preconditions the conditions of the command, and whether its outcome shows the value
+     * @param requestTime the timestamp of the command, by the hybrid logical clock; 0 for now
+     */
+    void send(Key key, Action action, Preconditions preconditions, long requestTime, Consumer<PutOutcome> then) {
+        RequestOptions options = RequestOptions.DEFAULT
+                .withTimeoutMillis(Math.clamp(timeoutMillis.getAsLong(), 1, RequestOptions.MAX_TIMEOUT_MILLIS))
+                .withTtlSeconds(TimeToLive.UNLIMITED);
+        PutCommand command = new PutCommand(key, CausalContext.EMPTY, 0, action, options, requestTime, preconditions);
+        client.put(command, RETRIES, node.now(), (outcome, now) -> then.accept(outcome));
+    }
+
+    static boolean isRefused(PutOutcome outcome, Failure why) {
+        return outcome instanceof PutOutcome.Failed failed && failed.failure() == why;
+    }
+
+    /** Reads the current version of a strong key, which may be a tombstone. */
+    void readVersion(Key key, Consumer<Version> then, Consumer<PutOutcome> otherwise) {
+        send(key, new Action.Read(), Preconditions.NONE, 0, outcome -> {
+            if (outcome instanceof PutOutcome.Written written && written.returnedValue() != null) {
+                then.accept(new Version(written.dot(), written.time(), written.returnedValue()));
+            } else {
+                otherwise.accept(outcome);
+            }
+        });
+    }
+
+    /** Reads a transaction's record. {@code then} receives null if there is none. */
+    void read(Key key, Consumer<TransactionRecord.@Nullable Stored> then, Consumer<PutOutcome> otherwise) {
+        readVersion(
+                key,
+                found -> then.accept(found.content().tombstone() ? null : TransactionRecord.Stored.decode(key, found)),
+                otherwise);
+    }
+
+    /**
+     * Writes a transaction's record by compare-and-set.
+     *
+     * @param replaced the version that the record must have; null if there must be none
+     * @param rememberedMillis how long the record stays once it has ended
+     */
+    void write(
+            Key key,
+            @Nullable Dot replaced,
+            TransactionRecord record,
+            long rememberedMillis,
+            Consumer<PutOutcome> then) {
+        replace(key, replaced, record.encode(rememberedMillis, node.now().latestMillis()), then);
+    }
+
+    /**
+     * Aborts an attempt by deleting its open record. The condition fails if the record was decided or replaced since.
+     */
+    void abort(Key key, Dot attempt, Consumer<PutOutcome> then) {
+        replace(key, attempt, Content.delete(), then);
+    }
+
+    private void replace(Key key, @Nullable Dot replaced, Content content, Consumer<PutOutcome> then) {
+        Action put = new Action.Put(content.withIdempotencyKey(idempotencyKeys.get()));
+        send(key, put, Preconditions.replacing(replaced), 0, then);
+    }
+
+    /**
+     * Writes the new values of a committed transaction and unlocks its keys, by sending the releases in its record.
+     *
+     * @param released the dots of the locks whose releases have succeeded before, and are skipped. Further ones are
+     *     added
+     * @param oldBytes the size of a key's present value. The owners have to read that for a release, so it counts
+     *     towards the limit on how many releases are in flight
+     * @param otherwise receives the first outcome of a release that may not have happened
+     */
+    void release(
+            TransactionRecord.Stored stored,
+            Set<Dot> released,
+            ToIntFunction<Key> oldBytes,
+            Runnable then,
+            Consumer<PutOutcome> otherwise) {
+        // Date the values to the commit, not to now. Nodes that start from an old copy of their disks may finish a
+        // transaction long after its commit. If a newer backup is then restored, the later write of each key stays, and
+        // values dated now would wrongly beat those in the backup.
+        release(stored.record().releases(), stored.time(), released, oldBytes, then, otherwise);
+    }
+
+    /** Unlocks keys without changing their values, as after an abort. */
+    void drop(
+            List<TransactionRecord.Release> releases,
+            ToIntFunction<Key> oldBytes,
+            Runnable then,
+            Consumer<PutOutcome> otherwise) {
+        release(releases, 0, new HashSet<>(), oldBytes, then, otherwise);
+    }
+
+    private void release(
+            List<TransactionRecord.Release> releases,
+            long time,
+            Set<Dot> released,
+            ToIntFunction<Key> oldBytes,
+            Runnable then,
+            Consumer<PutOutcome> otherwise) {
+        List<PutOutcome> failures = new ArrayList<>();
+        FanOut.all(
+                releases.stream()
+                        .filter(release -> !released.contains(release.action().lock()))
+                        .toList(),
+                release -> (long) InternalClient.sizeBytes(release.action()) + oldBytes.applyAsInt(release.key()),
+                (release, ended) -> send(release.key(), release.action(), Preconditions.NONE, time, outcome -> {
+                    if (outcome instanceof PutOutcome.Written) {
+                        released.add(release.action().lock());
+                    } else {
+                        failures.add(outcome);
+                    }
+                    ended.run();
+                }),
+                () -> failures.stream().findFirst().ifPresentOrElse(otherwise, then));
+    }
+
+    /**
+     * Replaces a decided record by an ended one. All its releases must have succeeded. A refused compare-and-set counts
+     * as a success, because it means that another node has ended the record.
+     */
+    void end(TransactionRecord.Stored stored, Runnable then, Consumer<PutOutcome> otherwise) {
+        write(stored.key(), stored.version(), stored.record().ended(), stored.rememberedMillis(), outcome -> {
+            if (RetryPolicy.isTransient(outcome)) {
+                otherwise.accept(outcome);
+            } else {
+                then.run();
+            }
+        });
+    }
+}

@@ -1,0 +1,263 @@
+package dev.gramme.storage;
+
+import dev.gramme.protocol.core.BackgroundBudget;
+import dev.gramme.storage.file.WriteBuffers;
+import dev.gramme.storage.log.LogWriter;
+import dev.gramme.storage.partition.KnownFiles;
+import dev.gramme.storage.partition.PartitionCompaction;
+import dev.gramme.storage.partition.SpaceLimit;
+import dev.gramme.storage.run.FileShape;
+import java.io.IOException;
+import java.util.BitSet;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
+
+/**
+ * The thread that maintains the partition files, one at a time: it merges runs, converts old files, and gives space
+ * back. Checkpoints go on flushing recent writes from memory meanwhile, also to the same file.
+ *
+ * <p>Each flush adds a sorted <em>run</em> to a partition's file, and a merge combines several into one. Space is given
+ * back by copying the live data to a new file. An <em>old</em> file has the B-tree of an earlier release.
+ */
+final class Compactor {
+    private static final System.Logger LOG = System.getLogger(Compactor.class.getName());
+
+    /** While clients write, a file is copied if it is over twice as large as its live data and that frees 4 MiB. */
+    static final SpaceLimit WHEN_BUSY = new SpaceLimit(2, 4 << 20);
+
+    private static final SpaceLimit WHEN_QUIET = new SpaceLimit(1.5, 0);
+
+    private static final int SLEEP_MILLIS = 5_000;
+    /** The pause between two searches for work, so that a checkpoint of many files causes only a few. */
+    private static final int POLL_MILLIS = 50;
+
+    private static final int RETRY_MILLIS = 10_000;
+    private static final int REPORT_MILLIS = 60_000;
+
+    private final StateAndHintStores stores;
+    private final KnownFiles known;
+    private final PartitionCompaction compaction;
+    private final LogWriter log;
+    private final QuietTime quiet;
+    private final MergePace pace = new MergePace();
+    private final Thread thread;
+    private final AtomicLong merges = new AtomicLong();
+
+    /** Partitions whose files could not be merged or opened. They wait until {@link #retryNanos}. */
+    private final BitSet postponed = new BitSet();
+
+    private long retryNanos = System.nanoTime();
+    private long reportNanos = System.nanoTime();
+    private boolean isConverting;
+
+    private volatile boolean isSleeping;
+    /** Whether a file was opened or changed since this thread began to search for work. */
+    private volatile boolean hasNews;
+
+    private volatile boolean stopping;
+    private volatile boolean isManual;
+
+    Compactor(StateAndHintStores stores, LogWriter log) {
+        this.stores = stores;
+        this.known = stores.partitionFiles().known();
+        this.compaction = stores.partitionFiles().compaction();
+        this.log = log;
+        this.quiet = new QuietTime(log);
+        this.thread = new Thread(
+                this::run, "gramme-merge-" + stores.context().settings().node());
+        thread.setDaemon(true);
+        stores.partitionFiles().onChange(this::wake);
+    }
+
+    /** Gives way to clients as this budget says, from now on. */
+    void pacedBy(BackgroundBudget budget) {
+        pace.setBudget(budget);
+    }
+
+    /** Whether the commit log must pause for a moment, because merges have fallen behind. */
+    boolean holdsLogBack() {
+        return pace.throttle() > 0 && pace.holdsLogBack(System.nanoTime());
+    }
+
+    void start() {
+        thread.start();
+    }
+
+    void stop() {
+        stopping = true;
+        ThreadShutdown.await(thread);
+    }
+
+    private void wake() {
+        hasNews = true;
+        if (isSleeping) {
+            LockSupport.unpark(thread);
+        }
+    }
+
+    private void run() {
+        while (!stopping) {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
+            hasNews = false;
+            boolean isMore = true;
+            while (isMore && !stopping && log.broken().isEmpty()) {
+                isMore = tryNext();
+            }
+            pace.setWaitingRuns(0);
+            isSleeping = true;
+            if (!hasNews && !stopping) {
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(SLEEP_MILLIS));
+            }
+            isSleeping = false;
+        }
+    }
+
+    /** Returns whether there may be more to do. This thread must survive any failure. */
+    private synchronized boolean tryNext() {
+        if (isManual) {
+            return false;
+        }
+        if (System.nanoTime() - retryNanos >= 0) {
+            postponed.clear();
+        }
+        int failedBefore = postponed.cardinality();
+        try {
+            boolean isQuiet = quiet.isQuiet();
+            int oldFiles = status().oldFiles();
+            // If one file is old, the others probably are too, and nobody may open them soon.
+            if ((isQuiet || oldFiles > 0) && openUnknown()) {
+                return true;
+            }
+            reportConversion(oldFiles);
+            SpaceLimit usual = isQuiet ? WHEN_QUIET : WHEN_BUSY;
+            return next(compaction.isShortOfSpace() ? SpaceLimit.TIGHT : usual);
+        } catch (CancellationException stoppingOrFull) {
+            return false;
+        } catch (IOException | RuntimeException | Error failure) {
+            if (failedBefore == 0) {
+                LOG.log(
+                        System.Logger.Level.WARNING,
+                        "A partition file could not be merged and will be retried: {0}",
+                        failure.toString());
+                retryNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS);
+            }
+            // If the failure has postponed a partition, go on with the others. Otherwise it would only repeat.
+            return postponed.cardinality() > failedBefore;
+        }
+    }
+
+    /**
+     * Excludes files that have just failed, whose partition was dropped, or that a file received from another node is
+     * about to replace.
+     */
+    private boolean isEligible(int partition) {
+        return !postponed.get(partition)
+                && !stores.states().hidesFile(partition)
+                && !stores.states().bulk().isInstalling(partition);
+    }
+
+    /**
+     * Opens one file that was not used since the start, to learn whether it needs work. Returns false if none is left.
+     */
+    private boolean openUnknown() {
+        int partition = compaction.firstUnknown(this::isEligible);
+        if (partition >= 0) {
+            // Stays set if the query throws.
+            postponed.set(partition);
+            stores.partitionFiles().query(partition, file -> true);
+            postponed.clear(partition);
+        }
+        return partition >= 0;
+    }
+
+    /** Runs the most urgent merge or copy. Returns false if none is due. */
+    private boolean next(SpaceLimit limit) throws IOException {
+        boolean wasFull = log.isFull();
+        long room = compaction.room(wasFull);
+        PartitionCompaction.Task task = compaction.next(limit, room, wasFull, this::isEligible);
+        if (task == null) {
+            return false;
+        }
+        measureBacklog(room);
+        boolean isDone = false;
+        try {
+            compaction.run(task, bytes -> {
+                measureBacklog(room);
+                pace.rest(bytes);
+                // Give up at shutdown, if the disk has filled up since the task began, or if the partition was dropped.
+                return !stopping
+                        && (wasFull || !log.isFull())
+                        && !stores.states().hidesFile(task.partition());
+            });
+            isDone = true;
+        } finally {
+            postponed.set(task.partition(), !isDone);
+        }
+        merges.incrementAndGet();
+        return true;
+    }
+
+    /**
+     * Tells the pace how far merges are behind: the most overlapping runs that wait in one file, among the merges that
+     * fit into {@code room} bytes of disk space.
+     */
+    private void measureBacklog(long room) {
+        pace.setWaitingRuns(IntStream.range(0, stores.context().partitions())
+                .filter(this::isEligible)
+                .mapToObj(known::shape)
+                .mapToInt(shape -> shape.dueBytes() <= room ? shape.dueDepth() : 0)
+                .max()
+                .orElse(0));
+    }
+
+    private void reportConversion(int oldFiles) {
+        if (oldFiles == 0 && isConverting) {
+            LOG.log(System.Logger.Level.INFO, "All partition files are converted");
+        } else if (oldFiles > 0 && System.nanoTime() - reportNanos >= 0) {
+            LOG.log(
+                    System.Logger.Level.INFO,
+                    "Converting partition files to sorted runs in the background: {0} of {1} are left. Each needs free"
+                            + " disk space for a copy",
+                    oldFiles,
+                    known.fileVersions().size());
+            reportNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(REPORT_MILLIS);
+        }
+        isConverting = oldFiles > 0;
+    }
+
+    FileStatus status() {
+        int runs = 0;
+        long backlogBytes = 0;
+        int oldFiles = 0;
+        for (int partition = 0; partition < stores.context().partitions(); partition++) {
+            FileShape shape = known.shape(partition);
+            runs += shape.runs();
+            backlogBytes += shape.dueBytes();
+            oldFiles += shape.isOld() ? 1 : 0;
+        }
+        WriteBuffers counts = stores.context().buffers();
+        return new FileStatus(
+                counts.reads(), counts.readBytes(), runs, merges.get(), backlogBytes, pace.throttle(), oldFiles);
+    }
+
+    /** Leaves all work to {@link #runAll} from now on. For tests. */
+    synchronized void makeManual() {
+        isManual = true;
+    }
+
+    /** Does everything that is due, in the caller's thread. For tests, which can't wait for it. */
+    synchronized void runAll(SpaceLimit limit) throws IOException {
+        try {
+            boolean isMore = true;
+            while (isMore) {
+                isMore = next(limit);
+            }
+            postponed.clear();
+        } finally {
+            pace.setWaitingRuns(0);
+        }
+    }
+}

@@ -1,0 +1,79 @@
+package dev.gramme.storage.file;
+
+import dev.gramme.model.encoding.ByteReader;
+import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.model.version.Visibility;
+import dev.gramme.protocol.codec.StateCodec;
+import dev.gramme.protocol.codec.StateDigest;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A key's state (its siblings and causal context), or its removal, as the bytes that memtables and caches hold. A
+ * <em>header</em> with the state's digest (a hash, 8 bytes) and its {@link #visibility} (1 byte) precedes the encoded
+ * state, so that Merkle trees and listings need not decode it. A removal, unlike a tombstone, says that this node has
+ * no state for the key any more.
+ *
+ * @param bytes all of that, or at least the first {@link #HEADER_BYTES} if nobody asks for the state
+ */
+@SuppressWarnings("ArrayRecordComponent")
+public record MemtableEntry(byte[] bytes) {
+    public static final int HEADER_BYTES = 9;
+
+    private static final Visibility[] VISIBILITIES = Visibility.values();
+    private static final int SCRATCH_BYTES = 16 << 10;
+    private static final ThreadLocal<ByteWriter> SCRATCH = ThreadLocal.withInitial(() -> new ByteWriter(SCRATCH_BYTES));
+
+    /** @param state null for a removal */
+    public static MemtableEntry of(@Nullable VersionSet state) {
+        int size = HEADER_BYTES + (state == null ? 0 : StateCodec.sizeHint(state));
+        ByteWriter out = size <= SCRATCH_BYTES ? SCRATCH.get().clear() : new ByteWriter(size);
+        if (state == null) {
+            out.int64(0).u8(Visibility.HIDDEN.ordinal());
+        } else {
+            StateCodec.write(
+                    out.int64(StateDigest.of(state)).u8(Visibility.of(state).ordinal()), state);
+        }
+        return new MemtableEntry(out.toBytes().array());
+    }
+
+    /** The size of the entry for a small state. */
+    public static int sizeOf(VersionSet state) {
+        ByteWriter out = SCRATCH.get().clear();
+        StateCodec.write(out, state);
+        return HEADER_BYTES + out.size();
+    }
+
+    public boolean isRemoval() {
+        return digest() == 0;
+    }
+
+    /** The digest of the state; 0 for a removal. */
+    public long digest() {
+        return new ByteReader(bytes, 0, Long.BYTES).int64("a digest");
+    }
+
+    /**
+     * Whether a listing shows the key: visible if all siblings are values, hidden if none is or for a removal, and
+     * uncertain if they are mixed or one has an expiry time.
+     */
+    public Visibility visibility() {
+        return VISIBILITIES[bytes[Long.BYTES]];
+    }
+
+    /** Decodes the state. That of a removal is empty. */
+    public VersionSet state() {
+        return isRemoval()
+                ? VersionSet.EMPTY
+                : StateCodec.read(new ByteReader(bytes, HEADER_BYTES, bytes.length - HEADER_BYTES));
+    }
+
+    public void writeState(ByteWriter out) {
+        out.raw(bytes, HEADER_BYTES, bytes.length - HEADER_BYTES);
+    }
+
+    byte[] encodedState() {
+        return Arrays.copyOfRange(bytes, HEADER_BYTES, bytes.length);
+    }
+}

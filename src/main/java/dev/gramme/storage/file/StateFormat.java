@@ -1,0 +1,141 @@
+package dev.gramme.storage.file;
+
+import dev.gramme.model.encoding.ByteReader;
+import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.model.encoding.MalformedException;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.model.version.Visibility;
+import dev.gramme.protocol.codec.StateCodec;
+import dev.gramme.protocol.replica.StoreBrokenException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Encodes a <em>record</em>: the stored form of one key's state in the hint file, or in a partition's file from an
+ * earlier release. Its bytes are: format (1 byte), kind (1), CRC32C over key, digest and state (4), the state's
+ * {@linkplain dev.gramme.protocol.codec.StateDigest digest} (8), and then the state itself. A large state is stored
+ * apart, and the record ends with its id (8) instead. A record that ends after the digest is a header: such a
+ * partition's file has one for each key with a sort key, whose state is in another map.
+ *
+ * <p>The lowest bit of the kind tells whether the state is stored apart. The others are the state's {@link Visibility}
+ * (whether the key has a value, is deleted, or may be either), counted from 1; they are 0 in records from before
+ * directory format 11.
+ *
+ * <p>A change of how digests are computed needs a new {@link #FORMAT}, because digests are stored.
+ */
+public final class StateFormat {
+    private static final int FORMAT = 3;
+    private static final int LARGE = 1;
+    private static final int KIND_AT = 1;
+    private static final Visibility[] VISIBILITIES = Visibility.values();
+    private static final int HEADER_BYTES = 14;
+    private static final int DIGEST_AT = 6;
+    private static final int ID_BYTES = 8;
+
+    private StateFormat() {}
+
+    static byte[] inline(byte[] key, MemtableEntry entry, byte[] state) {
+        return record(0, key, entry, state, state);
+    }
+
+    /** @param id under which {@code state} is stored */
+    static byte[] large(byte[] key, MemtableEntry entry, byte[] state, byte[] id) {
+        return record(LARGE, key, entry, state, id);
+    }
+
+    public static boolean isHeader(byte[] record) {
+        return record.length == HEADER_BYTES;
+    }
+
+    private static byte[] record(int large, byte[] key, MemtableEntry entry, byte[] state, byte[] rest) {
+        ByteWriter out = new ByteWriter(HEADER_BYTES + rest.length);
+        byte[] digested = ByteBuffer.allocate(HEADER_BYTES)
+                .putLong(DIGEST_AT, entry.digest())
+                .array();
+        int kind = large | (entry.visibility().ordinal() + 1) << 1;
+        out.u8(FORMAT).u8(kind).int32(crc(key, digested, state, 0)).int64(entry.digest());
+        return out.raw(rest, 0, rest.length).toBytes().array();
+    }
+
+    /** The id under which the record's state is stored; null if the record holds the state itself. */
+    static byte @Nullable [] largeStateId(byte[] record) {
+        return record.length == HEADER_BYTES + ID_BYTES && (record[KIND_AT] & LARGE) != 0
+                ? Arrays.copyOfRange(record, HEADER_BYTES, record.length)
+                : null;
+    }
+
+    /**
+     * The visibility of the record's state; null if the record does not tell.
+     *
+     * @throws StoreBrokenException if these bytes are no record
+     */
+    public static @Nullable Visibility visibility(Path file, byte[] key, byte[] record) {
+        checkFormat(file, key, record);
+        int number = record[KIND_AT] >> 1;
+        return number < 1 || number > VISIBILITIES.length ? null : VISIBILITIES[number - 1];
+    }
+
+    /**
+     * The digest in the record.
+     *
+     * @throws StoreBrokenException if these bytes are no record
+     */
+    public static long digest(Path file, byte[] key, byte[] record) {
+        checkFormat(file, key, record);
+        return ByteBuffer.wrap(record).getLong(DIGEST_AT);
+    }
+
+    private static void checkFormat(Path file, byte[] key, byte[] record) {
+        if (record.length < HEADER_BYTES || record[0] != FORMAT) {
+            throw new BrokenFileException(file, "has a record of an unknown format at key " + fingerprint(key));
+        }
+    }
+
+    /**
+     * Reads the record's state.
+     *
+     * @param file for the error message
+     * @param large the state that is stored under {@link #largeStateId}; null if there is no such id
+     * @throws StoreBrokenException if the record is not the one that was written for {@code key}
+     */
+    static VersionSet decode(Path file, byte[] key, byte[] record, byte @Nullable [] large) {
+        checkFormat(file, key, record);
+        byte[] state = large == null ? record : large;
+        int offset = large == null ? HEADER_BYTES : 0;
+        int stored = new ByteReader(record, 2, 4).int32("a checksum");
+        if (stored != crc(key, record, state, offset)) {
+            throw new BrokenFileException(file, "has a record that fails its checksum at key " + fingerprint(key));
+        }
+        try {
+            ByteReader in = new ByteReader(state, offset, state.length - offset);
+            VersionSet decoded = StateCodec.read(in);
+            in.end("a state");
+            return decoded;
+        } catch (MalformedException malformed) {
+            throw new BrokenFileException(
+                    file,
+                    "has a malformed state at key " + fingerprint(key) + ": " + malformed.getMessage(),
+                    malformed);
+        }
+    }
+
+    /** Over the key, the digest in the record's header, and the state. */
+    private static int crc(byte[] key, byte[] record, byte[] state, int offset) {
+        CRC32C crc = new CRC32C();
+        crc.update(key);
+        crc.update(record, DIGEST_AT, Long.BYTES);
+        crc.update(state, offset, state.length - offset);
+        return (int) crc.getValue();
+    }
+
+    /** Tells keys apart in messages, which also reach people who may not see the names of keys. */
+    public static String fingerprint(byte[] key) {
+        CRC32C crc = new CRC32C();
+        crc.update(key);
+        return "#" + HexFormat.of().toHexDigits((int) crc.getValue());
+    }
+}

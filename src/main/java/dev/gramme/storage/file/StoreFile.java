@@ -1,0 +1,170 @@
+package dev.gramme.storage.file;
+
+import dev.gramme.storage.directory.StoreFailure;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.util.Map;
+import java.util.stream.LongStream;
+import java.util.zip.ZipOutputStream;
+import org.h2.mvstore.DataUtils;
+import org.h2.mvstore.FileStore;
+import org.h2.mvstore.MVStore;
+import org.h2.mvstore.MVStoreException;
+import org.h2.mvstore.RandomAccessStore;
+import org.h2.mvstore.SFChunk;
+import org.h2.store.fs.FilePath;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The file beneath an H2 MVStore, opened at a known version. Each commit writes its pages as one <em>chunk</em>, which
+ * makes a new version. By itself, MVStore searches for the newest chunk, and checks only its first and last bytes. So
+ * after a power failure it may open a version whose middle never reached the disk, or one that is older than the last
+ * that was fsynced. This class opens the chunk that the caller names, and searches only if there is none at that place.
+ */
+abstract class StoreFile extends RandomAccessStore {
+    private static final int BLOCK_BYTES = 4 << 10;
+
+    final FileChannel channel;
+
+    private final long block;
+
+    private volatile @Nullable MVStoreException readFailure;
+
+    /** @param block where the chunk of the version to open begins; 0 to let MVStore search */
+    StoreFile(Map<String, Object> config, long block, FileChannel channel) {
+        super(config);
+        this.channel = channel;
+        this.block = block;
+    }
+
+    /** Opens the file by its name in H2. */
+    static FileChannel openChannel(String name, String mode) throws IOException {
+        try {
+            return FilePath.get(name).open(mode);
+        } catch (IOException failure) {
+            throw StoreFailure.of(failure) == StoreFailure.UNREADABLE ? new ReadError(name, 0, 1, failure) : failure;
+        }
+    }
+
+    /**
+     * Opens a store on this file. Closing the store closes the file.
+     *
+     * <p>MVStore takes bytes that the disk can't read for bytes that were never written, and then opens an older
+     * version, or calls the file corrupt. So a failed read takes precedence over either outcome.
+     */
+    MVStore openStore() {
+        MVStore store;
+        try {
+            // Without these settings, each store has a thread of its own, and commits by itself.
+            store = new MVStore.Builder()
+                    .adoptFileStore(this)
+                    .autoCommitDisabled()
+                    .autoCommitBufferSize(0)
+                    .open();
+            // MVStore finds the pages of its layout map through that same map, so a damaged pointer there makes it
+            // recurse without end. Reading the whole map makes that happen here, if at all.
+            getLayoutMap();
+        } catch (RuntimeException | StackOverflowError | AssertionError failure) {
+            requireNoFailedRead();
+            throw failure instanceof RuntimeException named
+                    ? named
+                    : new IllegalStateException("its layout is corrupt: " + failure);
+        }
+        requireNoFailedRead();
+        return store;
+    }
+
+    /** Throws the last failure of the disk to read this file, even if the reader has ignored it. */
+    public final void requireNoFailedRead() {
+        MVStoreException failure = readFailure;
+        if (failure != null) {
+            throw failure;
+        }
+    }
+
+    /** Whether the file ends before the end of the chunk that should begin at block {@code first}. */
+    final boolean endsBeforeChunk(long first) {
+        long blocks = size() / BLOCK_BYTES;
+        if (first >= blocks) {
+            return true;
+        }
+        SFChunk header = readChunkHeaderOptionally(first);
+        // The header has no checksum. If the chunk's footer is there, the length in the header is wrong.
+        boolean isCut = header != null
+                && first + header.len > blocks
+                && LongStream.rangeClosed(first + 1, blocks)
+                        .mapToObj(this::readChunkFooter)
+                        .noneMatch(footer -> footer != null && footer.id == header.id);
+        requireNoFailedRead();
+        return isCut;
+    }
+
+    /** Where the chunk of the last version begins; 0 if there is none. */
+    static long lastBlock(FileStore<?> file) {
+        return file instanceof StoreFile store && store.lastChunk != null ? store.lastChunk.block : 0;
+    }
+
+    @Override
+    protected void readStoreHeader(boolean recoveryMode) {
+        SFChunk last = block == 0 ? null : readChunkHeaderOptionally(block);
+        if (last == null || readChunkHeaderAndFooter(block, last.id) == null) {
+            requireNoFailedRead();
+            super.readStoreHeader(recoveryMode);
+            return;
+        }
+        // As if the version had been written just now: MVStore compares the ages of chunks, and no time may run back.
+        initializeCommonHeaderAttributes(getMvStore().getTimeAbsolute() - last.time);
+        setLastChunk(last);
+        // Reading the chunks adds them to those that the store knows.
+        getChunksFromLayoutMap().forEach(chunk -> {});
+        clear();
+        for (SFChunk chunk : getChunks().values()) {
+            markUsed(chunk.block * BLOCK_BYTES, chunk.len * BLOCK_BYTES);
+            if (chunk.maxLenLive == 0) {
+                registerDeadChunk(chunk);
+            }
+        }
+    }
+
+    @Override
+    public ByteBuffer readFully(SFChunk chunk, long offset, int length) {
+        try {
+            return readFully(channel, offset, length);
+        } catch (MVStoreException failure) {
+            StoreFailure kind = StoreFailure.of(failure);
+            if (kind == StoreFailure.DAMAGED) {
+                throw failure;
+            }
+            MVStoreException located = kind == StoreFailure.UNREADABLE
+                    ? DataUtils.newMVStoreException(
+                            DataUtils.ERROR_READING_FAILED,
+                            "Reading failed at byte {0}",
+                            Long.toString(offset),
+                            new ReadError(getFileName(), offset, length, failure))
+                    : failure;
+            readFailure = located;
+            throw located;
+        }
+    }
+
+    @Override
+    public void close() {
+        try {
+            channel.close();
+        } catch (IOException failure) {
+            throw DataUtils.newMVStoreException(
+                    DataUtils.ERROR_WRITING_FAILED, "Closing failed for file {0}", getFileName(), failure);
+        } finally {
+            // MVStore has bound this file unless it could not be opened.
+            if (getMvStore() != null) {
+                super.close();
+            }
+        }
+    }
+
+    @Override
+    public void backup(ZipOutputStream out) {
+        throw new UnsupportedOperationException("a backup reads the records");
+    }
+}

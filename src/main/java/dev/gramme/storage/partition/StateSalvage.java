@@ -1,0 +1,124 @@
+package dev.gramme.storage.partition;
+
+import dev.gramme.protocol.replica.StoreBrokenException;
+import dev.gramme.storage.StorageContext;
+import dev.gramme.storage.directory.Disk;
+import dev.gramme.storage.directory.StoreFailure;
+import dev.gramme.storage.file.ReadError;
+import dev.gramme.storage.file.ReadOnlyStoreFile;
+import dev.gramme.storage.file.StateFile;
+import dev.gramme.storage.run.FileCopy;
+import dev.gramme.storage.run.IntactStates;
+import dev.gramme.storage.run.RunFile;
+import dev.gramme.storage.run.Snapshot;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Copies the intact records (keys with their states) of a partition's damaged file to a new one. The other owners may
+ * have damage in the same partition, or there may be none, so one damaged page must not cost all the others. Each
+ * record has a checksum and a digest, so nothing wrong is copied. The partition still counts as incomplete, and fetches
+ * the rest from the other owners as after any loss.
+ */
+final class StateSalvage {
+    private static final System.Logger LOG = System.getLogger(StateSalvage.class.getName());
+
+    /**
+     * The event loop that serves the partition may wait meanwhile, and a loop that is stuck for 30 s fails the liveness
+     * probe.
+     */
+    static final long MAX_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private final StorageContext context;
+    private final long maxNanos;
+
+    /** @param maxNanos the time limit for one file */
+    StateSalvage(StorageContext context, long maxNanos) {
+        this.context = context;
+        this.maxNanos = maxNanos;
+    }
+
+    /**
+     * Makes a new file at {@code copy} from the damaged one.
+     *
+     * @param bytes that the copy will take, estimated
+     * @param validVersion the last valid version of the damaged file
+     * @param skipsUnreadable whether to give up the parts that the disk can't read, too
+     * @return the new file's version; null if nothing could be salvaged
+     * @throws StoreBrokenException if a later attempt may salvage more, for example after an I/O error
+     */
+    StateFile.@Nullable FileVersion newFile(
+            int partition,
+            Path damaged,
+            long bytes,
+            StateFile.FileVersion validVersion,
+            Path copy,
+            boolean skipsUnreadable) {
+        try (ReadOnlyStoreFile source = ReadOnlyStoreFile.open(damaged, validVersion, context.disk())) {
+            RunFile file = RunFile.openReadOnly(damaged, source, context.partitions());
+            if (file == null || file.fileVersion().isShorterThan(validVersion)) {
+                throw new StoreBrokenException(
+                        "it is at an older state, which may have values that were deleted since");
+            }
+
+            // The copy may use half of the space that is normally left free, as a compaction on a full disk may.
+            if (context.disk().usableBytes(damaged) - context.settings().minFreeBytes() / 2 < bytes) {
+                throw new IOException("no space left for a copy of " + bytes + " bytes");
+            }
+            try (Snapshot states = file.snapshot();
+                    FileCopy intact = new FileCopy(copy, context)) {
+                copy(damaged, new IntactStates(states, partition, context.partitions()), intact);
+                if (!skipsUnreadable) {
+                    source.requireNoFailedRead();
+                }
+                return intact.finish(file.fileVersion());
+            }
+        } catch (IOException | RuntimeException failure) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "No records could be salvaged from {0}: {1}",
+                    damaged,
+                    failure.toString());
+
+            delete(copy);
+            if (Disk.isFull(failure)) {
+                throw new StoreBrokenException(
+                        "the file " + damaged
+                                + " is damaged, and stays until the disk has space for a copy of its intact"
+                                + " records",
+                        failure);
+            }
+            if (StoreFailure.of(failure) != StoreFailure.DAMAGED
+                    && !(skipsUnreadable && ReadError.in(failure, damaged) != null)) {
+                throw context.unavailableFiles().report(damaged, failure);
+            }
+            return null;
+        }
+    }
+
+    /** Frees the room of a copy that is not used. */
+    void delete(Path copy) {
+        try {
+            context.disk().delete(copy);
+        } catch (IOException left) {
+            // The next start deletes it.
+        }
+    }
+
+    private void copy(Path damaged, IntactStates states, FileCopy into) {
+        long endNanos = System.nanoTime() + maxNanos;
+        while (states.next(into::add)) {
+            if (System.nanoTime() - endNanos >= 0) {
+                LOG.log(
+                        System.Logger.Level.ERROR,
+                        "There was no time to salvage all of {0}: about {1}% of its records remain only in the quarantine,"
+                                + " unless another owner has them",
+                        damaged,
+                        states.percentLeft());
+                return;
+            }
+        }
+    }
+}
