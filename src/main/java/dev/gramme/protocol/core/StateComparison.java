@@ -8,7 +8,7 @@ import java.util.List;
  * that differ.
  *
  * @param keys those to fetch: this node holds something else of them, or could not write them
- * @param pendingTokens identify writes to the commit log. Some of the other keys are equal only in memory so far, and
+ * @param pendingWrites identify writes to the commit log. Some of the other keys are equal only in memory so far, and
  *     count as stored when these writes are durable
  */
 public record StateComparison(List<Key> keys, List<WriteId> pendingWrites) {}
