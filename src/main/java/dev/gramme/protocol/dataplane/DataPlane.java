@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The state machine that serves a share of this node's keys. A node has several, each on a <em>loop</em>, a queue whose
- * events are handled one at a time, and each has its own {@link LoopPartitions}. The runtime, or
+ * events are handled one at a time, and each has its own {@code LoopPartitions}. The runtime, or
  * the simulator, calls {@link #handle} with one event at a time and carries out the effects that it returns, such as
  * messages and log writes. A separate <em>control plane</em> gossips with other nodes, and sends this one the bucket
  * properties and the <em>view</em>: the ring, and which members are up. Not thread-safe.
