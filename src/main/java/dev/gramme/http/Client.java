@@ -19,16 +19,15 @@ import org.jspecify.annotations.Nullable;
  * sender's permissions and enforces its rate limits, which apply to each node separately. Thread-safe.
  *
  * <p>Its permissions come from <i>grants</i>, one for each access key that applies to it. A grant allows some
- * {@link Permission}s, such as read or write, in some buckets, and may be limited to the keys with a prefix.
+ * {@link Permission}s in some buckets, and may be limited to the keys with a prefix.
  *
  * <p>The access filter attaches the client to the request, where resources find it with {@link #of}.
- * {@link RequestRunner} calls {@link #begin} and {@link #end} around each request. An open cluster, which has no access
- * keys, has no clients.
+ * {@link RequestRunner} calls {@link #begin} and {@link #end} around each request. An open cluster has no clients.
  */
 public final class Client {
     /**
-     * The most requests of one client that a node works on at the same time. All of them may land in the same one of
-     * the node's request queues (loops), so this is three quarters of what one can hold
+     * The most requests of one client that a node works on at the same time. All of them may land in the same data
+     * loop, so this is three quarters of what one can hold
      * ({@link dev.gramme.protocol.dataplane.DataPlaneSettings#maxRequestsPerLoop}). So others always find room.
      */
     public static final int MAX_IN_FLIGHT = 3_072;

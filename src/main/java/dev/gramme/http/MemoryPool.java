@@ -3,9 +3,7 @@ package dev.gramme.http;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A budget of heap memory for HTTP requests. {@link BodyMemory} has three: for writers, for readers, and for the
- * readers of change streams. Each request has an account in a pool, its <i>share</i>, through which it reserves memory
- * before it holds something large. Thread-safe.
+ * A budget of heap memory for HTTP requests. Thread-safe.
  *
  * <p>The pool keeps two sums: the bytes that requests in flight have reserved, and the bytes of answers that their
  * clients have not taken yet ({@link UnsentAnswer}).
@@ -51,8 +49,8 @@ final class MemoryPool {
     }
 
     /**
-     * Reserves without a check. Only the node's one <i>oversized</i> request does this, which needs more than
-     * {@link #maxShareBytes} and is never refused once it has been admitted.
+     * Reserves without a check. Only the node's one oversized request does this, because it is never refused once it
+     * has been admitted.
      */
     synchronized void force(long sizeBytes) {
         reservedBytes += sizeBytes;

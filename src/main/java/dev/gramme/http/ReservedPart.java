@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * An account for the heap memory that one step of a request holds, such as one read of a batch. It can be released when
  * the step ends, while the request goes on. Parts nest, and each amount is also charged to the parent, and in the end
- * to the {@link BodyMemory.Share}, the account of the whole request, which refuses it if the node has no room. The
- * share is also the lock of all its parts.
+ * to the {@link BodyMemory.Share}, which refuses it if the node has no room. The share is also the lock of all its
+ * parts.
  *
  * <p>A part with a size limit serves as a <i>window</i> for reading ahead: it refuses more once it holds
  * {@code fullBytes}. {@code Long.MAX_VALUE} stands for no limit.

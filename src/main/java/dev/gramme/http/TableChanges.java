@@ -14,8 +14,6 @@ import java.util.Objects;
  * ({@link TableAgreement}). A table is a bucket with the definition among its properties, and a change is a
  * compare-and-set of these properties. Each creation of a table name gets a new bucket, and the names of all of them
  * have the same {@code prefix}. The bucket of a deleted table is <i>retired</i>.
- *
- * <p>DynamoDB's API uses this class, and so does the REST API when a backup restores a table.
  */
 public final class TableChanges {
     private TableChanges() {}
@@ -27,7 +25,7 @@ public final class TableChanges {
      */
     public static Uni<TableAgreement.Agreed> agree(
             Buckets buckets, AccessKeys keys, String prefix, TableAgreement.Change change) {
-        // Comparing the access keys with all members also exchanges the buckets' properties, and so spreads the change.
+        // Comparing the access keys with all members also syncs the buckets' properties, and so spreads the change.
         return buckets.changeTable(prefix, change)
                 .map(TableChanges::agreed)
                 .call(() -> keys.compare(/* toAll= */ true));

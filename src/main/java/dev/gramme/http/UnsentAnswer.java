@@ -18,8 +18,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * <p>{@link RequestRunner} attaches one to each {@link Reply} above {@link BodyMemory#SMALL_BYTES}.
  *
  * <p>The memory is counted in two stages. Until the answer is handed to the connection, the request keeps what it has
- * reserved (its share). From then on, the answer counts as unsent in the {@link MemoryPool}, the budget that it shares
- * with similar requests.
+ * reserved. From then on, the answer counts as unsent in the {@link MemoryPool}.
  */
 final class UnsentAnswer {
     /** Each slice that the connection takes shows that the client still reads. */

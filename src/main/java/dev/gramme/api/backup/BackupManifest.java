@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param missing the partitions that no owner delivered
  * @param duringTransactions whether the backup may hold a part of a transaction; null in manifests of older versions
  * @param consistent whether its strong keys come from a snapshot, which holds every transaction whole or not at all
- * @param incomplete whether the command that made it has reported that records may be missing
+ * @param incomplete whether the command that made it has reported that states may be missing
  */
 @RegisterForReflection
 public record BackupManifest(
@@ -47,12 +47,12 @@ public record BackupManifest(
      * The data of a partition.
      *
      * @param file holds the whole partition, as it was when the file was written
-     * @param records in the file
+     * @param records the number of states in the file
      * @param root of the Merkle tree over them, in hexadecimal digits; before format 3, it is in the name instead
-     * @param stamp the file's fence. Its records were no older when the backup read them or found them unchanged
+     * @param stamp the file's fence. Its states were no older when the backup read them or found them unchanged
      *     ({@link dev.gramme.protocol.core.PurgeFences}). Manifests of older versions lack the field; their files count
      *     as older than any purge.
-     * @param from the nodes that delivered the records
+     * @param from the nodes that delivered the states
      * @param changes what has changed since the file was written; null if nothing has
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -80,7 +80,7 @@ public record BackupManifest(
     /**
      * A file with some leaves of the partition's Merkle tree, in place of those in its whole file.
      *
-     * @param replaced how many records of the whole file it replaces
+     * @param replaced how many states of the whole file it replaces
      * @param root of the tree over the whole partition, in hexadecimal digits
      */
     public record Changes(String file, long records, long replaced, long bytes, String sha256, String root) {}

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The answer to {@code GET /v1/backup}, with which a backup or a restore begins: the node's ring, buckets and
- * partitions, and the features that it supports. A <i>stamp</i> is a fence, a number that orders the tombstone purges
- * of a partition; it decides whether a backup is too old to be restored.
+ * partitions, and the features that it supports. A <i>stamp</i> is a fence, which decides whether a backup is too old
+ * to be restored.
  */
 @RegisterForReflection
 @Schema

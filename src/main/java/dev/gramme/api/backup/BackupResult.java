@@ -8,7 +8,7 @@ import java.util.List;
  *
  * @param backup its name
  * @param newFiles the number of files that this backup had to create
- * @param incomplete the partitions that may lack records
+ * @param incomplete the partitions that may lack states
  * @param duringTransactions whether the backup may hold a part of a transaction
  * @param consistent whether it is certain not to
  * @param removed the backups that {@code --keep} has removed

@@ -7,9 +7,9 @@ import java.util.Map;
 /**
  * The result of {@code gramme restore --quarantined}.
  *
- * @param records merged from all files, including deletes
+ * @param records the number of states merged from all files, including deletes
  * @param files that were merged, wholly or in part
- * @param partlyUnreadable those of them that have records which could not be read
+ * @param partlyUnreadable those of them that have states which could not be read
  * @param refused by the name of each file that was not merged, the reason
  */
 @RegisterForReflection

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The result of {@code gramme restore}.
  *
- * @param cluster the cluster that has the records now; absent if the backup was only checked
+ * @param cluster the cluster that has the states now; absent if the backup was only checked
  * @param duringTransactions whether the backup may hold a part of a transaction
  * @param kept absent if the backup was only checked, or if no member can report kept keys
  */

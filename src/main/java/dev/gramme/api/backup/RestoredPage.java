@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A node's answer when it has restored one page of a backup.
  *
- * @param records the number of records on the restored page
+ * @param records the number of states on the restored page
  */
 @RegisterForReflection
 @Schema

@@ -19,7 +19,7 @@ import java.util.Random;
 
 /**
  * Sends a benchmark's requests over persistent HTTP/1.1 connections. The nodes take turns. A node that already has its
- * share of requests in flight is skipped, so that a slow one does not hold up the others. For one event loop.
+ * share of requests in flight is skipped, so that a slow one does not hold up the others. For one Vert.x event loop.
  */
 final class BenchConnections {
     private static final int TIMEOUT_MILLIS = 30_000;

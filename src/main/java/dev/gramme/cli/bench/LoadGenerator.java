@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * clients each send a request as soon as their last one is answered. In an <em>open loop</em>, requests are due at a
  * fixed rate and latency counts from the due time, which avoids coordinated omission.
  *
- * <p>Everything runs on one event loop, so nothing is shared; call {@link #run} on that loop.
+ * <p>Everything runs on one Vert.x event loop, so nothing is shared; call {@link #run} on that loop.
  */
 final class LoadGenerator {
     private static final int OPEN_LOOP_TICK_MILLIS = 1;

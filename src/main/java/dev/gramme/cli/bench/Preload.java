@@ -5,7 +5,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpMethod;
 
-/** Puts every key of a plan once before the measurement. For one event loop. */
+/** Puts every key of a plan once before the measurement. For one Vert.x event loop. */
 final class Preload {
     private static final int ATTEMPTS = 5;
     private static final int PAUSE_MILLIS = 200;

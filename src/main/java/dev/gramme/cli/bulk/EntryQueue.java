@@ -11,14 +11,13 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bounded queue between the reader and the workers of an {@link Import}. A record is one entry of the input, and
- * writing it may take several gets and puts, its <em>operations</em>. It is <em>in flight</em> from {@link #add} until
- * {@link #done}. In between, workers {@link #take} it as part of a batch, and put it back for its next operation or for
- * a retry with backoff.
+ * The bounded queue between the reader and the workers of an {@link Import}. Writing an entry may take several gets and
+ * puts, its <em>operations</em>. It is <em>in flight</em> from {@link #add} until {@link #done}. In between, workers
+ * {@link #take} it as part of a batch, and put it back for its next operation or for a retry with backoff.
  *
- * <p>Records with the same key and sort key are written one after another, so that the last one wins.
+ * <p>Entries with the same key and sort key are written one after another, so that the last one wins.
  *
- * <p>The limit on the records in flight works like a congestion window: it is halved after each batch that finds the
+ * <p>The limit on the entries in flight works like a congestion window: it is halved after each batch that finds the
  * nodes overloaded, and grows a little after any other. Thread-safe.
  */
 final class EntryQueue {
@@ -30,30 +29,30 @@ final class EntryQueue {
      */
     private static final int MAX_BYTES = 2 << 20;
 
-    /** The records in flight have at most this size together, or there is only one. */
+    /** The entries in flight have at most this size together, or there is only one. */
     private static final long MAX_BYTES_IN_FLIGHT = 32 << 20;
 
     private static final long FIRST_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long MAX_BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long NEVER = Long.MAX_VALUE;
-    /** How long a batch waits for more records while the input has not ended. */
+    /** How long a batch waits for more entries while the input has not ended. */
     private static final long GATHERING_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
     /** How often waiting threads check whether the queue was stopped. */
     private static final long POLL_MILLIS = 100;
 
-    /** A record in flight. */
+    /** An entry in flight. */
     static final class Entry {
         final EntryWrite write;
         private final FullName name;
         /** The earliest time at which its next operation may be sent. */
         private long dueNanos;
 
-        /** When retries end. It is set when the record is first taken, and holds for all its operations together. */
+        /** When retries end. It is set when the entry is first taken, and holds for all its operations together. */
         private long giveUpNanos = NEVER;
 
         private long backoffNanos = FIRST_BACKOFF_NANOS;
-        /** The next record with the same key and sort key. It becomes {@link #waiting} only when this one is done. */
+        /** The next entry with the same key and sort key. It becomes {@link #waiting} only when this one is done. */
         private @Nullable Entry follower;
 
         private Entry(EntryWrite write) {
@@ -67,11 +66,11 @@ final class EntryQueue {
     /** All times are relative to this. */
     private final long startNanos = System.nanoTime();
 
-    /** The records in flight that have an operation to send. Those that a worker holds are not here, nor followers. */
+    /** The entries in flight that have an operation to send. Those that a worker holds are not here, nor followers. */
     private final PriorityQueue<Entry> waiting =
             new PriorityQueue<>(Comparator.comparingLong((Entry entry) -> entry.dueNanos)
                     .thenComparingLong(entry -> entry.write.record().number()));
-    /** By name, the last record in flight. */
+    /** By name, the last entry in flight. */
     private final Map<FullName, Entry> last = new HashMap<>();
 
     private int inFlight;
@@ -86,8 +85,8 @@ final class EntryQueue {
     private volatile boolean isStopped;
 
     /**
-     * @param patienceNanos how long to try each record
-     * @param maxInFlight the most records in flight
+     * @param patienceNanos how long to try each entry
+     * @param maxInFlight the most entries in flight
      */
     EntryQueue(long patienceNanos, int maxInFlight) {
         this.patienceNanos = patienceNanos;
@@ -95,10 +94,10 @@ final class EntryQueue {
         this.allowed = maxInFlight;
     }
 
-    /** Adds the next record as soon as there is room. Returns false if the queue was stopped. */
+    /** Adds the next entry as soon as there is room. Returns false if the queue was stopped. */
     synchronized boolean add(EntryWrite write) throws InterruptedException {
         int size = write.record().bytes();
-        // An empty queue takes any record, however large.
+        // An empty queue takes any entry, however large.
         while (inFlight > 0 && (inFlight >= allowed || bytesInFlight + size > MAX_BYTES_IN_FLIGHT) && !isStopped) {
             isWaitingForRoom = true;
             notifyAll(); // A batch need not wait for more.
@@ -117,17 +116,17 @@ final class EntryQueue {
         return !isStopped;
     }
 
-    /** There are no more records to add. */
+    /** There are no more entries to add. */
     synchronized void end() {
         isAtEnd = true;
         notifyAll();
     }
 
     /**
-     * Waits for records that can be sent together. Returns none if all are written, or if the queue was stopped.
+     * Waits for entries that can be sent together. Returns none if all are written, or if the queue was stopped.
      *
      * <p>For each entry, the worker must then call exactly one of {@link #sendNext}, {@link #retry} and {@link #done},
-     * or stop the queue. Otherwise the record stays in flight, and the import never ends.
+     * or stop the queue. Otherwise the entry stays in flight, and the import never ends.
      */
     synchronized List<Entry> take() throws InterruptedException {
         while (true) {
@@ -136,7 +135,7 @@ final class EntryQueue {
                 return List.of();
             }
             Entry first = waiting.peek();
-            // Waiting for more records is useless if the reader can't add any, or if there are enough for a batch.
+            // Waiting for more entries is useless if the reader can't add any, or if there are enough for a batch.
             boolean isComplete = isAtEnd || isWaitingForRoom || waiting.size() >= operations();
             long readyNanos = first == null ? NEVER : first.dueNanos + (isComplete ? 0 : GATHERING_NANOS);
             if (readyNanos <= now) {
@@ -181,7 +180,7 @@ final class EntryQueue {
         }
     }
 
-    /** The record has another operation to send. */
+    /** The entry has another operation to send. */
     synchronized void sendNext(Entry entry) {
         send(entry, now());
     }
@@ -197,7 +196,7 @@ final class EntryQueue {
         return true;
     }
 
-    /** Ends a record's flight, whether it was written or skipped, and lets the next one with its name begin. */
+    /** Ends an entry's flight, whether it was written or skipped, and lets the next one with its name begin. */
     synchronized void done(Entry entry) {
         inFlight--;
         bytesInFlight -= entry.write.record().bytes();
@@ -206,14 +205,14 @@ final class EntryQueue {
         } else {
             send(entry.follower, now());
         }
-        // Waking the reader for every single record would cost too much, so it waits until an eighth of the limit is
+        // Waking the reader for every single entry would cost too much, so it waits until an eighth of the limit is
         // free. When none is left in flight, the workers may have to end.
         if (inFlight == 0 || (isWaitingForRoom && inFlight <= allowed - allowed / 8)) {
             notifyAll();
         }
     }
 
-    /** Adapts the number of records in flight after each batch. */
+    /** Adapts the number of entries in flight after each batch. */
     synchronized void adapt(boolean isOverloaded) {
         allowed = isOverloaded ? Math.max(1, allowed / 2) : Math.min(maxInFlight, allowed + 1 + allowed / 16);
     }

@@ -26,8 +26,7 @@ import org.jspecify.annotations.Nullable;
  * them. Thread-safe.
  *
  * <p>A bucket yields one JSON put for each sibling, and the first line also carries the bucket's properties. A DynamoDB
- * table yields one line for each item, made of its latest sibling. A <em>record</em> is a value under a key and a sort
- * key.
+ * table yields one line for each item, made of its latest sibling.
  */
 final class ExportLines {
     private static final int BAR_WIDTH = 30;

@@ -43,9 +43,8 @@ import picocli.CommandLine.Parameters;
  * {@code gramme import}: sets up an {@link Import} from the flags, and reports its result. The folder of a whole
  * DynamoDB export takes another path, through {@link MigrationFlags}.
  *
- * <p>A <em>record</em> here is one entry of the input: a key, perhaps a sort key, and the values to write there. A file
- * is read twice: first to count and check its records, and then to write them. A stream can be read only once, so its
- * import has no progress bar and can't be resumed.
+ * <p>A file is read twice: first to count and check its entries, and then to write them. A stream can be read only
+ * once, so its import has no progress bar and can't be resumed.
  */
 @Command(
         name = "import",
@@ -229,7 +228,7 @@ public final class ImportCommand extends ClientCommand {
     }
 
     /**
-     * Returns a reader for the records. If the text is the output of {@code gramme export}, the first call also gives
+     * Returns a reader for the entries. If the text is the output of {@code gramme export}, the first call also gives
      * an empty bucket the exported bucket's properties.
      *
      * @param tell receives a sentence if it is not obvious how the text is read
@@ -370,7 +369,7 @@ public final class ImportCommand extends ClientCommand {
 
     /**
      * Returns the filter that recognizes keys without a value, which can be written without a condition. It is used
-     * only for a large or unknown number of records, and only if no earlier run has finished any.
+     * only for a large or unknown number of entries, and only if no earlier run has finished any.
      */
     private NewKeys newKeys(ImportProgress progress, @Nullable Long total) {
         boolean isWorthwhile = total == null || total >= NewKeys.WORTHWHILE_RECORDS;
@@ -378,9 +377,9 @@ public final class ImportCommand extends ClientCommand {
     }
 
     /**
-     * Counts the records for the progress bar, and finds text that can't be decoded, or sort keys that the bucket can't
-     * take, before anything is written. The count ends at a record that can't be read; the import reports it when
-     * it gets there.
+     * Counts the entries for the progress bar, and finds text that can't be decoded, or sort keys that the bucket can't
+     * take, before anything is written. The count ends at an entry that can't be read; the import reports it when it
+     * gets there.
      */
     private long count(Input input, SortKeyChecks checks) throws IOException {
         long total = 0;
@@ -399,7 +398,7 @@ public final class ImportCommand extends ClientCommand {
         return total;
     }
 
-    /** Returns null at the end, and also at a record that can't be read. Throws errors that concern the whole input. */
+    /** Returns null at the end, and also at an entry that can't be read. Throws errors that concern the whole input. */
     private static @Nullable ImportEntry next(ValidEntries records) throws IOException {
         try {
             return records.next();

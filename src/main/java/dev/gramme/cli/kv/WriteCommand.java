@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
  * idempotency key, so that trying the next node never writes twice, and maps the outcome to an exit status.
  *
  * <p>A write counts as failed only if no node can have applied it. If a response was lost, or a node reports that the
- * write may still take effect, it is <em>indeterminate</em>, and the user is told the idempotency key for a safe retry.
+ * write may still take effect, it is indeterminate, and the user is told the idempotency key for a safe retry.
  */
 abstract class WriteCommand extends ClientCommand {
     private static final int PRECONDITION_FAILED = 412;

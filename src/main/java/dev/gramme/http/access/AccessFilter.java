@@ -42,8 +42,8 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>{@link CrossOriginGuard} stops writes from the web pages of other sites.
  *   <li>{@link Routes} says which permission the path and the method need.
- *   <li>Unless the cluster is <i>open</i>, which means that it has no access keys, the request's secret, token or
- *       certificate identifies a {@link Client}, which must have that permission.
+ *   <li>Unless the cluster is open, the request's secret, token or certificate identifies a {@link Client}, which must
+ *       have that permission.
  *   <li>For an administrative change, a majority of the members must also confirm that this node's access keys are
  *       current. Each node has its own copy, which may have missed a revocation.
  * </ol>

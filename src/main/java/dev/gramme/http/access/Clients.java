@@ -22,10 +22,10 @@ import org.jspecify.annotations.Nullable;
  * the hash of a secret, by the roles in a token, or by the names in a certificate. The filter builds a new one whenever
  * the keys change. Thread-safe.
  *
- * <p>An access key has a <i>grant</i>, which states its permissions and rate limits, and may have several secrets while
- * it is being rotated. A sender with a secret gets that key's grant. A sender with an OpenID Connect token or a TLS
- * certificate is a {@link Holder}, and gets the grants of all keys that match it. A {@code Client} also holds the state
- * of the rate limits, so it is reused as long as its grants stay the same.
+ * <p>An access key may have several secrets while it is being rotated. A sender with a secret gets that key's grant. A
+ * sender with an OpenID Connect token or a TLS certificate is a {@link Holder}, and gets the grants of all keys that
+ * match it. A {@code Client} also holds the state of the rate limits, so it is reused as long as its grants stay the
+ * same.
  */
 final class Clients {
     /** The access key {@code role.NAME} says what the role NAME allows. No other key applies to a role. */

@@ -146,7 +146,7 @@ public class Endpoint {
             return begin(http, body, Client.of(http), /* signature= */ null);
         }
         Signature signature = Signature.parse(http.request().getHeader(HttpHeaders.AUTHORIZATION));
-        // An open cluster has no access keys. It ignores the signature, except for the region in it.
+        // An open cluster ignores the signature, except for the region in it.
         Client client = keys.table().isOpen() ? null : signer(http.request(), signature, body);
         if (client == null) {
             return begin(http, body, /* client= */ null, signature);

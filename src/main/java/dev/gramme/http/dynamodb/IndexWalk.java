@@ -25,10 +25,10 @@ import java.util.stream.Stream;
 /**
  * Reads items in the order of a secondary index, for an eventually consistent Query or Scan.
  *
- * <p>A {@link Page} calls {@link #next} until it is full. An index holds no copies of the items, only <i>entries</i>:
- * hidden records that point to them. So the walk alternates between listing some entries and reading their items.
- * Indexes are updated asynchronously, and an item that no longer matches its entry is skipped. An entry may also be
- * missing still, so those of the items that this node has just written are merged in from {@link RecentEntries}.
+ * <p>A {@link Page} calls {@link #next} until it is full. An index holds no copies of the items, so the walk alternates
+ * between listing some entries and reading their items. Indexes are updated asynchronously, and an item that no longer
+ * matches its entry is skipped. An entry may also be missing still, so those of the items that this node has just
+ * written are merged in from {@link RecentEntries}.
  */
 final class IndexWalk implements Walk {
     private static final int READS_AT_ONCE = 16;

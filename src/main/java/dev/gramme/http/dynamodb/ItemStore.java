@@ -34,13 +34,12 @@ import java.util.stream.Stream;
  * Reads, lists and writes the items of tables through the node's coordinator, for all operations of DynamoDB's API
  * except transactions.
  *
- * <p>A table is either strong, or <i>always writable</i>, in which case its items are documents that merge. If a read
- * of an always-writable table need not be consistent, it asks a majority first, and settles for any one node if that
- * fails.
+ * <p>If a read of an always-writable table need not be consistent, it asks a majority first, and settles for any one
+ * node if that fails.
  *
  * <p>A write may take several gets and puts, for example a read to test its condition and then a put. {@link ItemCall}
  * decides them without doing I/O: each {@link ItemStep} is a get, a put or the result, and this class executes it and
- * asks for the next. Values that are read are charged to the request's {@link Reservation}, its account of heap memory.
+ * asks for the next. Values that are read are charged to the request's {@link Reservation}.
  */
 @Singleton
 class ItemStore {

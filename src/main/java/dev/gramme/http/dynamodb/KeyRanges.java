@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  * Translates the key condition of a Query into the range of stored keys to list: either records in the table's bucket,
  * or entries in the hidden bucket of an index.
  *
- * <p>An item is stored under its partition key, as a <i>record</i> whose sort key is the item's, in an encoding that
- * sorts bytewise. An index <i>entry</i> is a record too. Its key is the index's partition key, and its sort key begins
- * with the index's sort key and goes on with the key of the item. A condition computes its bounds from a
+ * <p>An item is stored under its partition key, as a record whose sort key is the item's, in an encoding that sorts
+ * bytewise. An index entry is a record too. Its key is the index's partition key, and its sort key begins with the
+ * index's sort key and goes on with the key of the item. A condition computes its bounds from a
  * {@link KeyCondition.Order}, which says for each of the two layouts where a value's bytes begin and end.
  */
 final class KeyRanges {

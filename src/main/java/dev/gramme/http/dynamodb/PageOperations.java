@@ -31,8 +31,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * DynamoDB's Query and Scan. This class validates a request and chooses the {@link Walk}, an asynchronous iterator over
- * its items, from which a {@link Page} builds the answer:
+ * DynamoDB's Query and Scan. This class validates a request and chooses the {@link Walk} from which a {@link Page}
+ * builds the answer:
  *
  * <ul>
  *   <li>{@link TableWalk} for the table itself, and for a consistent scan of a local index;
@@ -41,8 +41,7 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>In the store, an item's partition key ({@code hash}) is a key, and its sort key ({@code range}) names a record
- * beneath that key. An index holds no items, only <i>entries</i>, hidden records that point to them. A local index has
- * the table's partition key, and a global one has its own.
+ * beneath that key. A local index has the table's partition key, and a global one has its own.
  */
 @Singleton
 class PageOperations implements Operations {

@@ -38,15 +38,14 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The operations of DynamoDB Streams. A table's stream is its bucket's change stream of the type {@code history}, which
- * has every change with the old and the new value. Unlike at AWS, shards never split.
+ * The operations of DynamoDB Streams. A table's stream is its bucket's change stream of the type {@code history}.
+ * Unlike at AWS, shards never split.
  *
  * <p>The node keeps no state for readers: a shard iterator is the stream's ARN and a {@link Position}, joined by
  * {@code |}, and is valid at every node.
  *
- * <p>A stream is divided by key into a fixed number of shards. A shard is an ordered log of events, stored in numbered
- * pages, and a position names a page and an index within it. AWS calls an event a <i>record</i>, and its sequence
- * number is its position in decimal digits.
+ * <p>A position names a page and an index within it. AWS calls an event a <i>record</i>, and its sequence number is its
+ * position in decimal digits.
  */
 @Singleton
 class StreamOperations implements Operations {

@@ -18,9 +18,8 @@ import org.eclipse.microprofile.health.HealthCheckResponse;
 /**
  * The health check {@code /q/health/group/cluster}, which tells an operator whether the cluster is fully healthy, for
  * example before the next disk is replaced. It passes while every member is up, every disk takes writes, all owners of
- * every partition are live, and this node has no unavailable file and no <i>incomplete</i> partition: one of which it
- * may have lost data, and that it is still rebuilding from the other owners. A ring with fewer members than N can pass,
- * unless it has too few for the default W.
+ * every partition are live, and this node has no unavailable file and no incomplete partition. A ring with fewer
+ * members than N can pass, unless it has too few for the default W.
  *
  * <p>A member that announced a restart counts as down too, because its partitions do have one owner less. The check
  * also lists it under {@code restarting}, so that an alarm can wait for it. This node fails the check while it starts

@@ -7,8 +7,8 @@ import org.eclipse.microprofile.health.HealthCheckResponse;
 import org.eclipse.microprofile.health.Liveness;
 
 /**
- * The liveness probe, {@code /q/health/live}. A node does its work on a few <i>loops</i>, queues that each handle their
- * events one at a time. The check fails if one of them is stuck, so that the orchestrator restarts the node.
+ * The liveness probe, {@code /q/health/live}. It fails if one of the node's loops is stuck, so that the orchestrator
+ * restarts the node.
  */
 @Liveness
 @Singleton

@@ -23,13 +23,13 @@ import org.eclipse.microprofile.health.Readiness;
 /**
  * The readiness probe, {@code /q/health/ready}, by which a load balancer or orchestrator decides whether this node gets
  * requests. It passes while the node is in the ring, has rebuilt any data that it lacked at its start
- * ({@link RebuildStatus}), was not told to stop, and none of its event queues (loops) is stuck.
+ * ({@link RebuildStatus}), was not told to stop, and none of its loops is stuck.
  *
  * <p>After its start, a node also waits for the following, but for 30 seconds at most:
  *
  * <ul>
  *   <li>It can reach a sloppy quorum of the default R and W for every partition.
- *   <li>A majority has confirmed its ring, which requests with a strict quorum (of owners only) need.
+ *   <li>A majority has confirmed its ring, which requests with a strict quorum need.
  *   <li>In a new cluster, the other members have finished starting. After a restart, they have delivered their hints.
  * </ul>
  *
@@ -163,8 +163,8 @@ public class ReadyCheck implements HealthCheck {
     }
 
     /**
-     * Whether this is a new cluster in which another member is silent or <i>incomplete</i>: it has not finished
-     * comparing its empty partitions with the other owners. A bucket can become strong only when all have finished.
+     * Whether this is a new cluster in which another member is silent or still comparing its empty partitions with the
+     * other owners. A bucket can become strong only when all have finished.
      *
      * <p>A node that has lost its disk also starts without a saved ring, but need not wait. It is told apart by finding
      * some members complete and none incomplete.

@@ -18,9 +18,8 @@ import java.util.zip.CRC32C;
  * How far a listing has got, and what it lists. Links contain it as a cursor, so that any node can continue it.
  *
  * <p>Keys are spread by their hash, so a listing goes through the ring's partitions one after the other, and through
- * each in the order of its keys. If the bucket has <i>records</i>, values named by a key and a sort key, it lists those
- * too. A cursor is this position in Base64: a format number, the fields, and a checksum that also covers the bucket's
- * name.
+ * each in the order of its keys. If the bucket has records, it lists those too. A cursor is this position in Base64: a
+ * format number, the fields, and a checksum that also covers the bucket's name.
  *
  * @param range the keys to list
  * @param limit the most keys in one page

@@ -17,11 +17,11 @@ import java.util.function.Supplier;
 /**
  * Bounds the memory for the stored values that the operations of one batch read at the same time. Thread-safe.
  *
- * <p>The size of a value is unknown until it is read. So each command runs with a {@link Reservation}, an account to
- * which the value is charged, and ends with {@code NO_MEMORY} if that refuses it. A command first runs within a
- * <i>window</i>, a reservation of a few MiB; the gets share one, and the puts another. A command that finds its window
- * full is repeated outside it, charged to the whole request, and only two do so at a time. If the node has no memory
- * for that either, later gets fail without being tried.
+ * <p>The size of a value is unknown until it is read. So each command runs with a {@link Reservation} to which the
+ * value is charged, and ends with {@code NO_MEMORY} if that refuses it. A command first runs within a <i>window</i>, a
+ * reservation of a few MiB; the gets share one, and the puts another. A command that finds its window full is repeated
+ * outside it, charged to the whole request, and only two do so at a time. If the node has no memory for that either,
+ * later gets fail without being tried.
  *
  * <p>A value counts here only until its outcome is handed over. The batch reserves separately what it keeps.
  */

@@ -12,12 +12,12 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The access keys of all clients, as one node knows them. Operators change the table at any node, and nodes exchange
- * and {@linkplain #merge merge} their tables. In whatever order they do so, they end with the same one, and no removed
- * key or secret comes back.
+ * The access keys of all clients, as one node knows them. Operators change the table at any node, and nodes sync and
+ * {@linkplain #merge merge} their tables. In whatever order they do so, they end with the same one, and no removed key
+ * or secret comes back.
  *
- * <p>For that, each key and each secret has a unique id, its <em>dot</em>, and the table remembers all dots that it has
- * ever seen. A key whose dot a table has seen, but which it lacks, was removed; a key whose dot it has not seen is new.
+ * <p>For that, each key and each secret has a dot, and the table remembers all dots that it has ever seen. A key whose
+ * dot a table has seen, but which it lacks, was removed; a key whose dot it has not seen is new.
  *
  * @param seen the dots of all keys and secrets that there ever were
  * @param keys by their dots

@@ -14,21 +14,19 @@ import org.jspecify.annotations.Nullable;
  * The settings of a bucket: its conflict policy, R and W, time to live, indexes and change stream. Every node has those
  * of all buckets in its {@link Catalogue}. Immutable.
  *
- * <p>Different nodes may change them concurrently, so they are a CRDT. Each {@link BucketProperty} has the time at which it
- * was set, and {@link #merge} keeps the later value of each, with the exceptions that it names.
+ * <p>Different nodes may change them concurrently, so they are a CRDT. Each {@link BucketProperty} has the time at
+ * which it was set, and {@link #merge} keeps the later value of each, with the exceptions that it names.
  *
  * @param r as stored: a number, or {@link #DEFAULT_QUORUM}. Requests use {@link #readQuorum}, because the number counts
  *     only if it {@linkplain #isChosen was chosen}. Otherwise it is only there for nodes of an older version (before
  *     message format 15), which use it as it is
  * @param w likewise; requests use {@link #writeQuorum}
- * @param ttlSeconds the time to live of values whose put does not set one, 1 to {@link #MAX_TTL_SECONDS}; 0 if
- *     they never expire
+ * @param ttlSeconds the time to live of values whose put does not set one, 1 to {@link #MAX_TTL_SECONDS}; 0 if they
+ *     never expire
  * @param resolvesToLatest whether reads return the latest of several siblings by default, and not all of them
- * @param hasRecords whether its keys may have <em>records</em>: many values beneath one key, ordered by a sort key.
- *     Once true, it stays so
+ * @param hasRecords whether its keys may have records. Once true, it stays so
  * @param table null unless the bucket belongs to DynamoDB's API
- * @param isLocal whether requests that choose no quorum get a local one: a majority of the replicas in the asked node's
- *     data centre
+ * @param isLocal whether requests that choose no quorum get a local one
  * @param stream null unless the bucket has a stream of changes
  * @param endedStreams its earlier streams that can still be read, the oldest first
  * @param time the hybrid logical time of the last change; 0 for the defaults

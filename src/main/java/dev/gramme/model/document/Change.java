@@ -12,10 +12,9 @@ import java.util.SortedMap;
  * perhaps conditions. For example, <code>{"set":{"/name":"Ann"},"increment":{"/visits":1}}</code> has two operations.
  *
  * <p>A PUT or DELETE of a whole document is a change too. It has a single {@link Operation.Write}, whose arguments are
- * the empty path (the whole document), the <em>leaves</em> of the new JSON (its values and array elements with their
- * paths; none for a DELETE), and the flag {@code isReadModifyWrite}. The flag means that the leaves are compared with the
- * version that the client has read, and only the differences are applied. So concurrent changes to other fields
- * survive.
+ * the empty path (the whole document), the leaves of the new JSON (none for a DELETE), and the flag
+ * {@code isReadModifyWrite}. The flag means that the leaves are compared with the version that the client has read, and
+ * only the differences are applied. So concurrent changes to other fields survive.
  *
  * <p>The front end parses a change with one of the factory methods, and sends it to the key's coordinator
  * {@linkplain #asPatch as an action}. There {@link DocumentState} applies it, or {@link PlainDocument} in a strong

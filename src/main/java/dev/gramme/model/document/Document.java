@@ -15,15 +15,12 @@ import java.util.stream.Collectors;
  * A JSON document as a CRDT: its content, and enough history to merge it with concurrent versions of itself. The
  * package description has the rules; {@link DocumentState} is the entry point for other packages. Immutable.
  *
- * <p>The JSON is flattened into {@linkplain Part parts}, one for each value or element, and each part names the change
- * that wrote it. Increments are kept apart, in {@linkplain Tally tallies}. The two main operations are {@link #merge},
- * for siblings, and {@link #with}, which applies a client's changes. {@link #view} turns the parts back into JSON.
+ * <p>The two main operations are {@link #merge}, for siblings, and {@link #with}, which applies a client's changes.
+ * {@link #view} turns the parts back into JSON.
  *
- * <p>Each change has a unique id, its <em>dot</em>, and a causal context is a set of dots. A removed part is kept for a
- * while and marked with the change that removed it, so the document can reconstruct what a client with a given context
- * has read. That is needed for a <em>write-back</em>, a PUT of a whole document that the client has read and edited:
- * only the edited fields are written. A node that does not know all that the client has read rewrites every field
- * instead. Such a write is <em>uninformed</em>, and a later merge <em>settles</em> it by applying it again.
+ * <p>A removed part is kept for a while and marked with the change that removed it, so the document can reconstruct
+ * what a client with a given context has read. That is needed for a write-back, which writes only the fields that the
+ * client has edited.
  *
  * @param context the changes that the document contains, and those whose results were replaced or removed since
  * @param parts in the order of their paths; the elements of a set or list in the order in which they are shown

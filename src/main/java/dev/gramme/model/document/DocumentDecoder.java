@@ -12,11 +12,6 @@ import java.util.List;
 /**
  * Decodes a {@link Document} from the format that {@link DocumentEncoder} describes. It checks every length and index,
  * because the bytes may be damaged.
- *
- * <p>A document is a JSON CRDT. Its bytes hold the JSON that readers see, the causal context, two tables to which the
- * rest refers by index (the <em>actors</em>, or writers, and the <em>stamps</em>, each the id and time of a change),
- * the <em>parts</em> (each value or element, with the changes that wrote and removed it), the <em>tallies</em> (sums of
- * increments), and the log of recent changes, in groups.
  */
 final class DocumentDecoder {
     private final ByteReader in;

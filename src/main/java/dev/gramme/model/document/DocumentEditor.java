@@ -25,10 +25,8 @@ import java.util.stream.Stream;
  * adds new ones; nothing is overwritten, so that the result can be merged. Type checks, such as whether a field can be
  * incremented, use the document as it was before the first change.
  *
- * <p>A <em>part</em> is one value or array element of the JSON: a <em>leaf</em> (path and text) with the <em>stamp</em>
- * (time and unique id, or <em>dot</em>) of the change that wrote it. A <em>tally</em> is the sum of the increments that
- * one actor, a node's identity as a writer, has made to one number. An array is stored either as a single value or as a
- * set with a part for each element, and appended elements may follow both.
+ * <p>An array is stored either as a single value or as a set with a part for each element, and appended elements may
+ * follow both.
  */
 final class DocumentEditor {
     /**

@@ -11,10 +11,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes a {@link Document}, a JSON CRDT, as the value that replicas store. Besides the JSON, a document has what
- * merging needs: <em>parts</em> (each value or element, with the changes that wrote and removed it), <em>tallies</em>
- * (sums of increments), and a log of recent changes. A change is identified by its <em>dot</em>: the id of its writer,
- * called an actor, and a counter. The bytes are, in this order:
+ * Encodes a {@link Document} as the value that replicas store. The bytes are, in this order:
  *
  * <ul>
  *   <li>the number of this format (1 byte), and the JSON that is shown, so that a read need not decode the rest;

@@ -8,8 +8,8 @@ import java.util.Set;
 
 /**
  * Limits how far changes may enlarge a JSON document, because each change rewrites the whole document at every replica.
- * A stored document is larger than its JSON: it has a <em>part</em> with a path for each value or element, a
- * <em>tally</em> for each writer that has incremented a number, and a history of its recent changes.
+ * A stored document is larger than its JSON: it has a part with a path for each value or element, a tally for each
+ * actor that has incremented a number, and a history of its recent changes.
  *
  * <p>Merging has no limit: a replica must keep whatever it receives. So a merged document may be larger, and a change
  * that only removes something is never refused.

@@ -27,9 +27,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Ordinary JSON that was written before the bucket had the policy {@code merge} counts as a document. Any other
  * value is called <em>plain</em> here. It stays a sibling of the document until a client that has read it replaces it.
  *
- * <p>A document is a JSON CRDT. A <em>state</em> is all that a replica holds of a key, and each of its siblings holds a
- * whole encoded document. A <em>dot</em> is the unique id of a version or a change. A deleted document is a tombstone
- * that still has its history, so that it can be merged with concurrent changes.
+ * <p>A deleted document is a tombstone that still has its history, so that it can be merged with concurrent changes.
  */
 public final class DocumentState {
     private static final String JSON = "application/json";

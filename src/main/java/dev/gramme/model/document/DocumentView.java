@@ -13,9 +13,8 @@ import org.jspecify.annotations.Nullable;
  * removed by path, and a {@link FieldView} decides what each path shows. An object needs no entry of its own: it
  * follows from the paths of its fields.
  *
- * <p>A <em>part</em> is one value or array element with its path, and a <em>tally</em> is one writer's sum of
- * increments to a number. A path is the names of the enclosing fields, each after a zero character, so in sorted order
- * a field comes directly before all that lies within it.
+ * <p>A path is the names of the enclosing fields, each after a zero character, so in sorted order a field comes
+ * directly before all that lies within it.
  */
 final class DocumentView {
     /** By path. A path without an entry may still have fields within it. */

@@ -15,9 +15,8 @@ import java.util.List;
  * Decides what is left of a document when some of its concurrent versions have expired. A document expires as a whole,
  * and survives as a whole if a node has renewed it in time.
  *
- * <p>Each sibling of the key holds a whole JSON document with its own expiry, and readers see them merged.
- * {@link #ended} finds the siblings to leave out of that merge. The other methods concern a <em>forced</em> expiry, by
- * which the background scan for expired items removes an item of a DynamoDB table that is stored as a document.
+ * <p>{@link #ended} finds the siblings to leave out of the merge. The other methods concern a <em>forced</em> expiry,
+ * by which the background scan for expired items removes an item of a DynamoDB table that is stored as a document.
  */
 public final class Expiry {
     /** The expiry of a document that {@link #now} has ended. It is in the past for every clock. */

@@ -20,9 +20,6 @@ import org.jspecify.annotations.Nullable;
  *   <li>a counter: the latest number that was set, plus the increments;
  *   <li>the latest value.
  * </ol>
- *
- * <p>The view is filled with the <em>parts</em> at that path (whole values, elements of a set, and appended elements,
- * each with the time of its change) and with its <em>tallies</em> (each one writer's sum of increments).
  */
 final class FieldView {
     /** The same element may be there several times, added by different changes, also with other digits. */

@@ -6,8 +6,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * The recent increments of a {@link Tally}, which is the sum that one writer has added to a number in a document. Each
- * has an amount and a <em>counter</em>, the sequence number of its change at that writer, and they are in the order of
+ * The recent increments of a {@link Tally}. Each has an amount and the counter of its dot, and they are in the order of
  * the counters. They tell what the sum was when a client read it, and what a retried change has added. A busy number
  * has thousands, so they are two parallel arrays. Immutable.
  */

@@ -7,10 +7,9 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * The unit in which a {@link Document}, a JSON CRDT, is merged: one value or array element with its path (the
- * {@link Leaf}), the change that wrote it, and those that removed it. It corresponds to an element with its unique tag
- * in an observed-remove set. The tag is the <em>dot</em>, the unique id of the change; a {@link Stamp} is a dot with a
- * time.
+ * The unit in which a {@link Document} is merged: one value or array element with its path (the {@link Leaf}), the
+ * change that wrote it, and those that removed it. It corresponds to an element with its unique tag in an
+ * observed-remove set. The tag is the dot of the change.
  *
  * @param removals in order; empty while it is part of the document. A removed part is remembered for a while, with a
  *     hash in place of a long text (the {@linkplain Leaf#trace trace} of its leaf): a client that has read it and

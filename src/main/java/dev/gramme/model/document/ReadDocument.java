@@ -13,13 +13,10 @@ import java.util.stream.Stream;
  * Reconstructs a document as a client saw it, from the client's causal context. A change may replace only what its
  * client has seen, and a PUT of a whole document is compared with this to find the fields that the client has edited.
  *
- * <p>A document consists of <em>parts</em>, one for each value or element, and of <em>tallies</em>, the sums of
- * increments. Removed parts are kept for a while. A context is a set of <em>dots</em>, the ids of changes. The client
- * saw a part if its context covers the change that wrote the part, but none that removed it.
+ * <p>Removed parts are kept for a while. The client saw a part if its context covers the change that wrote the part,
+ * but none that removed it.
  *
- * <p>An {@link UninformedWrite} complicates this. It is a PUT whose node did not know what its client had read, and so
- * rewrote all fields. A later merge <em>settles</em> it by applying it again with only the edited fields. This client
- * may have read the first result or the settled one.
+ * <p>An {@link UninformedWrite} complicates this: the client may have read its first result or the settled one.
  *
  * @param allParts of the document as it is now
  * @param direct the client's context

@@ -24,9 +24,7 @@ import org.jspecify.annotations.Nullable;
  * waiting changes into one version of the key, so that the log is not written again for each. It is shorter if the
  * changes take much room ({@link DocumentLimits#MAX_HISTORY_BYTES}).
  *
- * <p>A change is identified by its <em>dot</em>: the id of its writer (the actor) and a counter. The log also marks
- * <em>uninformed</em> writes: PUTs whose node did not know all that the client had read, and so rewrote every field. A
- * later merge <em>settles</em> such a write by applying it again ({@link UninformedWrite}).
+ * <p>The log also marks each {@link UninformedWrite}, so that a later merge can settle it.
  *
  * @param groups in the order of their times
  * @param forgotten the changes that were dropped from the list, with all earlier ones of the same actors

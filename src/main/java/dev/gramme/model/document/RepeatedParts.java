@@ -12,11 +12,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Removes the duplicates that a retry leaves in a {@link Document}, a JSON CRDT. A document consists of <em>parts</em>,
- * one for each value or array element. A part has a <em>leaf</em> (its path and JSON text), the <em>stamp</em> of the
- * change that wrote it (a time, and a unique id called a <em>dot</em>), and a list of <em>removals</em> by later
- * changes. It is shown while that list is empty. A removed part keeps only the <em>trace</em> of its leaf, in which a
- * hash replaces a long text, so leaves are compared by their traces.
+ * Removes the duplicates that a retry leaves in a {@link Document}. A removed part keeps only the trace of its leaf, so
+ * leaves are compared by their traces.
  *
  * <p>If two nodes both apply a retried change, each <em>attempt</em> gets its own dot and writes its own copy of each
  * part. After a merge, an appended element would appear twice, and removing one copy would leave the other. So
@@ -46,8 +43,7 @@ final class RepeatedParts {
 
     /**
      * @param repeated the dots of each repeated change, in order
-     * @param uninformed the dots of {@linkplain UninformedWrite uninformed writes}: PUTs whose node did not know what
-     *     the client had read, and so rewrote all fields, edited or not
+     * @param uninformed the dots of {@linkplain UninformedWrite uninformed writes}
      */
     RepeatedParts(List<List<Dot>> repeated, Set<Dot> uninformed) {
         informed = repeated.stream()
@@ -135,8 +131,8 @@ final class RepeatedParts {
 
     /**
      * Returns the attempts of repeated changes that found the document expired, cleared it and created it again. Such
-     * an attempt has removed another change's {@link Leaf#ROOT}, the part that is written when a document is created,
-     * and has written its own. An uninformed write can do the same without any expiry, so it does not count.
+     * an attempt has removed another change's {@link Leaf#ROOT} and has written its own. An uninformed write can do the
+     * same without any expiry, so it does not count.
      */
     private Set<Stamp> recreating(List<Part> roots) {
         // Removal.written() is the dot of the part that was actually removed. If it is not this root's, the root has

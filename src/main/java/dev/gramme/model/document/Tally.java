@@ -19,9 +19,8 @@ import org.jspecify.annotations.Nullable;
  * increment that it has seen, and only later increments still count. For example, an actor adds 2 and then 3. If a
  * client that has seen only the 2 sets the number to 10, readers see 13.
  *
- * <p>An <em>actor</em> is the identity under which a node numbers its changes, and a <em>dot</em> names one change by
- * its actor and that number, the <em>counter</em>. Below, "counter" always means this sequence number, and never the
- * sum. A causal context ({@code seen}) is the set of dots that a client has read.
+ * <p>Below, "counter" always means the counter of a dot, and never the sum. The context {@code seen} is what a client
+ * has read.
  *
  * @param since the counter of the first dot that added something. With the path and the actor it names the tally
  * @param total everything that was added

@@ -10,9 +10,6 @@ import java.util.stream.Collectors;
  * The leaves that a client has not edited, when it reads a document and writes all of it back. {@link DocumentEditor}
  * does not write them again, so concurrent changes to them survive.
  *
- * <p>A <em>leaf</em> is one value or array element of the JSON, with its path. A <em>part</em> is a stored leaf with
- * the id (dot) of the change that wrote it.
- *
  * @param values the paths of the unchanged values
  * @param elements the set elements that the client has kept, each with a hash in place of a long text
  *     ({@link Leaf#trace})

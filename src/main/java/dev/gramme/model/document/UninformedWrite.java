@@ -16,10 +16,8 @@ import java.util.Map;
  * while another client sets b to 5. The rewritten b competes with the 5. Once the write is settled, b counts as not
  * edited, and the document is <code>{"a":2,"b":5}</code>.
  *
- * <p>A document consists of <em>parts</em>, one for each value or element, and of <em>tallies</em>, the sums of
- * increments. A part has a <em>leaf</em> (its path and JSON text) and the <em>stamp</em> (time and unique id, or
- * <em>dot</em>) of the change that wrote it. Removing a part only adds a <em>removal</em> to it, and replacing a sum
- * only adds a <em>reset</em>, so a write can be undone. Settling has three steps:
+ * <p>Removing a part only adds a removal to it, and replacing a sum only adds a reset, so a write can be undone.
+ * Settling has three steps:
  *
  * <ol>
  *   <li>Undo the write ({@link #withoutWrite}).

@@ -18,9 +18,7 @@ import java.util.stream.Collectors;
  * never appends, and two concurrent ones can't double an element. An unchanged set is recognised too, even a set of
  * numbers, which would otherwise be written as a single value.
  *
- * <p>In a stored document, a <em>list</em> is a base array followed by the elements that were appended to it. The base
- * is either one value or a set of elements. Each value or element is a <em>leaf</em>, and is stored as a <em>part</em>
- * that merges on its own.
+ * <p>The <em>base</em> of a list is the array before its appended elements: either one value or a set of elements.
  */
 final class WrittenLists {
     private final ReadDocument read;

@@ -10,10 +10,6 @@ import java.util.List;
  * Encodes a {@link CausalContext} for messages, files and clients' tokens. A context is written in two parts: its
  * version vector ({@link #writeContext}), and the dots beyond that, either one by one ({@link #writeDots}) or as ranges
  * ({@link #writeRanges}). The enclosing format decides which.
- *
- * <p>A <em>dot</em> names one write by its <em>actor</em>, the 64-bit id under which a node numbers its writes, and a
- * counter. An entry of the vector stands for all of an actor's dots up to a counter; dots that follow a gap are beyond
- * the vector.
  */
 public final class ContextCodec {
     /** An actor and a counter of one byte. */

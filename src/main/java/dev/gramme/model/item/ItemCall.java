@@ -19,9 +19,7 @@ import org.jspecify.annotations.Nullable;
  * One attempt of a client's PutItem, UpdateItem or DeleteItem; an SDK may make several. {@link #begin} returns the
  * first {@link ItemStep}, and the caller runs the steps until one has the result.
  *
- * <p>These are writes in DynamoDB's API. A table is either <em>always-writable</em>, with items that are CRDT
- * documents, or strong. In a strong table, the write is sent to the <em>proposer</em>, the replica (owner) that orders
- * the key's writes, which checks the condition and applies the update.
+ * <p>In a strong table, the write is sent to the proposer, which checks the condition and applies the update.
  *
  * @param key of the item in the table's bucket
  * @param idempotencyKey the same in all attempts of a call, and in no other write of this key

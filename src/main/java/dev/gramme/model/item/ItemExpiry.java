@@ -27,8 +27,7 @@ import java.util.TreeMap;
  * Decides which items of a table with a time to live have expired, and how they are removed.
  *
  * <p>In DynamoDB's API, a table may name an attribute that holds each item's expiry. A background scan finds the items
- * whose time has passed, and deletes each under the {@link #condition} that it still has expired. A table is either
- * strong (linearizable) or <em>always-writable</em>, with items that are CRDT documents.
+ * whose time has passed, and deletes each under the {@link #condition} that it still has expired.
  */
 public final class ItemExpiry {
     /** As in DynamoDB, an expiry more than five years ago is taken for a mistake, and the item stays. */

@@ -18,9 +18,9 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Encodes an {@link ItemWrite} of a strong table for the <em>proposer</em>, the owner that applies it. The keys of the
- * table and its indexes are included. The bytes, and so the order of the constants of the enums in them, are part of
- * the wire format. {@link ItemWriteReader} decodes them.
+ * Encodes an {@link ItemWrite} of a strong table for the proposer. The keys of the table and its indexes are included.
+ * The bytes, and so the order of the constants of the enums in them, are part of the wire format.
+ * {@link ItemWriteReader} decodes them.
  *
  * <p>Expressions can use one long name or value a thousand times. So each has a number, and is written only once.
  */

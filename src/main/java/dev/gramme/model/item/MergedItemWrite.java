@@ -25,10 +25,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@linkplain ItemStep steps} (the gets and puts that the caller executes) of a DynamoDB write in an
- * <em>always-writable</em> table, whose items are CRDT documents and can be written at any single node. It reads the
- * item, checks the condition, and stores the difference as a {@link Change}. Both the read and the write fall back to a
- * single node if no quorum answers. The condition is not atomic: the read may miss concurrent writes.
+ * The {@linkplain ItemStep steps} of a DynamoDB write in an always-writable table, whose items are CRDT documents and
+ * can be written at any single node. It reads the item, checks the condition, and stores the difference as a
+ * {@link Change}. Both the read and the write fall back to a single node if no quorum answers. The condition is not
+ * atomic: the read may miss concurrent writes.
  *
  * <p>A retry that is refused, or finds nothing to delete, stores an empty change all the same. The document remembers
  * it, so that a delayed earlier attempt does not act after the client has its answer.

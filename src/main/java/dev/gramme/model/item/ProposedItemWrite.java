@@ -11,9 +11,8 @@ import dev.gramme.model.version.Content;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of applying an {@link ItemWrite}, a DynamoDB put, update or delete, in a table whose bucket is strong. The
- * <em>proposer</em>, the replica that orders the writes of the key, calls {@link #of} with the current value, and asks
- * the other replicas to accept the new one. The node that received the request reads the outcome with
+ * The result of applying an {@link ItemWrite} in a strong table. The proposer calls {@link #of} with the current value,
+ * and asks the other owners to accept the new one. The node that received the request reads the outcome with
  * {@link #resultOf}.
  *
  * @param content the new value of the key

@@ -11,13 +11,12 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@linkplain ItemStep steps} (the gets and puts that the caller executes) of a DynamoDB PutItem, UpdateItem or
- * DeleteItem in a table whose bucket is strong. One of the key's replicas, or <em>owners</em>, orders its writes, and
- * the key remembers the outcome of each call by its idempotency key. There are three ways:
+ * The {@linkplain ItemStep steps} of a DynamoDB PutItem, UpdateItem or DeleteItem in a strong table. The key remembers
+ * the outcome of each call by its idempotency key. There are three ways:
  *
  * <ul>
  *   <li>A write that does not depend on the stored item is an ordinary put or delete.
- *   <li>Any other write is sent whole to the owner that orders the key's writes ({@link ProposedItemWrite}).
+ *   <li>Any other write is sent whole to the proposer ({@link ProposedItemWrite}).
  *   <li>If an owner runs a version that can't do that, this node falls back on {@link OlderItemWrite}.
  * </ul>
  */

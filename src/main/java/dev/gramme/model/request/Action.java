@@ -16,9 +16,7 @@ import org.jspecify.annotations.Nullable;
  * {@link Repeatable} actions are internal commands for keys of strong buckets, from transactions, restores and change
  * streams.
  *
- * <p>A strong key is linearizable: one of its replicas, the <em>proposer</em>, applies each command and has the others
- * accept the result by Paxos. Every command for the proposer travels as a {@code PutCommand}, even one that only reads.
- * A <em>dot</em> is the unique id of a version or a lock.
+ * <p>Every command for the proposer travels as a {@code PutCommand}, even one that only reads.
  */
 public sealed interface Action {
     /** Is the same in each attempt of a write, so that a command can safely be sent twice. */
@@ -115,8 +113,8 @@ public sealed interface Action {
     /**
      * Gives a strong key its version from a backup, unless it has a later one.
      *
-     * @param fence dates the backup relative to the purges of tombstones. A node that has purged since refuses the
-     *     state, which could bring back a deleted value ({@link dev.gramme.protocol.core.PurgeFences})
+     * @param fence the backup's. A node that has purged since refuses the state, which could bring back a deleted value
+     *     ({@link dev.gramme.protocol.core.PurgeFences})
      * @param isForeign whether the backup is known to be of another cluster, so that its Paxos ballots say nothing
      *     about this key's
      */
@@ -132,7 +130,7 @@ public sealed interface Action {
      * Locks a strong key for one attempt of a transaction. The outcome has the lock's dot, and shows the encoded state
      * of the key. That lacks the bytes of a large value unless the {@link Preconditions} ask for them.
      *
-     * @param transaction the key of the transaction record, a hidden key that will hold the decision to commit
+     * @param transaction the key of the transaction record
      * @param attempt the version of that record under which this attempt runs
      * @param waits whether to wait a moment for another lock to go, before the outcome is {@link Failure#LOCKED}
      */

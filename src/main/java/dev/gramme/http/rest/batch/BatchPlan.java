@@ -26,9 +26,8 @@ import org.jspecify.annotations.Nullable;
  * <p>An operation that is invalid, or for which the client lacks a permission, gets its error here and does not affect
  * the others. The remaining operations are collected by key, in the order of the request.
  *
- * <p>A key may have <i>records</i>, further values that are named by a sort key. Each record has its own {@link Key}
- * and its own list of steps. But the records that a batch writes under one key form one group, so that replicas store
- * them together.
+ * <p>Each record has its own {@link Key} and its own list of steps. But the records that a batch writes under one key
+ * form one group, so that replicas store them together.
  */
 final class BatchPlan {
     /** The limit for the values of one key's records, which travel between nodes in one message. */

@@ -35,13 +35,11 @@ import org.jspecify.annotations.Nullable;
  * Executes the validated operations of one {@code POST /v1/batch} ({@link BatchPlan}), with the same {@link KvReads}
  * and {@link KvWrites} that serve single requests, and collects their answers.
  *
- * <p>Operations on one key run in the order of the request. Different keys run concurrently, up to a limit. The plan
- * divides them into <i>groups</i> that start together: one key, or all written records (values with sort keys) under
- * one key, each of which counts as a key here.
+ * <p>Operations on one key run in the order of the request. Different keys run concurrently, up to a limit. The keys of
+ * a group start together, and each record counts as a key here.
  *
  * <p>All answers stay in memory until the last one is ready, so once they are too large, the remaining gets fail and
- * the client can ask for them again. They also fail if {@link BodyMemory}, the node's limit for all requests, has no
- * room.
+ * the client can ask for them again. They also fail if {@link BodyMemory} has no room.
  */
 final class BatchRun {
     /**
@@ -172,8 +170,8 @@ final class BatchRun {
     }
 
     /**
-     * Runs a group: the operations of one key, or those of several records (sort keys) under the same key. The puts of
-     * such records are held back until all are ready, and then sent in one call.
+     * Runs a group: the operations of one key, or those of several records under the same key. The puts of such records
+     * are held back until all are ready, and then sent in one call.
      */
     private Uni<Void> runTogether(Group group) {
         if (group.keys() == 1) {

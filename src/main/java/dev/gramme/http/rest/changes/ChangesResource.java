@@ -46,15 +46,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * {@code GET /v1/changes/BUCKET}: reads one shard of a bucket's change stream from a position on. A stream is divided
- * by key into <i>shards</i>, each an ordered log of events, and a <i>position</i> is an offset in one shard.
+ * {@code GET /v1/changes/BUCKET}: reads one shard of a bucket's change stream from a position on.
  *
  * <p>By default, the request is a long poll that returns one page of events and the next position. With {@code Accept:
  * text/event-stream}, the response stays open and carries server-sent events, whose ids are positions. The node
  * remembers nothing about a reader between requests, so a client can resume at any node.
  *
- * <p>Events can be large, so a request reserves memory for them in {@link BodyMemory}, the node's limit for all
- * requests. If there is no room, it tries again for a while before it fails with 503.
+ * <p>Events can be large, so a request reserves memory for them in {@link BodyMemory}. If there is no room, it tries
+ * again for a while before it fails with 503.
  */
 @Path("/v1/changes/{bucket}")
 @Produces(MediaType.WILDCARD)

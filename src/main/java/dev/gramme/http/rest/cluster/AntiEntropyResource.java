@@ -31,11 +31,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shows and starts the two background checks of this node's data, and shows the losses that neither can repair.
+ * Shows and starts repairs and scrubs of this node's data, and shows the losses that neither can repair.
  *
- * <p>A <i>repair</i> is the Dynamo paper's anti-entropy. It consists of <i>exchanges</i>, in each of which this node
- * and one other owner compare their Merkle trees of a partition and fix the differences. Its report also covers the
- * purges that remove old tombstones. A <i>scrub</i> reads everything on this node's disk to find corruption.
+ * <p>A <i>repair</i> is the Dynamo paper's anti-entropy. Its report also covers purges.
  */
 @Path("/v1/cluster")
 @Produces(MediaType.WILDCARD)

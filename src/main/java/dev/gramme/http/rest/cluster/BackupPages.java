@@ -35,10 +35,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Parses and answers the requests for backup pages, for {@link BackupResource}. A request names a partition, and the
- * {@code part} of it to read ({@link BackupSection}): by default the <i>states</i>, which are the keys with all their
- * stored versions, or for example the leaves of its Merkle tree, or the hints for it. {@code leaves} limits a page to
- * the keys under some leaves, so that an incremental backup reads only what has changed, and {@code after} continues
- * behind the previous page.
+ * {@code part} of it to read ({@link BackupSection}): by default the states, or for example the leaves of its Merkle
+ * tree, or the hints for it. {@code leaves} limits a page to the keys under some leaves, so that an incremental backup
+ * reads only what has changed, and {@code after} continues behind the previous page.
  *
  * <p>One request may ask for several pages, to save round trips.
  */
@@ -162,8 +161,8 @@ final class BackupPages {
     }
 
     /**
-     * Encodes a page. Its headers carry the fences, numbers from which a restore can tell whether tombstones were
-     * purged after the page was read.
+     * Encodes a page. Its headers carry the fences, from which a restore can tell whether tombstones were purged after
+     * the page was read.
      */
     private static Reply reply(BackupReply answer, BackupSection part) {
         Reply reply = Reply.of(200, Reply.Ending.OK)

@@ -36,8 +36,7 @@ import org.jspecify.annotations.Nullable;
  * Serves this node's data to {@code gramme backup}: first an overview of the ring and the buckets, and then each
  * partition page by page ({@link BackupPages}).
  *
- * <p>The cluster eventually purges tombstones, and restoring a page from before a purge could bring deleted values
- * back. So each purge of a partition has a rising number, its <i>fence</i>, and each page says in its headers which
+ * <p>Restoring a page from before a purge could bring deleted values back. So each page says in its headers which
  * fences applied when it was read. {@link RestoreResource} compares them later.
  *
  * <p>With {@code ?roots=true}, the overview includes the root of each partition's Merkle tree, by which a backup

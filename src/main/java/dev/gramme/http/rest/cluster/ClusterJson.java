@@ -26,9 +26,8 @@ import java.util.concurrent.TimeUnit;
  * Builds the JSON of the cluster's status and members. An instance takes this node's view of the cluster when it is
  * created, and serves one request.
  *
- * <p>The <i>settled</i> ring is the one in force. While a change of the ring is in progress there is also a
- * <i>target</i> ring, and members copy the partitions that they gain in it; the status shows their progress. Changes
- * that an operator has requested but not committed are <i>staged</i>. A <i>site</i> is a data centre.
+ * <p>During a transition, the status shows how far members have copied the partitions that they gain in the target
+ * ring.
  */
 final class ClusterJson {
     private static final int MIN_PARTITIONS_FOR_ESTIMATE = 8;

@@ -25,8 +25,8 @@ import java.util.SortedMap;
 
 /**
  * Shows the cluster as this node sees it: its members, its status, the ring with the owners of each partition, the
- * plan, and the load. The <i>plan</i> is a preview of the ring after the changes that an operator has staged but not
- * yet committed. {@link RingChangeResource} has the requests that change something.
+ * plan, and the load. The <i>plan</i> is a preview of the ring after the staged changes. {@link RingChangeResource} has
+ * the requests that change something.
  */
 @Path("/v1/cluster")
 @Produces(MediaType.WILDCARD)

@@ -9,9 +9,8 @@ import java.time.Instant;
 /**
  * Builds the JSON about tombstone purges, for {@code /v1/cluster/status} and {@code /v1/cluster/repair}.
  *
- * <p>A purge removes tombstones that are no longer needed. It runs in <i>rounds</i>, each for some keys of one
- * partition and led by one node; these figures cover the rounds that this node has led. A round needs the agreement of
- * all members, so a partition is <i>held up</i> if its last round was given up, for example because a member was down.
+ * <p>The figures cover the purge rounds that this node has led. A round needs the agreement of all members, so a
+ * partition is <i>held up</i> if its last round was given up, for example because a member was down.
  */
 final class PurgeJson {
     private PurgeJson() {}

@@ -39,13 +39,11 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 
 /**
- * Takes the pages of a backup from {@code gramme restore}, one for each request. A page holds some keys of one
- * partition, each with its stored versions; the page calls these its {@code keyStates}. If any of them is invalid, none
- * is restored.
+ * Takes the pages of a backup from {@code gramme restore}, one for each request. A page holds some states of one
+ * partition. If any of them is invalid, none is restored.
  *
- * <p>The cluster eventually purges tombstones. A page from before a purge could bring deleted values back, because
- * nothing is left to override them. So each page comes with its <i>fence</i>, a number that places it among the purges
- * of its partition, and a page that is older than a purge is refused.
+ * <p>A page from before a purge could bring deleted values back, because nothing is left to override them. So each page
+ * comes with its fence, and a page that is older than a purge is refused.
  *
  * <p>The query parameters are {@code stamp} for the fence, {@code foreign} if the backup is known to be of another
  * cluster, and {@code check} to only read back a page that was restored before.
@@ -59,7 +57,7 @@ public class RestoreResource {
     static final int MAX_PAGE_BYTES = 16 << 20;
     /** A single node may allow larger values. A page may then hold one such value and this much more. */
     private static final int REST_BYTES = 4 << 20;
-    /** The memory of a decoded record, without its key and values. */
+    /** The memory of a decoded state, without its key and values. */
     private static final long KEY_STATE_BYTES = 500;
 
     /** 18 digits fit into a long, and no fence gets that high. */

@@ -38,11 +38,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The requests by which an operator changes the ring: its members, their weights and zones, or N.
  *
- * <p>A change takes two steps. A request such as {@code leave} only <i>stages</i> its change, and answers with the
+ * <p>A change takes two steps. A request such as {@code leave} only stages its change, and answers with the
  * <i>plan</i>, a preview of the ring after all staged changes. {@code commit} then names that plan and starts moving
- * data, while {@code cancel} drops the staged changes, and withdraws a committed one if that is still possible. A
- * member's weight sets its share of the partitions, and its zone is a failure domain, such as a rack, over which
- * replicas are spread.
+ * data, while {@code cancel} drops the staged changes, and withdraws a committed one if that is still possible.
  */
 @Path("/v1/cluster")
 @Produces(MediaType.WILDCARD)
@@ -257,10 +255,7 @@ public class RingChangeResource {
         }
     }
 
-    /**
-     * Validates the addresses, as {@code host:port}, of other nodes' bridges: the ports on which nodes talk to each
-     * other.
-     */
+    /** Validates the addresses, as {@code host:port}, of other nodes' bridges. */
     private static List<String> seeds(@Nullable List<String> seeds) {
         if (seeds == null || seeds.isEmpty() || seeds.size() > MAX_SEEDS) {
             throw JsonBody.invalid("seeds must be a list of 1 to " + MAX_SEEDS

@@ -20,13 +20,7 @@ import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Converts rings, staged changes and plans to the JSON of {@code /v1/cluster}.
- *
- * <p>A ring is the table of each partition's owners. An operator first <i>stages</i> changes, such as a join or a
- * leave. The <i>plan</i> shows the ring that they would lead to, and each member's share of its partitions. Committing
- * the plan begins a <i>transition</i>, in which data moves from the present (settled) ring to the target ring.
- */
+/** Converts rings, staged changes and plans to the JSON of {@code /v1/cluster}. */
 final class RingJson {
     private RingJson() {}
 

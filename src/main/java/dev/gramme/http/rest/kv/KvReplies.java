@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * Turns the coordinator's outcome of a read or a write into an HTTP answer: status, context, ETag and body.
  *
  * <p>The context is the opaque {@code Gramme-Context} that a client sends with its next write, and the ETag is made
- * from dots, the unique ids of writes. A <i>renewal</i> is a request that only extends a value's expiry.
+ * from dots. A <i>renewal</i> is a request that only extends a value's expiry.
  *
  * <p>A read answers 200 with the value, 300 with siblings, 304 or 404. The methods for writes take the answer for a
  * success, {@code done}, and add the outcome's headers to it. Several methods hide details from a client that may write

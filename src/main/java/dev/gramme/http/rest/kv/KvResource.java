@@ -32,8 +32,8 @@ import jakarta.ws.rs.core.MediaType;
 
 /**
  * The core of the REST API, {@code /v1/kv}: reads, writes and deletes values, renews their expiry, and lists or deletes
- * many of them. {@code BUCKET/KEY} names a key's value, {@code BUCKET/KEY/SORT} one of the key's <i>records</i>, which
- * are further values ordered by a sort key, and {@code BUCKET/KEY/} a range of its records.
+ * many of them. {@code BUCKET/KEY} names a key's value, {@code BUCKET/KEY/SORT} one of the key's records, and
+ * {@code BUCKET/KEY/} a range of its records.
  *
  * <p>The methods only dispatch, to {@link KvReads}, {@link KvWrites}, {@link DocumentWrites}, {@link KeyListings} and
  * {@link BulkDeleteRequests}. They take the bucket and the key from {@link KeyPathFilter} and not from path parameters,

@@ -29,10 +29,9 @@ import org.jspecify.annotations.Nullable;
  * Collects one page of the values that a query of a secondary index finds. An instance serves one call of
  * {@link #read}.
  *
- * <p>The index is queried by the value of a JSON field. It consists of <i>entries</i>, hidden records that point to
- * values. The listing alternates between listing entries, as its {@link IndexCursor} directs, and reading their values
- * where that is needed. Indexes are updated asynchronously, so a value that was read and no longer matches its entry is
- * left out.
+ * <p>The listing alternates between listing entries, as its {@link IndexCursor} directs, and reading their values where
+ * that is needed. Indexes are updated asynchronously, so a value that was read and no longer matches its entry is left
+ * out.
  *
  * <p>A page ends at the client's limit, at 1 MiB of values, or when half of the timeout is over. It is <i>cut</i>
  * earlier if there is no room for a value. The client gets a <i>position</i>, which says where in the index its next
@@ -82,7 +81,7 @@ final class IndexListing {
             Reservation memory) {}
 
     /**
-     * @param memory the request's account of heap memory, to which the values are charged
+     * @param memory is charged for the values
      * @param partitions the number of partitions of the ring
      */
     IndexListing(RequestCoordinator coordinator, Reservation memory, int partitions, IndexParameters asked) {
