@@ -7,8 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One replica's answer to a listing: a page of the names that it holds in one partition and {@link KeyRange}, without
- * deleted and expired ones. A name is a key, or a key and a sort key for a <em>record</em>, one of the sorted values
- * beneath a key. The coordinator merges the pages of several replicas into a {@link ListOutcome}.
+ * deleted and expired ones. The coordinator merges the pages of several replicas into a {@link ListOutcome}.
  *
  * @param keys in the order of the range, without duplicates
  * @param last the last name that was looked at, if others may follow it; null at the end of the range. Nothing is said

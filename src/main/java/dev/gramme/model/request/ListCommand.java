@@ -13,11 +13,10 @@ public sealed interface ListCommand {
     }
 
     /**
-     * Asks all members how far they have numbered their writes: the last <em>dot</em>, or write id, under each identity
-     * that they use. A bulk delete in the background uses the answer to tell the versions that exist now from those
-     * that are written later.
+     * Asks all members how far they have numbered their writes: the last dot of each of their actors. A background
+     * delete uses the answer to tell the versions that exist now from those that are written later.
      *
-     * @param partition any partition. It only selects the event loop of this node that sends the questions
+     * @param partition any partition. It only selects the data loop of this node that sends the questions
      */
     record Dots(int partition) implements ListCommand {}
 

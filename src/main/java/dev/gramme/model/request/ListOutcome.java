@@ -28,8 +28,7 @@ public sealed interface ListOutcome {
     record Buckets(BucketPage page) implements ListOutcome {}
 
     /**
-     * Tells a bulk delete which versions existed when it began. Each version is named by a <em>dot</em>: the id under
-     * which its node numbers its writes (an <em>actor</em>), and a counter.
+     * Tells a bulk delete which versions existed when it began.
      *
      * @param last for each actor of the members that answered, the highest counter that it has used
      */

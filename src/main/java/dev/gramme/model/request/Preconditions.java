@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The conditions of a write in a strong bucket, and whether it returns the new value. {@code match} and
  * {@code noneMatch} are HTTP's {@code If-Match} and {@code If-None-Match}, where the ETag of a value stands for its
- * <em>dot</em>, the unique id of the write that made it. They are checked atomically with the write.
+ * dot. They are checked atomically with the write.
  *
  * @param returnsValue whether the outcome has the value that the command has written
  * @param match the key must have one of these values; null for no such condition

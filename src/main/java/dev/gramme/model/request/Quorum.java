@@ -2,11 +2,7 @@ package dev.gramme.model.request;
 
 import java.util.Locale;
 
-/**
- * The nodes whose answers count for a request. The <em>owners</em> of a key are the N nodes that the ring assigns to
- * it, and a <em>fallback</em> is another node that stands in for one that is down. The order of the constants is part
- * of the wire format.
- */
+/** The nodes whose answers count for a request. The order of the constants is part of the wire format. */
 public enum Quorum {
     /** R or W nodes, among which fallbacks may take the place of owners. */
     SLOPPY,

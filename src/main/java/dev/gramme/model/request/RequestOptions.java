@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param r how many replicas a get waits for; 0 for the bucket's default, or {@link #MAJORITY} or {@link #ALL_OWNERS}
  * @param w how many replicas a put waits for; 0 for the bucket's default
- * @param quorum whether any healthy node counts towards R and W (sloppy), only the key's own N replicas (its
- *     <em>owners</em>), or a majority of those in this data centre
+ * @param quorum whether any healthy node counts towards R and W (sloppy), only the key's owners, or a majority of those
+ *     in this site
  * @param timeoutMillis what is left of the client's deadline
  * @param ttlSeconds the time to live of the value, see {@link TimeToLive}
  * @param preferred the owner that answered the client's read first, from its context. It is the first choice as

@@ -3,7 +3,7 @@ package dev.gramme.model.request;
 /**
  * Accounts for the memory that one request holds at the node that received it, so that concurrent requests for large
  * values can't exhaust the heap. The HTTP layer implements it. It travels with the request's commands, and whichever of
- * the node's event loops reads a value reserves its size before keeping it. Thread-safe, because several may do so at
+ * the node's data loops reads a value reserves its size before keeping it. Thread-safe, because several may do so at
  * once.
  */
 public interface Reservation {

@@ -8,7 +8,7 @@ import java.util.TreeMap;
 /**
  * Tells a cluster from another one with the same settings. Each node stores it with its ring.
  *
- * @param id the <em>cluster id</em>, a random number that the members agree on once; 0 until this node knows it
+ * @param id the cluster id, which the members agree on once; 0 until this node knows it
  * @param predatesIds whether the cluster has ever had a node whose version knows no cluster ids. If not, a directory
  *     that such a version wrote is another cluster's
  * @param pastRings the hashes of the latest rings that this node has used, by version

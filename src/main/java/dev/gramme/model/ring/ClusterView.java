@@ -17,17 +17,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The cluster as one node sees it at one moment: the rings ({@link Topology}), which members are up, and which message
  * formats they understand. Coordinators get their preference lists from {@link #forReads} and {@link #forWrites}. A
- * view is an immutable snapshot that all event loops (threads) of the node share, and is replaced when anything
- * changes.
+ * view is an immutable snapshot that all data loops of the node share, and is replaced when anything changes.
  *
  * <p>A view also caches the preference lists, because it lives for many requests. Each list is computed when it is
  * first needed. Two loops may compute the same one at once; both results are equal, so it does not matter which one
  * stays.
  *
- * <p>There is one ring, the <em>settled</em> one, except during a membership change. Then there is also a proposed
- * ring: writes go to the <em>owners</em> (replicas) in both, and reads to those in one. A <em>suspect</em> is a member
- * that has missed a ping but is not yet declared down. A <em>site</em> is a data centre, and a <em>local quorum</em> a
- * majority of a key's owners in one site. A <em>format</em> is a version of the messages between nodes.
+ * <p>During a transition, writes go to the owners in both rings, and reads to those in one. A <em>format</em> is a
+ * version of the messages between nodes.
  */
 public final class ClusterView {
     private final Topology topology;
@@ -183,8 +180,7 @@ public final class ClusterView {
      * Whether the ring that reads use may be the cluster's current one: a majority of its members, this node included,
      * has used it since this node started, and no member has reported a later one. A node that was away may have been
      * removed, alone or with others, and other nodes may own its partitions. Until it knows better, it coordinates no
-     * request with a strict quorum, in which only owners count. The same holds until its
-     * {@linkplain #isDiskChecked disk is checked}.
+     * request with a strict quorum. The same holds until its {@linkplain #isDiskChecked disk is checked}.
      */
     public boolean isCurrent() {
         return current;
@@ -224,8 +220,8 @@ public final class ClusterView {
     }
 
     /**
-     * Returns the id of the current run of {@code node}, which changes with each restart; 0 if it has not been up
-     * since this node started, or is refused.
+     * Returns the boot id of {@code node}, which changes with each restart; 0 if it has not been up since this node
+     * started, or is refused.
      */
     public long bootId(NodeId node) {
         return bootIds.getOrDefault(node, 0L);

@@ -5,9 +5,8 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * The name of a value within its bucket: a key, and for a record also its sort key. A <em>record</em> is one of many
- * sorted values beneath a key, such as one order of a customer. Names are in the order of their bytes, first by key, so
- * the records of a key follow the key itself.
+ * The name of a value within its bucket: a key, and for a record also its sort key. Names are in the order of their
+ * bytes, first by key, so the records of a key follow the key itself.
  *
  * @param sort empty for the value of the key itself
  */

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The full key of a value: the name of its bucket and any bytes, with the {@link Token} that places it on the ring. A
- * <em>record</em> is one of many ordered values beneath a key, and its key has a second part, the sort key.
+ * record's key has a second part, the sort key.
  *
  * <p>Keys are ordered by the first 64 bits of their tokens, then by bucket and name. So the keys of one partition
  * follow one another, and so do those of one leaf of its Merkle tree. The other bits of the token play no part in the

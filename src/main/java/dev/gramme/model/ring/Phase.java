@@ -1,15 +1,12 @@
 package dev.gramme.model.ring;
 
 /**
- * The progress of one member in a transition from one ring to the next ({@link Topology}). A member enters the next
- * phase when every member that the proposal needs has reached its current phase, and when it has done what the next
- * phase requires. So two members are never more than one phase apart, and a read in any phase finds what was written in
- * the phases next to it.
+ * The progress of one member in a transition from one ring to the next ({@link Topology}). The cluster keeps serving
+ * requests while the new owners copy their data. A member enters the next phase when every member that the proposal
+ * needs has reached its current phase, and when it has done what the next phase requires. So two members are never more
+ * than one phase apart, and a read in any phase finds what was written in the phases next to it.
  *
  * <p>The order of the constants is part of the wire format.
- *
- * <p>When nodes join or leave, the cluster moves from the <em>settled</em> ring to a <em>proposed</em> one, which gives
- * some partitions other <em>owners</em> (replicas). It keeps serving requests while the new owners copy their data.
  */
 public enum Phase {
     /**

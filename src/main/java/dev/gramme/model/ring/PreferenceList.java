@@ -6,8 +6,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The nodes to ask for a partition, annotated as in Riak's {@code riak_core_apl}: first the <em>owners</em> (the N
- * nodes that the ring assigns to it) that are up, called primaries, then a fallback for each owner that is down.
+ * The nodes to ask for a partition, annotated as in Riak's {@code riak_core_apl}: first the owners that are up, called
+ * primaries, then a fallback for each owner that is down.
  *
  * @param entries different nodes that can be reached, primaries first; at most N, or during a membership change as many
  *     as there are owners in the old and the new ring together

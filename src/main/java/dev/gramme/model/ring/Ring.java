@@ -172,9 +172,9 @@ public final class Ring {
     }
 
     /**
-     * Returns the <em>lineage</em> of a cluster that begins with this ring: a number that identifies the cluster. Its
-     * nodes keep the number through all later rings, and another cluster hardly ever has the same. Nodes that start
-     * with the same list of members compute the same number. It is never 0, which means "not known".
+     * Returns the lineage of a cluster that begins with this ring. Its nodes keep the number through all later rings,
+     * and another cluster hardly ever has the same. Nodes that start with the same list of members compute the same
+     * number. It is never 0, which means "not known".
      */
     public long lineageIfFirst() {
         return hash == 0 ? 1 : hash;

@@ -11,10 +11,6 @@ import java.util.TreeMap;
  * The data centres of a cluster, as one node sees them (DeCandia et al. 2007, 4.6). If zones are far apart, each zone
  * is a site. Otherwise all nodes are in {@linkplain #ONE one site}, whatever their zones.
  *
- * <p>A <em>zone</em> is the failure domain that an operator gives each node, such as a rack or a data centre. A node is
- * <em>near</em> if it is in this node's site. A <em>local quorum</em> is a majority of those of a key's replicas, or
- * owners, that are near.
- *
  * @param zone this node's zone
  * @param roundTripMillis how long a message to another site and its answer take, as configured; 0 declares that there
  *     is only one site

@@ -9,21 +9,17 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rings that one node uses at one moment. Usually that is only the <em>settled</em> ring. During a
- * <em>transition</em>, while nodes join or leave and partitions are copied, there is also the {@linkplain Proposal
- * proposed} ring, and this node's {@link Phase} on the way to it. Immutable.
+ * The rings that one node uses at one moment. Usually that is only the settled ring. During a transition there is also
+ * the {@linkplain Proposal proposed} ring, and this node's {@link Phase} on the way to it. Immutable.
  *
- * <p>During a transition a write needs W owners of both rings. A read asks the settled owners until {@link
- * Phase#READY}, and the new owners from then on. Both kinds of reads find what writes in both phases have stored, so no
- * acknowledged write is unreadable at any moment.
+ * <p>During a transition a write needs W owners of both rings. A read asks the settled owners until
+ * {@link Phase#READY}, and the new owners from then on. Both kinds of reads find what writes in both phases have
+ * stored, so no acknowledged write is unreadable at any moment.
  *
- * <p>A ring lists the <em>owners</em>, or replicas, of each partition. The members pass through four phases together:
- * {@code PREPARED} (writes go to both rings), {@code RECEIVED} (the member has copied its new partitions),
- * {@code LOCKED} (it no longer gives up this proposal on its own), and {@code READY} (reads go to the new ring). A
- * member is <em>excluded</em> if an operator has declared it permanently gone, so that nobody waits for it.
+ * <p>A member is <em>excluded</em> if an operator has declared it permanently gone, so that nobody waits for it.
  *
- * @param epoch counts the topologies that this node has used since its start, so that each of the node's event loops
- *     can report which one it has switched to
+ * @param epoch counts the topologies that this node has used since its start, so that each of the node's data loops can
+ *     report which one it has switched to
  * @param proposal null outside a transition, also after a proposal was withdrawn
  * @param phase this node's phase in the transition; null if there is none
  * @param transferring whether all members that the proposal needs are prepared, so that this node may fetch the

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A table of DynamoDB's API: its key and indexes, parsed from the JSON definition in its bucket's properties. It
  * validates items, and {@linkplain #nameOf(Item) maps} their keys to names in the bucket: the partition key becomes the
- * key, and the sort key names a <em>record</em>, one of the sorted values beneath that key.
+ * key, and the sort key names a record.
  *
  * @param definition an object with the {@code Table} as DescribeTable shows it, the {@code Tags} by their keys, and
  *     maybe the {@code TimeToLiveAttribute} and the id of the {@code LastChange}. Nobody changes it

@@ -1,10 +1,9 @@
 package dev.gramme.model.version;
 
 /**
- * Chooses a node's next <em>actor</em>, the 64-bit identity under which it numbers its writes. An actor and a counter
- * make the {@link Dot} that names a write, and a node needs a new actor whenever it may have forgotten writes. The ids
- * are chosen so that they show which actors belong to the same node, and which came first. A bulk delete in the
- * background uses that to spare the versions that were written after it began.
+ * Chooses a node's next actor, which it needs whenever it may have forgotten writes. The ids are chosen so that they
+ * show which actors belong to the same node, and which came first. A background delete uses that to spare the versions
+ * that were written after it began.
  *
  * <p>A node that can't continue with its last actor when it starts takes a random id. If it needs another actor while
  * it runs, it takes a slightly higher one. Two random 64-bit ids are hardly ever that close.

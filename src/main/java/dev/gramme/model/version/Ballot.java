@@ -1,13 +1,12 @@
 package dev.gramme.model.version;
 
 /**
- * A Paxos ballot: the number of one proposal for a key of a strong bucket. The replica that carries out a write, the
- * <em>proposer</em>, first asks the key's replicas to promise to accept no lower ballot, and then to accept the new
- * state. Each replica keeps its ballots in a {@link Register}; the package {@code protocol.strong} has the protocol.
+ * A Paxos ballot: the number of one proposal for a strong key. Each replica keeps its ballots in a {@link Register};
+ * the package {@code protocol.strong} has the protocol.
  *
  * @param time a reading of a {@link HybridLogicalClock}. A clock that is behind only makes the proposer try again with
  *     a higher ballot
- * @param actor the proposer's unique id as a writer, so that no two proposers have the same ballot
+ * @param actor the proposer's actor, so that no two proposers have the same ballot
  * @param step 0 while the proposer asks for promises; then 1 for the first state that it proposes, 2 for the next one,
  *     and so on. So a proposer without rivals needs only one promise for many writes
  */

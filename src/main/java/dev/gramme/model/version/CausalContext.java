@@ -8,10 +8,9 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Gramme's vector clock: the set of versions of one key that a client or a replica has seen. Each version is named by a
- * {@link Dot}: an <em>actor</em>, the identity under which a node numbers its writes, and a counter. The context
- * consists of a version vector with an entry for each actor, and of further dots beyond it. Immutable; the actors are
- * in unsigned order.
+ * Gramme's vector clock: the set of versions of one key that a client or a replica has seen. The context consists of a
+ * version vector with an entry for each actor, and of further dots beyond it. Immutable; the actors are in unsigned
+ * order.
  *
  * <p>For example, <code>{a:3, b:1}+a:7</code> covers the writes 1 to 3 and 7 of actor a, and write 1 of actor b. A
  * context <em>covers</em> a dot if the dot is in this set.

@@ -8,9 +8,6 @@ import java.util.List;
  * {@link VersionSet#resolve}. The context still covers a dropped version, so a merge does not bring it back. A
  * <em>write</em> here is all versions with one idempotency key: a retry may have created several.
  *
- * <p>A <em>state</em> is all that a replica holds of a key: the siblings, the causal context of all versions that it
- * has seen, and a list of the writes that were recently replaced. A <em>dot</em> is the unique id of a version.
- *
  * <p><b>If the bucket keeps siblings:</b> A version is dropped if its write is known to be replaced, unless it is the
  * last one. Two versions of one write both stay until the write is replaced. So a version that a state has seen and no
  * longer holds was replaced, and {@link VersionSet#mergeAndRemember} may remember it.
@@ -21,8 +18,8 @@ import java.util.List;
  * be replaced: it may have overridden others, which would be lost with it.
  *
  * <p>Replicas that drop versions at different times still converge under {@link VersionSet#merge}, and never drop each
- * other's last version. If the last write wins, every dropped version was overridden by a later one, and {@link
- * Version#isLaterThan} is one total order. So no replica drops the latest version that no write has replaced.
+ * other's last version. If the last write wins, every dropped version was overridden by a later one, and
+ * {@link Version#isLaterThan} is one total order. So no replica drops the latest version that no write has replaced.
  */
 final class ConflictRules {
     private ConflictRules() {}

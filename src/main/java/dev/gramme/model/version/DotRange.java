@@ -1,10 +1,9 @@
 package dev.gramme.model.version;
 
 /**
- * Consecutive writes of one <em>actor</em>, the identity under which a node numbers its writes, from the counter
- * {@code first} to {@code last} inclusive. Each pair of actor and counter is a {@link Dot}. A {@link CausalContext}
- * uses ranges for the writes that it has seen after a gap, which its version vector can't express. An actor counts over
- * all keys, so some counters in a range may belong to other keys; that does no harm.
+ * Consecutive dots of one actor, from the counter {@code first} to {@code last} inclusive. A {@link CausalContext} uses
+ * ranges for the writes that it has seen after a gap, which its version vector can't express. An actor counts over all
+ * keys, so some counters in a range may belong to other keys; that does no harm.
  */
 public record DotRange(long actor, long first, long last) implements Comparable<DotRange> {
     /** Longer ranges are not stored dot by dot. */

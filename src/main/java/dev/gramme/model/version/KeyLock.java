@@ -4,13 +4,11 @@ package dev.gramme.model.version;
  * The lock that a transaction holds on a key of a strong bucket, stored in the key's {@link Register}. It does not
  * contain the new value, which arrives when the lock is released. See the package {@code protocol.transaction}.
  *
- * <p>A transaction first creates a <em>transaction record</em>, a key in a hidden bucket. It then locks its keys,
- * commits by writing its decision to that record, and releases each lock with the new value. If its coordinator fails,
- * the lock tells other nodes where to look up the outcome.
+ * <p>If the transaction's coordinator fails, the lock tells other nodes where to look up the outcome.
  *
  * @param transaction the key of the transaction record
- * @param attempt the id of the version of that record under which the lock was taken. An aborted transaction may try
+ * @param attempt the dot of the version of that record under which the lock was taken. An aborted transaction may try
  *     again under another version
- * @param dot the unique id of this lock. The value that the release writes gets it as the id of its version
+ * @param dot the unique id of this lock. The value that the release writes gets it as its dot
  */
 public record KeyLock(Bytes transaction, Dot attempt, Dot dot) {}

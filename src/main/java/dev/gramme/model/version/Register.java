@@ -10,9 +10,7 @@ import org.jspecify.annotations.Nullable;
  * accepted version, so that replication and repair carry it like any other state ({@link #merge}). The package
  * {@code protocol.strong} has the protocol.
  *
- * <p>A <em>state</em> is all that one replica, or owner, holds of the key. The owner that carries out a write, the
- * <em>proposer</em>, picks a ballot, gets a majority to promise to accept no lower one, and then asks them to accept
- * the new state. A promise for a key without a state is stored with a placeholder tombstone.
+ * <p>A promise for a key without a state is stored with a placeholder tombstone.
  *
  * @param accepted the ballot at which the state was proposed; {@link Ballot#NONE} if there is only a promise
  * @param promised the owner accepts no lower ballot; at least {@code accepted}

@@ -4,15 +4,15 @@ import java.util.Comparator;
 
 /**
  * One version of a key: the result of one put or delete. A {@link VersionSet} holds the concurrent ones as siblings. A
- * version has no vector clock of its own, only a <em>dot</em>: the id of the node that wrote it (the <em>actor</em>)
- * and that node's counter. The set has one causal context for all siblings: a version vector, and ranges of further
- * dots that the vector can't express. The <em>writer</em> below is the client.
+ * version has no vector clock of its own, only a dot; the set has one causal context for all siblings. The
+ * <em>writer</em> below is the client.
  *
  * @param dot names the write that made it
  * @param time the reading of the coordinator's {@link HybridLogicalClock}
  * @param contiguous whether the writer had seen everything that the same actor had written to the key before. If so, a
- *     version vector can cover this dot without claiming anything that the writer has not seen ({@link
- *     #withContiguity}). It is stored with the version so that a retry gets the same answer as the first attempt
+ *     version vector can cover this dot without claiming anything that the writer has not seen
+ *     ({@link #withContiguity}). It is stored with the version so that a retry gets the same answer as the first
+ *     attempt
  */
 public record Version(Dot dot, long time, Content content, boolean contiguous) {
     /**

@@ -11,9 +11,8 @@ import org.jspecify.annotations.Nullable;
  * and the writes that were recently replaced. This is the dotted version vector set that takes the place of Dynamo's
  * list of versions with vector clocks. Replicas store it and send it to each other. Immutable.
  *
- * <p>Each version is named by a <em>dot</em>, the id of the writing node (its <em>actor</em>) and a counter, and the
- * context is the set of all dots that the state has seen, or <em>covers</em>. A dot that the context covers, but that
- * no sibling has, belongs to a replaced version. The main operations follow from that:
+ * <p>The context is the set of all dots that the state has seen, or <em>covers</em>. A dot that the context covers, but
+ * that no sibling has, belongs to a replaced version. The main operations follow from that:
  *
  * <ul>
  *   <li>{@link #put} adds a client's write at its coordinator, and drops the siblings that the client had seen.

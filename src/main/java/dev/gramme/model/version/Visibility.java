@@ -1,8 +1,8 @@
 package dev.gramme.model.version;
 
 /**
- * Whether a read would find a key, as far as one replica's <em>state</em>, its siblings of the key, tells. Listings use
- * it to leave out deleted keys, and to find those keys for which only a quorum read can decide.
+ * Whether a read would find a key, as far as one replica's state tells. Listings use it to leave out deleted keys, and
+ * to find those keys for which only a quorum read can decide.
  */
 public enum Visibility {
     /**

@@ -14,9 +14,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the keys of a partition in which this node and another owner, the <i>peer</i>, differ during an anti-entropy
- * {@link Exchange}. The exchange sends the questions that {@link #nextRequest} makes, and passes the answers back. The
- * search has three stages:
+ * Finds the keys of a partition in which this node and the peer differ during an {@link Exchange}. The exchange sends
+ * the questions that {@link #nextRequest} makes, and passes the answers back. The search has three stages:
  *
  * <ol>
  *   <li>{@link TreeDiff} descends both Merkle trees to the leaves that differ.
@@ -89,8 +88,8 @@ final class DifferenceSearch {
     RepairRequest nextRequest(long ring, EventContext event) {
         if (!treeDiff.isOver()) {
             long id = event.out().nextId(RequestOrigin.BACKGROUND);
-            // The first question carries our root hash, so that an equal peer can end the search at once. All carry the
-            // number of our last purge of tombstones, so that the peer notices if it has missed one.
+            // The first question carries our root hash, so that an equal peer can end the search at once. All carry our
+            // purged fence, so that the peer notices if it has missed a purge.
             long known = treeDiff.level() == 0 ? merkleTrees.root(partition) : 0;
             PurgeFence purgedFence = event.cluster().purgeFences().purgedFence(partition);
             return new RepairRequest.TreeNodes(

@@ -27,8 +27,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One anti-entropy session: this node compares a partition with another owner, the peer, and repairs both copies.
  * {@link ExchangeInitiator} creates it, passes it the replies, and calls {@link #proceed} whenever the throttle for
- * background work allows. A key's <i>state</i> is all that one owner holds of it: its versions and their causal
- * context.
+ * background work allows.
  *
  * <p>The exchange repeats three steps, a batch of keys at a time, until no difference is left:
  *
@@ -41,8 +40,8 @@ import org.jspecify.annotations.Nullable;
  * <p>This class decides which step is next, and handles timeouts. The peer remembers nothing between requests, and any
  * request may be repeated, because merging is idempotent.
  *
- * <p>A partition is {@linkplain IncompletePartitions incomplete} at a node that may have lost some of it. A peer in
- * that situation fetches what it lacks itself, so a regular exchange with it ends at once until it has done that.
+ * <p>A peer whose partition is {@linkplain IncompletePartitions incomplete} fetches what it lacks itself, so a regular
+ * exchange with it ends at once until it has done that.
  */
 public final class Exchange {
     /** Keys whose states are requested at a time. The peer limits the bytes that it sends. */
@@ -101,7 +100,7 @@ public final class Exchange {
     private long bytes;
 
     /**
-     * @param ring hash of the ring, not counting a change in progress. The peer answers only if it has the same
+     * @param ring hash of the settled ring. The peer answers only if it has the same
      * @param loss the number of the partition's current loss at this node
      * @param requested the operator's request; null for a regular exchange
      * @param fetchesLeaves whether the peer understands a request for whole leaves

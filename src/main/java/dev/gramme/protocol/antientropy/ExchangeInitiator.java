@@ -24,13 +24,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Begins and drives anti-entropy {@link Exchange}s, in each of which this node compares a partition with another owner
- * and repairs both copies. It runs a few at a time, as far as the budget of background work allows. Each of the node's
- * event loops has one instance for its own partitions, and calls {@link #tick} regularly. Not thread-safe.
+ * Begins and drives anti-entropy {@link Exchange}s, a few at a time, as far as the budget of background work allows.
+ * Each data loop has one instance for its own partitions, and calls {@link #tick} regularly. Not thread-safe.
  *
- * <p>Exchanges come from three sources, in this order of priority: the rebuild of partitions of which this node has
- * lost data ({@link PartitionRebuild}), an operator's request, and the regular {@link ExchangeSchedule}. A rebuild
- * first tries to fetch the partition's file as a {@linkplain BulkCopies bulk copy}.
+ * <p>Exchanges come from three sources, in this order of priority: the rebuild of incomplete partitions
+ * ({@link PartitionRebuild}), an operator's request, and the regular {@link ExchangeSchedule}. A rebuild first tries to
+ * fetch the partition's file as a {@linkplain BulkCopies bulk copy}.
  *
  * <p>A <em>pair</em> is a partition and one other owner of it. An exchange only marks itself as over, so every callback
  * that may end one must call {@link #removeEnded} afterwards, which reports the result and frees its place.

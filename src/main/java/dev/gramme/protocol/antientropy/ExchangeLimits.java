@@ -3,8 +3,7 @@ package dev.gramme.protocol.antientropy;
 import dev.gramme.model.ring.LoopPartitions;
 
 /**
- * Limits for the anti-entropy exchanges of a node, or of one of the event loops among which it divides its partitions.
- * In an <i>exchange</i>, two owners compare one partition and repair the differences.
+ * Limits for the anti-entropy exchanges of a node, or of one of its data loops.
  *
  * @param atOnce exchanges that are begun here and run at the same time
  * @param intervalMillis the time in which every pair of owners of a partition compares once

@@ -25,13 +25,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answering side of anti-entropy. Another owner of a partition begins an <em>exchange</em>: it asks for hashes of
- * the Merkle tree, then for the keys and digests in the leaves that differ, and then for the states (stored versions)
- * of keys. Answering is throttled as background work, so a question may have to wait. This class remembers nothing
- * between two questions. Not thread-safe.
+ * The answering side of an exchange. The peer asks for hashes of the Merkle tree, then for the keys and digests in the
+ * leaves that differ, and then for the states of keys. Answering is throttled as background work, so a question may
+ * have to wait. This class remembers nothing between two questions. Not thread-safe.
  *
- * <p>Questions and answers also carry <em>fences</em>, the numbers of purges of tombstones, by which either side
- * notices that one of them has missed a purge and may hold deleted values.
+ * <p>Questions and answers also carry fences, by which either side notices that one of them has missed a purge and may
+ * hold deleted values.
  */
 public final class ExchangeResponder {
     /** About the most bytes of states in one answer. */

@@ -19,13 +19,11 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Schedules anti-entropy: decides when a partition is compared with which of its other owners, in an <em>exchange</em>.
- * This node begins the exchanges of some pairs, each once in an interval, evenly spread. A pair is also due soon after
- * the peer or this node is back, after growing pauses when an exchange has failed, and at once when an operator asks
- * for it.
+ * Schedules anti-entropy: decides when a partition is compared with which of its other owners. This node begins the
+ * exchanges of some pairs, each once in an interval, evenly spread. A pair is also due soon after the peer or this node
+ * is back, after growing pauses when an exchange has failed, and at once when an operator asks for it.
  *
- * <p>A <em>pair</em> is a partition and one other owner of it. A <em>site</em> is a data centre, and a peer in this
- * node's site is <em>near</em>.
+ * <p>A <em>pair</em> is a partition and one other owner of it.
  */
 final class ExchangeSchedule {
     /**

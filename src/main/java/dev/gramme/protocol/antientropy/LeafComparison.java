@@ -8,10 +8,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The comparison of one leaf of a Merkle tree at this node and at a peer, during anti-entropy. Each side lists the
- * leaf's keys with a digest of what it stores for them, its <i>state</i>. A list may be cut short, and then the
- * comparison stops at the last key that both lists cover. The keys are in order, so a key that one side lacks shows at
- * once.
+ * The comparison of one leaf of a Merkle tree at this node and at a peer. Each side lists the leaf's keys with the
+ * digests of their states. A list may be cut short, and then the comparison stops at the last key that both lists
+ * cover. The keys are in order, so a key that one side lacks shows at once.
  *
  * @param differing keys that the peer holds in another state than this node, or that only the peer holds
  * @param missingThere keys that only this node holds

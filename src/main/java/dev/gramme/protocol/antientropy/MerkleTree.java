@@ -14,18 +14,17 @@ import java.util.stream.IntStream;
  * The Merkle tree of one partition: a root, 16 and then 256 nodes, and 4,096 leaves, in 35 KB (Merkle 1987; DeCandia et
  * al. 2007, 4.7). Not thread-safe.
  *
- * <p>Each leaf covers an equal range of the partition's tokens (positions on the ring). An <i>entry</i> is a key with
- * the digest of its stored versions. A leaf is the sum, modulo 2^64, of the {@linkplain #entryHash hashes} of its
- * entries. This is one of the simplest incremental hashes (AdHASH, Bellare and Micciancio 1997). So a write exchanges
- * the old entry for the new one without reading the others, in any order, and removing an entry restores the earlier
- * sum. A node is a hash of its children in order. It is computed when it is needed and a child has changed. In an empty
- * tree everything is 0.
+ * <p>Each leaf covers an equal range of the partition's tokens. An <i>entry</i> is a key with the digest of its state.
+ * A leaf is the sum, modulo 2^64, of the {@linkplain #entryHash hashes} of its entries. This is one of the simplest
+ * incremental hashes (AdHASH, Bellare and Micciancio 1997). So a write exchanges the old entry for the new one without
+ * reading the others, in any order, and removing an entry restores the earlier sum. A node is a hash of its children in
+ * order. It is computed when it is needed and a child has changed. In an empty tree everything is 0.
  *
  * <p><b>Differences that the tree misses.</b> A single entry that differs always shows in its leaf. Different digests
  * of one key have different hashes (except for one value in 2^64, because no hash is 0), and a sum changes when one
  * term does. Several differences can cancel each other by chance, once in 2^64 leaves that differ. Likewise, different
- * children can have the same hash. Such a difference stays until the next write to that leaf, or until a
- * read repairs what it finds. A leaf whose keys cancel to 0 looks empty to reads too.
+ * children can have the same hash. Such a difference stays until the next write to that leaf, or until a read repairs
+ * what it finds. A leaf whose keys cancel to 0 looks empty to reads too.
  *
  * <p>An attacker has better chances. Somebody who can choose very many keys and knows the digests in advance could
  * compute sets that cancel (Wagner 2002). But digests depend on the random ids of the writing replicas and on counters

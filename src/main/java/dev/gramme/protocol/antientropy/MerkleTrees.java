@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The Merkle trees by which anti-entropy compares this node's data with that of other owners: one for each partition,
- * over its keys and their stored versions (<i>states</i>), without hints. Unless a method says otherwise, only the
- * event loop that handles the partition calls it. Calls may wait for the disk.
+ * over its keys and their states, without hints. Unless a method says otherwise, only the data loop that handles the
+ * partition calls it. Calls may wait for the disk.
  *
  * <p>Contract: a tree matches exactly what readers of the partition see at the same moment, including mutations that
  * are visible and not yet durable. A partition without data has an empty tree. If data can't be read, every method but

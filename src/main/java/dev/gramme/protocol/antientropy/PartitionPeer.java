@@ -4,11 +4,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.model.version.Hashes;
 
-/**
- * A partition and another owner of it, with which this node compares it in anti-entropy <i>exchanges</i>.
- *
- * <p>While nodes join or leave there are two rings; the <i>settled</i> one is the ring from before that change.
- */
+/** A partition and another owner of it, with which this node compares it in exchanges. */
 record PartitionPeer(int partition, NodeId peer) implements Comparable<PartitionPeer> {
     private static final long GOLDEN = 0x9E3779B97F4A7C15L;
 

@@ -28,24 +28,22 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refills the partitions of which this node may have lost data, for example because a disk failed. Such a partition is
- * {@linkplain IncompletePartitions incomplete}: it takes writes, but does not count for reads. It is complete again
- * after an anti-entropy <i>exchange</i> with every other owner, begun after the loss. This node then holds all that any
- * of them held, and it has received every later write like any owner. An acknowledged write is missing only if no owner
- * holds it any more.
+ * Refills {@linkplain IncompletePartitions incomplete} partitions. A partition is complete again after an exchange with
+ * every other owner, begun after the loss. This node then holds all that any of them held, and it has received every
+ * later write like any owner. An acknowledged write is missing only if no owner holds it any more.
  *
  * <p>This class chooses those exchanges and records their results. While the ring changes, the owners are those of the
- * old, <i>settled</i> ring.
+ * settled ring.
  *
  * <p>No owner may be left out, however long it is down, because it may hold a write that otherwise only this node had.
- * That includes owners that a change of the ring <i>excludes</i>, because an operator has declared them gone: if the
- * change is cancelled, reads ask them again. After the change there is another settled ring, and its owners are the
- * ones to compare with. But the change itself may need the data that this node still has. So this node gives it to a
- * new owner once only excluded owners are missing ({@link #isComparedWithAllButExcluded}).
+ * That includes owners that a change of the ring excludes: if the change is cancelled, reads ask them again. After the
+ * change there is another settled ring, and its owners are the ones to compare with. But the change itself may need the
+ * data that this node still has. So this node gives it to a new owner once only excluded owners are missing
+ * ({@link #isComparedWithAllButExcluded}).
  *
  * <ul>
- *   <li>Owners that are incomplete too are compared like others. Nobody else has more of their data. If all
- *       are, the {@link LossCheck} decides whether the partition is lost.
+ *   <li>Owners that are incomplete too are compared like others. Nobody else has more of their data. If all are, the
+ *       {@link LossCheck} decides whether the partition is lost.
  *   <li>An owner with a full disk is compared to the end. It does not matter here if it can't store some states.
  *   <li>A node that is the only owner is complete at once. But if it lost its disk while others are joining it, it
  *       waits until they are owners, and compares with them.

@@ -16,9 +16,8 @@ import java.util.TreeMap;
  * <p>There are three steps, each with its own class:
  *
  * <ol>
- *   <li>{@link Quota} computes how many <em>places</em> each node gets, by its weight. A place is one of the N
- *       replicas, or <em>owners</em>, of one of the Q partitions. The owners of a partition are spread over zones, such
- *       as racks.
+ *   <li>{@link Quota} computes how many places each node gets, by its weight. The owners of a partition are spread over
+ *       zones.
  *   <li>{@link PlacementRepair} chooses the places. It starts from a desired placement: the previous ring, or a
  *       well-mixed {@link InitialPlacement} for the first one. A minimum-cost flow then changes as few places as
  *       possible to satisfy quotas and zones.

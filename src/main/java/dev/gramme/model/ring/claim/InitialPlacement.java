@@ -4,10 +4,9 @@ import java.util.Arrays;
 
 /**
  * Drafts the owners of a cluster's first ring, greedily, partition by partition. Each partition takes the nodes that
- * are furthest behind their {@link Quota}, the number of replicas, or <em>places</em>, that they should hold in the
- * end. Among those, it prefers nodes that have had few <em>meetings</em> with its other owners and with those of the
- * previous partition; two nodes meet when they own the same or adjacent partitions. So when a node dies, many others
- * share its work.
+ * are furthest behind their {@link Quota}. Among those, it prefers nodes that have had few <em>meetings</em> with its
+ * other owners and with those of the previous partition; two nodes meet when they own the same or adjacent partitions.
+ * So when a node dies, many others share its work.
  *
  * <p>It may leave places open, which {@link PlacementRepair} fills.
  */
