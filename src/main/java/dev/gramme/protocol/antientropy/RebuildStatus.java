@@ -10,8 +10,7 @@ import java.util.TreeSet;
 import java.util.function.IntPredicate;
 
 /**
- * The progress of a node that started without some of its data, typically on an empty disk. It <i>rebuilds</i> each
- * such partition by fetching it from all other owners; until then the partition is <i>incomplete</i>.
+ * The progress of the rebuilds at a node that started without some of its data, typically on an empty disk.
  *
  * <p>The node is not ready until it {@linkplain #isDone is done}, however long that takes. An orchestrator such as
  * Kubernetes sees only readiness, and may replace the next node's disk as soon as all nodes are ready. A file that is

@@ -37,16 +37,15 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Answers the {@link BackupRequest}s of a backup for the partitions of one data plane, a state machine that handles
- * their events one at a time on its <em>loop</em>. The backup asks for one page at a time, so that no request blocks
- * the loop for long, and pages are throttled like other background work.
+ * Answers the {@link BackupRequest}s of a backup for the partitions of one data loop. The backup asks for one page at a
+ * time, so that no request blocks the loop for long, and pages are throttled like other background work.
  *
- * <p>The reader remembers nothing between pages. A page has keys with their <em>states</em> (their versions), or with
- * hashes of these; a backup can also ask for the Merkle tree and the hints. Each page shows one moment, and a write
- * made between two pages may be on a later one or missing.
+ * <p>The reader remembers nothing between pages. A page has keys with their states, or with hashes of these; a backup
+ * can also ask for the Merkle tree and the hints. Each page shows one moment, and a write made between two pages may be
+ * on a later one or missing.
  *
- * <p>Every answer carries a <em>fence</em>, a number that tells which purges of tombstones precede the page. A restore
- * uses it to recognize values that may have been deleted and purged since.
+ * <p>Every answer carries a fence, which a restore uses to recognize values that may have been deleted and purged
+ * since.
  */
 public final class BackupReader {
     /** The approximate size of the states in one page; a single state may be larger. */
@@ -61,7 +60,7 @@ public final class BackupReader {
     static final long MAX_HINT_BYTES = 1 << 20;
 
     private static final int FIRST_HINTS = 32;
-    /** The cost of a record in addition to its state, as the size of a state with the same cost. */
+    /** The cost of a key in addition to its state, as the size of a state with the same cost. */
     private static final int KEY_COST_BYTES = 128;
 
     private record HintPage(List<Hints.Hint> hints, boolean all) {}

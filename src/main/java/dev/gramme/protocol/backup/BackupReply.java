@@ -9,8 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A node's answer to a {@link BackupRequest}: one page of a partition.
  *
- * <p>Once a tombstone has been purged, restoring an older copy of its key would bring the deleted value back. So each
- * purge of a partition has a <em>fence</em>, a number that begins with a time and is higher than all before it. The
+ * <p>Once a tombstone has been purged, restoring an older copy of its key would bring the deleted value back. So the
  * page comes with fences, by which a later restore can tell whether it is too old.
  *
  * @param status OK; NOT_OWNER if the node does not own the partition by the settled ring, or lacks the snapshot that

@@ -1,9 +1,6 @@
 package dev.gramme.protocol.backup;
 
-/**
- * The parts of a partition that a backup can ask a node for. A key's <em>state</em> is all that the node holds of it:
- * its versions and their causal context.
- */
+/** The parts of a partition that a backup can ask a node for. */
 public enum BackupSection {
     /** The keys that the node holds as an owner, with their states. */
     STATES,

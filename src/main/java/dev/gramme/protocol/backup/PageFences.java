@@ -3,10 +3,9 @@ package dev.gramme.protocol.backup;
 import dev.gramme.model.version.PurgeFence;
 
 /**
- * Works out how recent a backup is, from what the nodes report with its pages (batches of keys). The measure is the
- * <i>fence</i>, a number that grows with each purge of a partition's tombstones and begins with a time. A restore
- * compares that with the purges since, because a backup from before a purge could bring deleted values back. If a node
- * does not report a fence, the pages may be older than any purge.
+ * Works out how recent a backup is, from the fences that the nodes report with its pages. A restore compares the result
+ * with the purges since, because a backup from before a purge could bring deleted values back. If a node does not
+ * report a fence, the pages may be older than any purge.
  *
  * @param fence the lowest fence under which a page was read
  * @param purgedFence the fence of the latest purge that any of the nodes had carried out

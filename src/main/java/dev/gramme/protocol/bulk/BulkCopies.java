@@ -16,10 +16,9 @@ import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
 
 /**
- * Starts and drives the {@link BulkCopy bulk copies} that one event loop of this node receives, at most one for each
- * partition. A node that becomes an owner, or has lost its data, calls {@link #start} to fetch a partition as a file,
- * which is faster than merging its keys one by one. Whether or not that succeeds, it then continues key by key. Not
- * thread-safe.
+ * Starts and drives the {@link BulkCopy bulk copies} that one data loop of this node receives, at most one for each
+ * partition. Fetching a partition as a file is faster than merging its keys one by one. Whether or not that succeeds,
+ * the caller then continues key by key. Not thread-safe.
  */
 public final class BulkCopies {
     /** Follows one copy. */
@@ -95,7 +94,7 @@ public final class BulkCopies {
         return true;
     }
 
-    /** Called when a copy shows that this node has missed a purge of tombstones, to check the other partitions too. */
+    /** Called when a copy shows that this node has missed a purge, to check the other partitions too. */
     void purgeWasMissed(EventContext event) {
         survey.begin(event);
     }

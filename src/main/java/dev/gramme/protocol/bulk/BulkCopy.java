@@ -33,9 +33,8 @@ import java.util.function.Supplier;
  * saves work: the caller afterwards compares the partition with the source in any case, and merges what is missing key
  * by key.
  *
- * <p>A <em>fence</em> is the number of a purge of tombstones; later purges have higher ones. A file that was opened
- * before the latest purge could bring deleted values back, so such a copy starts over. All methods run on the
- * partition's event loop.
+ * <p>A file that was opened before the latest purge could bring deleted values back, so such a copy starts over. All
+ * methods run on the partition's data loop.
  */
 final class BulkCopy implements Requester {
     /** How long a source may take to answer. It writes its buffered changes to the file before the first piece. */
@@ -53,7 +52,7 @@ final class BulkCopy implements Requester {
     /** The budget of background work is charged one byte for this many bytes that are checked. */
     private static final int CHECKS_PER_COST = 4;
 
-    /** @param ring the hash of the ring, not counting a change in progress */
+    /** @param ring the hash of the settled ring */
     record Route(int partition, NodeId from, NodeId to, long ring) {}
 
     private enum Step {

@@ -21,7 +21,7 @@ import java.util.TreeMap;
 /**
  * Sends the file of a partition to a new owner, or to one that has lost its data, which is faster than sending its keys
  * one by one. The receiver ({@link BulkCopy}) requests it piece by piece, and this class answers as throttled
- * background work, for the partitions of one event loop. It keeps each file open between requests. It declines if this
+ * background work, for the partitions of one data loop. It keeps each file open between requests. It declines if this
  * node may have lost some of the partition, or if its file is small or not much larger than what the receiver holds
  * already. Not thread-safe.
  */
@@ -42,8 +42,8 @@ public final class BulkSource {
         /** The store's generation of the partition when the file was opened. It changes if the data is replaced. */
         final int generation;
         /**
-         * The number (<i>fence</i>) of the latest purge of tombstones that this node knew of when it opened the file.
-         * After a later purge the file could bring deleted values back, so the receiver refuses it.
+         * The fence of the latest purge that this node knew of when it opened the file. After a later purge the file
+         * could bring deleted values back, so the receiver refuses it.
          */
         final PurgeFence fence;
         /** When the file is closed unless another request comes. */
@@ -177,7 +177,7 @@ public final class BulkSource {
                 request.id(), ReplicaStatus.OK, copy, piece.parts(), piece.next(), session.fence, purgedFence);
     }
 
-    /** Even a refusal names this node's last purge of tombstones, on which {@link FenceSurvey} relies. */
+    /** Even a refusal names this node's purged fence, on which {@link FenceSurvey} relies. */
     private static BulkPiece refusal(BulkRequest request, ReplicaStatus status, EventContext event) {
         boolean exists = request.partition() < event.cluster().view().ring().partitions();
         return BulkPiece.refusal(

@@ -16,15 +16,15 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out early in which partitions this node has missed a <i>purge</i>, the permanent removal of tombstones. Purges
- * are numbered by <i>fences</i>. A node that has missed one, typically because its disk was replaced, may hold deleted
- * values. It must set its copy of the partition aside, and can install a partition file from another owner (a <i>bulk
- * copy</i>) only after its storage has made the next checkpoint.
+ * Finds out early in which partitions this node has missed a purge. A node that has missed one, typically because its
+ * disk was replaced, may hold deleted values. It must set its copy of the partition aside, and can install a bulk copy
+ * only after its storage has made the next checkpoint.
  *
  * <p>If the node learnt of each purge only with that partition's copy, it would wait for one checkpoint per partition.
  * So when a copy reveals the first missed purge, {@link BulkCopies} begins this survey. For each partition that the
- * node has yet to refill, it asks another owner for the fence of its last purge, and passes that to {@code
- * PurgeFences}, which notices a missed one. The survey only saves time, so failures are ignored. Not thread-safe.
+ * node has yet to refill, it asks another owner for the fence of its last purge, and passes that to
+ * {@code PurgeFences}, which notices a missed one. The survey only saves time, so failures are ignored. Not
+ * thread-safe.
  */
 final class FenceSurvey implements Requester {
     private final NodeId self;

@@ -24,13 +24,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's copy of the <em>catalogue</em>, the properties of all buckets, which nodes spread by gossip. It also keeps
- * the hashes by which they compare their copies. Below, <em>table</em> means such a copy, except for the deleted tables
- * and the definitions of tables, which are DynamoDB tables. Nodes that merge the same properties in any order end with
- * the same catalogue. This class also checks new properties, and the limits on the catalogue's size. Not thread-safe.
+ * A node's copy of the catalogue, which nodes spread by gossip. It also keeps the hashes by which they compare their
+ * copies. Nodes that merge the same properties in any order end with the same catalogue. This class also checks new
+ * properties, and the limits on the catalogue's size. Not thread-safe.
  *
- * <p>The hash of a bucket's name assigns it to a <em>segment</em>. Each segment has a hash of its own, so nodes
- * exchange only the segments that differ, and the cost of a change hardly depends on the catalogue's size.
+ * <p>The hash of a bucket's name assigns it to a <em>segment</em>. Each segment has a hash of its own, so nodes sync
+ * only the segments that differ, and the cost of a change hardly depends on the catalogue's size.
  *
  * <p>The bucket of a deleted DynamoDB table stays as a tombstone, and is called <em>retired</em>. Each segment
  * remembers its latest {@link #MAX_RETIRED}, which makes about 130,000 in all.
@@ -39,7 +38,7 @@ public final class CatalogueReplica {
     static final int SEGMENTS = 1_024;
     static final int MAX_RETIRED = 128;
 
-    /** A smaller table is sent whole, because that takes little more than the hashes of its segments. */
+    /** A smaller catalogue is sent whole, because that takes little more than the hashes of its segments. */
     private static final int SMALL_BYTES = 32 << 10;
 
     /** A page ends with the segment that reaches this size. */
@@ -85,13 +84,13 @@ public final class CatalogueReplica {
         return catalogue;
     }
 
-    /** A hash that is equal for equal tables on all nodes. */
+    /** A hash that is equal for equal catalogues on all nodes. */
     public long hash() {
         return hash;
     }
 
     /**
-     * Merges other properties into this table. Invalid ones are left out, on every node alike.
+     * Merges other properties into this catalogue. Invalid ones are left out, on every node alike.
      *
      * @return the buckets that have changed, as they are now
      */
@@ -160,7 +159,7 @@ public final class CatalogueReplica {
         bytes += (long) times * bucket.sizeBytes();
     }
 
-    /** Whether these are the hashes of another table's segments, and not equal to those here. */
+    /** Whether these are the hashes of another catalogue's segments, and not equal to those here. */
     public boolean differsFrom(List<Long> theirs) {
         return theirs.size() == SEGMENTS && !theirs.equals(segmentHashes());
     }
@@ -170,8 +169,8 @@ public final class CatalogueReplica {
     }
 
     /**
-     * Returns what a member with another table is sent: all of a small table, or else the hashes of the segments and a
-     * page of those that differ.
+     * Returns what a member with another catalogue is sent: all of a small catalogue, or else the hashes of the
+     * segments and a page of those that differ.
      *
      * @param theirs what the member has just sent; null if it has sent nothing, so that the differences are not known
      * @param first any number; the page begins at this segment. Varying it keeps a few segments that change constantly
@@ -199,7 +198,7 @@ public final class CatalogueReplica {
         return size;
     }
 
-    /** Returns why the table can't grow by this change of a bucket, as text for the client; empty if it can. */
+    /** Returns why the catalogue can't grow by this change of a bucket, as text for the client; empty if it can. */
     public Optional<Objection> objectionToSize(BucketProperties next, Size most) {
         Size after = size.plus(-1, catalogue.get(next.bucket())).plus(1, next);
         if (after.buckets() > Math.max(size.buckets(), most.buckets())) {

@@ -30,10 +30,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Carries out one creation, update or deletion of a DynamoDB table, by compare-and-set. A table is defined by the
- * properties of its bucket in the <i>catalogue</i>, of which each node has a copy. Gossip alone could not order
- * concurrent changes. So each table name also has a strong (linearizable) key, which holds the properties of the
- * table's bucket after the last change. The node reads that key, computes the change, writes it unless another change
- * came between, and only then puts it into its catalogue, from where gossip spreads it.
+ * properties of its bucket in the catalogue. Gossip alone could not order concurrent changes. So each table name also
+ * has a strong key, which holds the properties of the table's bucket after the last change. The node reads that key,
+ * computes the change, writes it unless another change came between, and only then puts it into its catalogue, from
+ * where gossip spreads it.
  *
  * <p>A node may stop between the write and the gossip. So every read of the key first brings the catalogue up to date,
  * and a {@link Change} that changes nothing finishes what another node has begun.
@@ -216,7 +216,7 @@ public final class TableAgreement {
 
     /**
      * Puts the agreed bucket into this node's catalogue, unless that is up to date. A deletion also marks all earlier
-     * buckets of the name as deleted (<em>retired</em>), because this node may not have heard of their end.
+     * buckets of the name as retired, because this node may not have heard of their end.
      */
     private void spread(BucketProperties agreed, Runnable then) {
         Catalogue known = node.catalogue();

@@ -8,11 +8,10 @@ import dev.gramme.protocol.message.Shard;
 import dev.gramme.protocol.message.ShardMessage;
 
 /**
- * Detects that a change stream can't keep up with the writes to its bucket, and asks all members to throttle them. It
- * applies to <em>histories</em>, the streams that must publish every single change. Each ordered part of a stream (a
- * <em>shard</em>) has a {@link Publisher}, which appends the changes in batches (<em>pages</em>), and calls this class
- * after each. While changed keys wait too long for a page, it sends a {@link ShardMessage.Pace} with the number of
- * published changes, and the members admit half as many writes ({@code strong.PacedWrites}).
+ * Detects that a history can't keep up with the writes to its bucket, and asks all members to throttle them. A shard's
+ * {@link Publisher} calls this class after each page. While changed keys wait too long for a page, it sends a
+ * {@link ShardMessage.Pace} with the number of published changes, and the members admit half as many writes
+ * ({@code strong.PacedWrites}).
  */
 final class Backpressure {
     /** Writers are several times as fast as a publisher, so this delay already stands for seconds of backlog. */

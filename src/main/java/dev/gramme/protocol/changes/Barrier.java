@@ -17,17 +17,14 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Waits until all writes that have been acknowledged so far are published in one <em>shard</em> of a change stream, the
- * part for every n-th partition. {@link ChangeStreams} needs that when a reader wants to start from "now", and before
- * it closes a stream that was turned off.
+ * Waits until all writes that have been acknowledged so far are published in one shard.
  *
- * <p>A replica (<em>owner</em>) that stores a write also stores a <em>notice</em> of it, which it keeps until the write
- * is published. So in each round, the barrier asks all members to answer once the notices that they hold now are
- * delivered ({@link Flushes}). Callers that come during a round share the next one.
+ * <p>An owner keeps the notice of a write until the write is published. So in each round, the barrier asks all members
+ * to answer once the notices that they hold now are delivered ({@link Flushes}). Callers that come during a round share
+ * the next one.
  *
- * <p>In a <em>history</em>, the stream with every change of a strong bucket, a majority of a key's owners has a notice
- * of each write, so any majority will do. The other kind, a <em>stream of keys</em>, also waits for all members that
- * are up, because one of them may have the only copy of a write.
+ * <p>In a history, a majority of a key's owners has a notice of each write, so any majority will do. A stream of keys
+ * also waits for all members that are up, because one of them may have the only copy of a write.
  */
 final class Barrier {
     static final int REPEAT_MILLIS = 500;
@@ -42,10 +39,7 @@ final class Barrier {
     /** The callers that came after the round began. Its answers may not cover the writes that they care about. */
     private final List<Waiter> ofNextRound = new ArrayList<>();
 
-    /**
-     * The answers in this round, by node and loop. A member spreads its partitions over several event loops, each of
-     * which answers for its own.
-     */
+    /** The answers in this round, by node and loop. Each data loop answers for its own partitions. */
     private final Map<NodeId, SortedMap<Integer, ShardMessage.Flushed>> answers = new TreeMap<>();
 
     /** The id of this round's requests, by which answers to earlier rounds are ignored. */

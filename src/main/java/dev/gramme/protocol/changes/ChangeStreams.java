@@ -31,22 +31,19 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entry point for change streams at one node. A stream, the feed of a bucket's writes, is split by key into ordered
- * <em>shards</em>. The replicas (<em>owners</em>) of a changed key send a <em>notice</em> to the one node that
- * publishes its shard, and keep it in their on-disk <em>outboxes</em> until that is confirmed. The publisher appends
- * the events in batches (<em>pages</em>), which are stored in strong keys, so that clients can read them at any node.
- * The key with a shard's latest page is its <em>head</em>.
+ * The entry point for change streams at one node. The owners of a changed key send a notice to its shard's publisher,
+ * and keep it in their outboxes until that is confirmed. Pages are stored in strong keys, so that clients can read them
+ * at any node.
  *
  * <p>This class keeps these objects for each shard, creates them on demand, and routes messages to them:
  *
  * <ul>
- *   <li>a {@link Publisher}, which appends the pages, if owners send their notices to this node;
+ *   <li>a {@link Publisher}, if owners send their notices to this node;
  *   <li>a {@link HeadWatch}, which waits for new pages on behalf of the clients that {@link #read} here;
  *   <li>a {@link Barrier}, while a request waits for earlier writes to be published.
  * </ul>
  *
- * <p>When a stream is turned off (<em>ends</em>), it also <em>closes</em> each shard with a final, empty page. Not
- * thread-safe.
+ * <p>When a stream ends, this class also closes each shard with a final, empty page. Not thread-safe.
  */
 public final class ChangeStreams {
     public static final int MAX_LIMIT = Page.MAX_ENTRIES;
@@ -60,13 +57,10 @@ public final class ChangeStreams {
     /** The most reads in progress, each of which holds a page and its values. Further readers wait for their turn. */
     static final int MAX_READS = 32;
 
-    /**
-     * The budget for the pages that are being published in <em>histories</em>, the streams whose events include the old
-     * and new values. The heads that are being read have as much.
-     */
+    /** The budget for the pages that are being published in histories. The heads that are being read have as much. */
     static final int BASE_PAGE_BYTES_IN_FLIGHT = 24 << 20;
 
-    /** The budget for the heads (the latest pages) that are kept for further readers. */
+    /** The budget for the heads that are kept for further readers. */
     static final int BASE_CACHED_BYTES = 8 << 20;
 
     private static final int END_CHECK_MILLIS = 10_000;

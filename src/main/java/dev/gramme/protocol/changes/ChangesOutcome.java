@@ -7,11 +7,7 @@ import dev.gramme.protocol.core.ValueChange;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The answer to a client that reads a change stream, the feed of a bucket's writes. A read covers one <em>shard</em>,
- * an ordered part of the stream, from a {@link Position} on. A <em>stream of keys</em> only tells which keys have
- * changed, while a <em>history</em> has every change with its old and new value.
- */
+/** The answer to a client that reads one shard of a change stream, from a {@link Position} on. */
 public sealed interface ChangesOutcome {
     /** Whether the stream was turned off, and the reader has got the shard's last event. */
     default boolean isEnd() {

@@ -18,13 +18,11 @@ import java.util.TreeSet;
 import java.util.function.BiConsumer;
 
 /**
- * Makes expired values show up as deletes in a <em>history</em>, the change stream that has every change of a strong
- * bucket. Expiry by itself writes nothing, so this class reads each value when it expires. A read that finds an expired
- * value makes the key's replicas agree on a delete, which is a change like any other. Each of a node's event loops has
- * an instance for its own partitions.
+ * Makes expired values show up as deletes in a history. Expiry by itself writes nothing, so this class reads each value
+ * when it expires. A read that finds an expired value makes the key's replicas agree on a delete, which is a change
+ * like any other. Each data loop has an instance for its own partitions.
  *
- * <p>Memory holds only the next expiries. The background purge, which removes tombstones and expired values, comes
- * across the others later, and asks {@link #keeps} about them.
+ * <p>Memory holds only the next expiries. The purge comes across the others later, and asks {@link #keeps} about them.
  */
 public final class Expiries {
     private static final int MAX_REMEMBERED = 16_384;

@@ -22,14 +22,12 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers another node that wants to know when all earlier writes are published in one <em>shard</em> of a change
- * stream, the part for every n-th partition. That node's {@link Barrier} sends each member a
- * {@link ShardMessage.Flush}, and each of a member's event loops answers for its own partitions.
+ * Tells a {@link Barrier} when all earlier writes are published in one shard. The barrier sends each member a
+ * {@link ShardMessage.Flush}, and each data loop answers for its own partitions.
  *
- * <p>For each changed key, the loop keeps a <em>notice</em> in its <em>outbox</em> on disk, until the shard's publisher
- * has confirmed it. This class finds those notices, waits until {@link Notices} has delivered them, and then answers.
- * The answer is <em>incomplete</em> if the loop may have lost notices, can't read them, or knows a newer ring than the
- * sender.
+ * <p>This class finds the shard's notices in the loop's outbox, waits until {@link Notices} has delivered them, and
+ * then answers. The answer is <em>incomplete</em> if the loop may have lost notices, can't read them, or knows a newer
+ * ring than the sender.
  */
 public final class Flushes {
     private static final int MAX_FLUSHES = 256;

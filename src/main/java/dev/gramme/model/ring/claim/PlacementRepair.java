@@ -4,10 +4,9 @@ import dev.gramme.model.ring.Ring;
 import java.util.Arrays;
 
 /**
- * The second step of a {@link Claim}, the assignment of partitions to nodes. It changes a desired placement, such as
- * the previous ring, as little as possible until each node has its <em>quota</em> of replicas, and each zone (such as a
- * rack) has between its <em>least</em> and its <em>most</em> of the owners of every partition. A <em>place</em>, one
- * replica of one partition, is a unit of flow in this network, whose edges are labelled with their capacities:
+ * The second step of a {@link Claim}. It changes a desired placement, such as the previous ring, as little as possible
+ * until each node has its quota of places, and each zone has between its <em>least</em> and its <em>most</em> of the
+ * owners of every partition. A place is a unit of flow in this network, whose edges are labelled with their capacities:
  *
  * <pre>
  *   source --quota--> node --1--> (partition, its zone) --least--------------------> sink

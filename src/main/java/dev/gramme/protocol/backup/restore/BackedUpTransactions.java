@@ -27,10 +27,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what a restore makes of the transactions in a backup. Each has a <i>transaction record</i>, a hidden strong
- * key. It is <i>open</i> while the transaction locks its keys, and becomes <i>decided</i> with the commit, which stores
- * all new values in it. Then a <i>release</i> writes and unlocks each key, and the record is <i>ended</i>. A backup may
- * catch any of these stages. Locks are not restored, so no transaction can simply continue.
+ * Decides what a restore makes of the transactions in a backup. A backup may catch a transaction record at any stage; a
+ * decided one holds all new values. Locks are not restored, so no transaction can simply continue.
  *
  * <ul>
  *   <li>An <b>ended</b> record is restored, so that a retry gets its outcome.
@@ -40,8 +38,7 @@ import org.jspecify.annotations.Nullable;
  *       restored as ended. Otherwise the backup has nothing of the transaction, and the record is left out.
  * </ul>
  *
- * <p>Only decided records and their keys are kept in memory: those of the transactions that were in flight. A parameter
- * {@code keyState} of type {@code KeyState} is any key of the backup with its stored versions.
+ * <p>Only decided records and their keys are kept in memory: those of the transactions that were in flight.
  */
 public final class BackedUpTransactions {
     /** The version that a decided transaction gives to one of its keys. */
@@ -101,7 +98,7 @@ public final class BackedUpTransactions {
      * Returns the time of the version that a release writes. That is the time of the commit, unless the replaced value
      * had a later one; the write's stored outcome then has the right time.
      *
-     * @param lock the id of the key's lock, which is also the id (dot) of the new version
+     * @param lock the id of the key's lock, which is also the dot of the new version
      */
     private static long timeOf(Dot lock, TransactionRecord.Stored stored) {
         return stored.record().outcomes().stream()
@@ -121,7 +118,7 @@ public final class BackedUpTransactions {
         return lastCommitMillis;
     }
 
-    /** Whether the backup has decided records. Then {@link #compare} must see all its records, in a second pass. */
+    /** Whether the backup has decided records. Then {@link #compare} must see all its states, in a second pass. */
     public boolean hasUnfinished() {
         return !writes.isEmpty();
     }

@@ -16,10 +16,9 @@ import java.util.TreeSet;
 
 /**
  * A summary of the buckets in a backup, from which a {@link RestorePlan} is made. It begins with the properties in the
- * backup's manifest, and then {@linkplain #add sees} each <i>record</i> of the backup, which is a key with its stored
- * versions. ({@code isRecord} and {@code hasRecords} are about something else: values with a sort key.) The manifest
- * dates from the moment when the backup began, so the records have the last word: a bucket may have got sort keys or
- * become strong while the backup ran.
+ * backup's manifest, and then {@linkplain #add sees} each state of the backup. The manifest dates from the moment when
+ * the backup began, so the states have the last word: a bucket may have got sort keys or become strong while the backup
+ * ran.
  */
 public final class BackupContents {
     private final SortedMap<String, BucketProperties> declared = new TreeMap<>();
@@ -56,7 +55,7 @@ public final class BackupContents {
             withRecords.add(bucket);
         }
         if (!keyState.state().values().isEmpty()) {
-            // Only the keys of strong buckets have a register, which holds their Paxos state.
+            // Only the keys of strong buckets have a register.
             (keyState.state().register() == null ? withPlainValues : withStrongValues).add(bucket);
         }
     }

@@ -25,7 +25,7 @@ final class Findings {
     /** By bucket of the backup, the bucket that receives its data instead, or {@link #LEFT_OUT}. */
     final SortedMap<String, String> detours = new TreeMap<>();
 
-    /** The buckets of the backup whose records go into a strong bucket. */
+    /** The buckets of the backup whose states go into a strong bucket. */
     final Set<String> strong = new HashSet<>();
 
     void leaveOut(String bucket) {

@@ -30,7 +30,7 @@ public record KeptValue(Key key, Reason reason) {
     }
 
     /**
-     * Compares a record of the backup with the state that a read has found after the restore.
+     * Compares a state of the backup with the one that a read has found after the restore.
      *
      * @return empty if readers see the backup's values, even with further siblings, or if neither has a value
      */

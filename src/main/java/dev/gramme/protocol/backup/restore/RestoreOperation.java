@@ -48,9 +48,7 @@ import org.jspecify.annotations.Nullable;
  * strong bucket goes to its proposer, like a client's write, and is restored when its owners have agreed. Only if all
  * of them run an older version, which knows no such command, is its state merged too.
  *
- * <p>The <em>proposer</em> is the owner that runs the consensus for a strong key. A backup carries a <em>fence</em>, a
- * number that tells which purges of tombstones precede it. It is refused if it is older than a purge here, because it
- * could bring deleted values back.
+ * <p>A backup is refused if its fence is older than a purge here, because it could bring deleted values back.
  */
 public final class RestoreOperation {
     /** The most keys whose writes or reads are in flight, so that clients' requests find room. */
@@ -178,8 +176,8 @@ public final class RestoreOperation {
     }
 
     /**
-     * Queues the hidden keys that hold the outcomes of transactions, if a client's retry may still ask for them. Does
-     * nothing if a member is too old for transactions.
+     * Queues the transaction records, if a client's retry may still ask for them. Does nothing if a member is too old
+     * for transactions.
      */
     private void storeTransactions(Page page, List<Message.KeyState> keyStates, EventContext context) {
         if (context.cluster()
@@ -264,8 +262,8 @@ public final class RestoreOperation {
                     new GetCommand(key, RequestOptions.DEFAULT),
                     context);
         } else {
-            // Terms.NONE makes this a write to a strong key without conditions. The proposer applies the action, which
-            // keeps the present version if that is later than the backup's.
+            // Preconditions.NONE makes this a write to a strong key without conditions. The proposer applies the
+            // action, which keeps the present version if that is later than the backup's.
             coordinator.put(
                     written -> ended.accept(outcomeOf(key, written)),
                     new PutCommand(key, CausalContext.EMPTY, 0, restore, RequestOptions.DEFAULT)

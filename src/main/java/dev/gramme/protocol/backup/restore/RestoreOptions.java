@@ -4,8 +4,7 @@ import dev.gramme.model.version.PurgeFence;
 
 /**
  * Says how a node treats the keys that it is sent from a backup. It merges them with what it has, but refuses them if
- * tombstones were purged since the backup, because deleted values could then return. To tell, each purge has a
- * <em>fence</em>, a number that is higher than all before it.
+ * tombstones were purged since the backup, because deleted values could then return.
  *
  * @param fence the backup's fence, which says which purges precede it;
  *     {@link dev.gramme.model.version.PurgeFence#HIGHEST} restores the keys even if they were deleted and purged since

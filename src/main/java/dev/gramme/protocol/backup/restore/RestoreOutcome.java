@@ -5,8 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's answer when it is sent a page of a backup's <em>states</em>, the stored versions of keys. It either merges
- * them with what it has or, in a <em>check</em>, reads the keys back to verify an earlier restore.
+ * A node's answer when it is sent a page of a backup's states. It either merges them with what it has or, in a
+ * <em>check</em>, reads the keys back to verify an earlier restore.
  *
  * <p>If {@link #isRestored}, all states are durable, and the node that was asked will bring them to every owner.
  * Otherwise some of them may be durable; it does no harm to send them again.

@@ -17,12 +17,11 @@ import java.util.TreeMap;
 
 /**
  * The plan for restoring a backup into a cluster, which {@code gramme restore} makes before it sends anything. It says
- * which {@linkplain #changes properties} the buckets need first, and {@linkplain #route into which bucket} each
- * <i>record</i> (a key with its stored versions) goes. If there are {@linkplain #differences differences} that only the
- * operator can resolve, nothing may be restored.
+ * which {@linkplain #changes properties} the buckets need first, and {@linkplain #route into which bucket} each state
+ * goes. If there are {@linkplain #differences differences} that only the operator can resolve, nothing may be restored.
  *
  * <p>A plain bucket is matched by its name ({@link BucketComparison}). A DynamoDB table is matched by the table's name
- * ({@link TableComparison}), because its bucket has another name each time that it is created. The records of a table
+ * ({@link TableComparison}), because its bucket has another name each time that it is created. The states of a table
  * may therefore take a <em>detour</em> into another bucket.
  */
 public final class RestorePlan {
@@ -47,7 +46,7 @@ public final class RestorePlan {
 
     /**
      * The keys that a committed transaction had yet to write when they were backed up, with their new values. These
-     * come from the transaction's own stored state, its <i>transaction record</i>.
+     * come from the transaction record.
      */
     private final SortedMap<Key, Message.KeyState> completions;
 
@@ -170,7 +169,7 @@ public final class RestorePlan {
         }
     }
 
-    /** The properties to set before any record is sent. */
+    /** The properties to set before any state is sent. */
     public List<BucketProperties> changes() {
         return List.copyOf(findings.changes);
     }
@@ -185,7 +184,7 @@ public final class RestorePlan {
         return List.copyOf(findings.notes);
     }
 
-    /** The buckets whose records go into another bucket, with its name; with an empty name if they are left out. */
+    /** The buckets whose states go into another bucket, with its name; with an empty name if they are left out. */
     public SortedMap<String, String> detours() {
         return new TreeMap<>(findings.detours);
     }
@@ -195,13 +194,13 @@ public final class RestorePlan {
         return restoresTransactions && backup.transactions().hasRecords();
     }
 
-    /** Whether records go into strong buckets. */
+    /** Whether states go into strong buckets. */
     public boolean hasStrongKeys() {
         return !findings.strong.isEmpty();
     }
 
     /**
-     * Returns the records to send for a page of the backup, in the order of their keys.
+     * Returns the states to send for a page of the backup, in the order of their keys.
      *
      * @param partitions the number of partitions in the backup
      */
@@ -214,7 +213,7 @@ public final class RestorePlan {
     }
 
     /**
-     * Returns the records to send after the pages of a partition: the keys that get their values from a transaction
+     * Returns the states to send after the pages of a partition: the keys that get their values from a transaction
      * record. Together they may be too large for a page.
      *
      * @param partitions the number of partitions in the backup
@@ -239,8 +238,8 @@ public final class RestorePlan {
         return Optional.of(new Message.KeyState(
                 bucket.equals(key.bucket()) ? key : Key.of(bucket, key.fullName(), partitions),
                 keyState.digest(),
-                // Outside strong buckets, drop the register (the Paxos state), which would block all writes. Keys can
-                // have one there because older versions restored strong keys into any bucket.
+                // Outside strong buckets, drop the register, which would block all writes. Keys can have one there
+                // because older versions restored strong keys into any bucket.
                 state.register() == null || findings.strong.contains(key.bucket())
                         ? state
                         : new VersionSet(state.context(), state.siblings())));

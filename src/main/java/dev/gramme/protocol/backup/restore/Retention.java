@@ -15,7 +15,7 @@ public final class Retention {
      * @param isComplete whether nothing is known to be missing from it
      * @param isOfAllMembers whether every member contributed
      * @param isConsistent whether it holds every transaction either whole or not at all
-     * @param isEmpty whether it has no records, which may mean that the cluster has lost everything
+     * @param isEmpty whether it has no states, which may mean that the cluster has lost everything
      */
     public record Backup(
             String name,

@@ -15,8 +15,7 @@ import org.jspecify.annotations.Nullable;
  * deleted after the backup stays deleted, unless the operator asks for its items.
  *
  * <p>Each creation of a table gives it a new bucket. So if the cluster's table was created anew, the items take a
- * <i>detour</i> into that bucket. The results go into the {@link Findings}, whose <i>differences</i> stop the restore
- * and whose <i>notes</i> are only warnings.
+ * detour into that bucket. The results go into the {@link Findings}.
  */
 final class TableComparison {
     private final RestorePlan.Target target;

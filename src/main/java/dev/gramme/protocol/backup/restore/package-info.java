@@ -1,11 +1,11 @@
 /**
  * Compares a backup with the cluster into which it is restored, before anything is sent. {@link BackupContents}
- * summarises what the backup's files hold, and {@link RestorePlan} decides where each record goes, or why it can't go
- * there. {@link BackedUpTransactions} does that for the records of transactions.
+ * summarises what the backup's files hold, and {@link RestorePlan} decides where each state goes, or why it can't go
+ * there. {@link BackedUpTransactions} does that for transaction records.
  *
- * <p>The nodes do the rest, page by page: {@code RestoreOperation} stores the records and reads them back,
- * and {@code strong.RestoredVersions} decides between a strong key and its version in the backup. {@link KeptValue}
- * reports a key that ends with another value.
+ * <p>The nodes do the rest, page by page: {@code RestoreOperation} stores the states and reads them back, and
+ * {@code strong.RestoredVersions} decides between a strong key and its version in the backup. {@link KeptValue} reports
+ * a key that ends with another value.
  */
 @NullMarked
 package dev.gramme.protocol.backup.restore;

@@ -21,15 +21,14 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A snapshot of the strong keys, for a backup that must contain each transaction whole or not at all. Each of a node's
- * event loops takes one for its own partitions, at a moment of its own, the <em>cut</em>. From then on, it saves each
- * strong key's state before its first change (copy on write), and {@linkplain #atCut replaces} the states in the pages
- * that the backup reads by the saved ones.
+ * One data loop's snapshot of its strong keys. From the cut on, it saves each strong key's state before its first
+ * change (copy on write), and {@linkplain #atCut replaces} the states in the pages that the backup reads by the saved
+ * ones.
  *
  * <p>The cuts of all loops fit together if no transaction was writing its keys between the first and the last. A
- * transaction does that while its <em>record</em>, the hidden key with its state, is <em>decided</em>. So the backup
- * leads all loops through the {@linkplain SnapshotStep steps} {@code WATCH}, {@code CUT} and {@code CONFIRM}, and a
- * loop must hold no decided record from the first of these to the last. The {@link Sweep} knows those that it holds.
+ * transaction does that while its transaction record is decided. So the backup leads all loops through the
+ * {@linkplain SnapshotStep steps} {@code WATCH}, {@code CUT} and {@code CONFIRM}, and a loop must hold no decided
+ * record from the first of these to the last. The {@link Sweep} knows those that it holds.
  *
  * <p>A loop gives up if it sees such a record, or if the ring changes or data is lost. The backup learns the reason
  * with its next step. A loop has at most one snapshot at a time. Not thread-safe.
@@ -63,7 +62,7 @@ public final class LoopSnapshot {
     /** Why there is no snapshot; empty while there is one. */
     private Optional<Objection> failure = Objection.of("it has no snapshot");
 
-    /** The version of this node's view of the ring when the snapshot began. */
+    /** The topology's epoch when the snapshot began. */
     private long epoch;
     /** The result of {@link #generations(Topology)} when the snapshot began. */
     private long generations;
@@ -161,7 +160,7 @@ public final class LoopSnapshot {
 
     /**
      * Must see each entry of the commit log before the store does. It saves the old states of strong keys, which are
-     * those with a register (Paxos's data).
+     * those with a register.
      */
     public void beforeWrite(List<Mutation> record) {
         for (int i = 0; state != State.NONE && i < record.size(); i++) {

@@ -15,9 +15,8 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * The states that strong keys had at the moment of a snapshot (its <em>cut</em>), for those keys that have changed
- * since. {@link LoopSnapshot} fills it, and uses it to take the pages of a backup back to that moment. A <em>page</em>
- * is a batch of keys with their current states (its {@code keyStates}), which the backup reads from this node.
+ * The states that strong keys had at a snapshot's cut, for those keys that have changed since. {@link LoopSnapshot}
+ * fills it, and uses it to take the pages of a backup back to that moment.
  */
 final class SavedStates {
     /** The heap that a key and a decoded state take besides their bytes. */

@@ -20,9 +20,9 @@ import java.util.stream.Collectors;
  * moment. With {@code WATCH} before and {@code CONFIRM} after that, it checks that no transaction was committing
  * meanwhile. {@code KEEP} ends the pause, and asks whether the snapshot is still valid.
  *
- * <p>A member that fails a step drops out. The attempt succeeds if a majority of each partition's replicas
- * (<em>owners</em>) is left, because one of those would have seen any commit. The backup calls {@link #take}, reads the
- * data if that succeeds, and finally calls {@link #verify}.
+ * <p>A member that fails a step drops out. The attempt succeeds if a majority of each partition's owners is left,
+ * because one of those would have seen any commit. The backup calls {@link #take}, reads the data if that succeeds, and
+ * finally calls {@link #verify}.
  */
 public final class SnapshotAttempt {
     /** The longest pause of transactions. Their default timeout leaves them enough time after it. */
@@ -99,7 +99,7 @@ public final class SnapshotAttempt {
         return Collections.unmodifiableSet(participants);
     }
 
-    /** Strong keys are those whose state has a register, which is Paxos's data. */
+    /** Strong keys are those whose state has a register. */
     public static List<Message.KeyState> withoutStrongKeys(List<Message.KeyState> keyStates) {
         return keyStates.stream()
                 .filter(keyState -> keyState.state().register() == null)

@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The answer to one {@link SnapshotStep} by which a consistent backup takes a snapshot of the strong keys. Each of a
- * node's event loops answers for its own partitions, and {@link #ofMember} combines those answers into the node's.
- * Successful replies differ only if they were given under different rings, which makes the snapshot invalid.
+ * The answer to one {@link SnapshotStep}. Each data loop answers for its own partitions, and {@link #ofMember} combines
+ * those answers into the node's. Successful replies differ only if they were given under different rings, which makes
+ * the snapshot invalid.
  *
  * @param obstacle why the step has failed; empty if it has succeeded
  * @param ringVersion of the ring that is in force at the answering node
