@@ -12,13 +12,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets the readers at this node wait for new events of a change stream (long polling). It serves one <em>shard</em>, an
- * ordered part of the stream, which grows by numbered batches of events ({@link Page}s). The latest page is the value
- * of a strong key, the shard's <em>head</em>, and each earlier one has a copy under a key of its own.
+ * Lets the readers at this node wait for new events of one shard (long polling).
  *
- * <p>This class reads the head once for all readers, and caches it. After each read it asks the {@link Publisher}, the
- * node that appends the pages, to say when there is a new one. That message may be lost, so the head is also read every
- * two seconds.
+ * <p>This class reads the head once for all readers, and caches it. After each read it asks the {@link Publisher} to
+ * say when there is a new one. That message may be lost, so the head is also read every two seconds.
  */
 final class HeadWatch {
     private static final int TICK_MILLIS = 100;

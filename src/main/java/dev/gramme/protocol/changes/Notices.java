@@ -39,15 +39,11 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Reports changed keys to the change streams of their buckets. A stream is split by partition into <em>shards</em>, and
- * one node publishes the events of each ({@link Publisher}). When this node stores a new state of a key in a bucket
- * with a stream, this class adds a <em>notice</em> to the <em>outbox</em>, the list of follow-up work on disk,
- * atomically with the state. A notice has only the key's name. Notices go to the publisher in batches, and stay in the
- * outbox until that confirms them.
+ * Reports changed keys to the change streams of their buckets. When this node stores a new state of a key in a bucket
+ * with a stream, this class adds a notice to the outbox, atomically with the state. A notice has only the key's name.
+ * Notices go to the {@link Publisher} in batches, and stay in the outbox until that confirms them.
  *
- * <p>A <em>stream of keys</em> only tells which keys have changed. A <em>history</em> has every change of a strong
- * bucket, and each key stores its <em>unsent changes</em> until the publisher has fetched them. Each of a node's event
- * loops has an instance for its own partitions. Not thread-safe.
+ * <p>Each data loop has an instance for its own partitions. Not thread-safe.
  */
 public final class Notices implements OutboxConsumer {
     private static final int MAX_KEYS = 256;

@@ -17,9 +17,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A batch of events in a change stream. A stream is split by key into ordered <em>shards</em>, and a {@link Publisher}
- * appends pages to a shard one by one. A page never changes afterwards. The latest one is the value of the shard's
- * <em>head</em>, a strong key, and each is copied to a key of its own, which expires.
+ * A batch of events in a shard, which never changes once the {@link Publisher} has appended it. The head holds the
+ * latest page, and each is copied to a key of its own, which expires.
  *
  * @param number from 1
  * @param wallMillis by the publisher's clock

@@ -16,10 +16,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Collects the entries for the next page (batch of events) of a <em>history</em>, the change stream that has every
- * change of a strong bucket. Each key stores its own {@link UnsentChanges} until they are published, and its replicas
- * send the {@link Publisher} a <em>notice</em> that the key has some. This class reads those changes, for the keys that
- * the publisher has picked for the page.
+ * Collects the entries for the next page of a history, by reading the {@link UnsentChanges} of the keys that the
+ * {@link Publisher} has picked for it.
  *
  * <p>Each read reserves a part of the page, and gets no more than that. So the answers in flight fit into the page, and
  * a large change is sent to the publisher only once.

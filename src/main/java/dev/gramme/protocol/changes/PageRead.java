@@ -13,13 +13,11 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers one request of a client for the events of a change stream. The events are stored in numbered batches, the
- * <em>pages</em>, and {@link HeadWatch} knows the latest one and fetches the others. This class walks the pages from
- * the client's {@link Position} towards the latest one, until the answer is full. If a step fails, the client gets the
- * events before it.
+ * Answers one request of a client for the events of a change stream. It walks the pages from the client's
+ * {@link Position} towards the latest one, until the answer is full. If a step fails, the client gets the events before
+ * it.
  *
- * <p>There are two kinds of stream. The pages of a <em>history</em> have each change with its values. Those of a
- * <em>stream of keys</em> only name the changed keys, so this class then reads their current values.
+ * <p>The pages of a stream of keys only name the changed keys, so this class then reads their current values.
  */
 final class PageRead {
     private static final int MAX_PAGES = 100;

@@ -6,13 +6,12 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A reader's offset in a change stream, which names the next event to read. A stream is split into ordered
- * <em>shards</em>, each a sequence of numbered batches of events ({@link Page}s). The page need not exist yet. Clients
- * get the position as {@link #text}, and it is valid at every node.
+ * A reader's offset in a shard, which names the next event to read. The page need not exist yet. Clients get the
+ * position as {@link #text}, and it is valid at every node.
  *
  * @param page from 1
  * @param index within the page, from 0
- * @param stamp the unique id of the last page of which the reader has seen anything; 0 if there is none. If nodes lose
+ * @param stamp the stamp of the last page of which the reader has seen anything; 0 if there is none. If nodes lose
  *     pages and use their numbers again, it shows that the reader has missed something
  */
 public record Position(Shard shard, long page, int index, long stamp) {

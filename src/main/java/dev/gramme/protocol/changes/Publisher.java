@@ -32,23 +32,20 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends batches of events (<em>pages</em>) to one <em>shard</em>, an ordered part of a change stream. The replicas
- * (<em>owners</em>) of a changed key send it a <em>notice</em>, and repeat that until it is confirmed. The keys collect
- * in {@link WaitingKeys}. A <em>stream of keys</em> publishes only their names. A <em>history</em> publishes every
- * change of a strong bucket, which each key stores among its <em>unsent changes</em> until then.
+ * Appends pages to one shard. The owners of a changed key repeat their notices until it confirms them, and the keys
+ * collect in {@link WaitingKeys}.
  *
  * <p>Normally one node publishes a shard, but during failures there may be a <em>rival</em>. A publisher works on one
  * page at a time, in these steps:
  *
  * <ol>
- *   <li><b>Begin.</b> Take the waiting keys. Read the shard's <em>head</em>, the strong key with the latest page, and
- *       settle it, unless that was done for the last page.
+ *   <li><b>Begin.</b> Take the waiting keys. Read the shard's head and settle it, unless that was done for the last
+ *       page.
  *   <li><b>Fill.</b> In a stream of keys, the entries are just the names. In a history, read each key's unsent changes
  *       ({@link PageFill}).
  *   <li><b>Append.</b> Replace the head by the new page, on the condition that it has not changed. If a rival publisher
  *       was faster, begin again.
- *   <li><b>Settle.</b> Copy the page to a key of its own, and <em>trim</em> the keys, which drops the published changes
- *       from them.
+ *   <li><b>Settle.</b> Copy the page to a key of its own, and trim the keys.
  * </ol>
  *
  * <p>A page must be settled before the next is filled. Otherwise it would be lost when the head is replaced, and its
@@ -105,8 +102,8 @@ final class Publisher {
     private @Nullable Settled head;
 
     /**
-     * The view of the cluster (the ring, and which nodes are up) in which the head was read last. In any other, a rival
-     * may have added pages that are lost by now.
+     * The view of the cluster in which the head was read last. In any other, a rival may have added pages that are lost
+     * by now.
      */
     private @Nullable ClusterView headView;
 
@@ -345,10 +342,7 @@ final class Publisher {
                 || latest.id() != shard.stream();
     }
 
-    /**
-     * Returns the link of the next page. Its <em>stamp</em> tells the page from any other with the same number, so that
-     * readers notice lost pages. The stamp is 0 while some member may be too old to understand it.
-     */
+    /** Returns the link of the next page. Its stamp is 0 while some member may be too old to understand it. */
     private Page.Link linkTo(Settled before, long wallMillis) {
         ClusterView view = requests.node.view();
         // Once all members have understood stamps, one that has been down since this node started does so too.

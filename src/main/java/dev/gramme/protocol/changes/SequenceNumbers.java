@@ -8,9 +8,7 @@ import java.util.regex.Pattern;
 
 /**
  * Converts between a {@link Position} in a change stream and the sequence number that the DynamoDB Streams API gives to
- * the event there. A position names a shard of the stream, a numbered page of events, and an index in that page. It may
- * also have a <em>stamp</em>, a time-based id that tells the page from a lost one with the same number. The sequence
- * number consists of these decimal digits:
+ * the event there. The sequence number consists of these decimal digits:
  *
  * <ul>
  *   <li>1 if the position has no stamp; otherwise 2 and the stamp in 18 digits;

@@ -23,10 +23,9 @@ import java.util.function.IntConsumer;
 import java.util.function.LongConsumer;
 
 /**
- * The reads, writes and timers that the publishers and readers of change streams need. A stream is split into
- * <em>shards</em>, each a sequence of <em>pages</em> of events. Pages are stored as the values of hidden strong keys,
- * and the key with a shard's latest page is its <em>head</em>. This class reaches those keys, and the changed keys
- * themselves, as a client of this node would. A method with two callbacks calls {@code otherwise} if it fails.
+ * The reads, writes and timers that the publishers and readers of change streams need. This class reaches the hidden
+ * strong keys that hold the pages, and the changed keys themselves, as a client of this node would. A method with two
+ * callbacks calls {@code otherwise} if it fails.
  */
 final class StreamClient {
     /** Publishing a page takes a {@link #trim} of each of its keys. On a busy node, one would always be refused. */
@@ -82,8 +81,8 @@ final class StreamClient {
     }
 
     /**
-     * A strong key keeps its changes until the stream has published them. This removes the published ones, or returns
-     * the oldest ones if the trim names none. Like every command for a strong key, it travels as a put.
+     * Removes a key's published changes, or returns the oldest ones if the trim names none. Like every command for a
+     * strong key, it travels as a put.
      */
     void trim(Key key, Action.Trim trim, Consumer<PutOutcome> then) {
         send(

@@ -17,10 +17,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The changed keys that wait to be published in one part (<em>shard</em>) of a change stream. The {@link Publisher}
- * takes them from here for its next batch of events, a <em>page</em>. Every replica (<em>owner</em>) of a key sends its
- * own <em>notice</em> that the key has changed, so notices of the same key are combined. An owner's message names many
- * keys, and is answered when all of them are published, or one has failed.
+ * The changed keys that wait for the {@link Publisher} of one shard. Every owner of a key sends its own notice, so
+ * notices of the same key are combined. An owner's message names many keys, and is answered when all of them are
+ * published, or one has failed.
  */
 final class WaitingKeys {
     /**
@@ -51,14 +50,14 @@ final class WaitingKeys {
         private final List<Batch> batches = new ArrayList<>();
 
         /**
-         * If the stream has every single change, those are stored in the key, and {@link PageFill} reads them in
-         * portions. This describes the ones that its last read has left; null if they are not known.
+         * In a history, {@link PageFill} reads a key's unsent changes in portions. This describes the ones that its
+         * last read has left; null if they are not known.
          */
         UnsentChanges.@Nullable Rest rest;
 
         /**
-         * In such a stream, the id of the newest change at the first read after all notices; null before that read. The
-         * key is done once this change is published, because later ones bring notices of their own.
+         * In a history, the id of the newest change at the first read after all notices; null before that read. The key
+         * is done once this change is published, because later ones bring notices of their own.
          */
         @Nullable
         Dot lastNoticed;

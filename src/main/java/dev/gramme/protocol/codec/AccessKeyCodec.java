@@ -21,13 +21,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Encodes the table of access keys, the credentials of clients, for other nodes and for the disk. Equal tables have
- * equal bytes.
+ * Encodes the table of access keys for other nodes and for the disk. Equal tables have equal bytes.
  *
- * <p>Each key has a <i>grant</i> (its name, permissions and limits) and hashed secrets. A key that signs requests also
- * keeps a plain secret, because checking a signature needs it. The table is a CRDT: every key and secret has a unique
- * id, a <i>dot</i>, and {@code seen} covers all ids that there ever were, so a removed one does not come back. The
- * encoding is {@code seen}, and then the keys in the order of their ids, each with its grant and secrets.
+ * <p>Each key has a grant and hashed secrets. A key that signs requests also keeps a plain secret, because checking a
+ * signature needs it. The table is a CRDT: every key and secret has a dot as its id, and {@code seen} covers all ids
+ * that there ever were, so a removed one does not come back. The encoding is {@code seen}, and then the keys in the
+ * order of their ids, each with its grant and secrets.
  */
 public final class AccessKeyCodec {
     /** The number of bytes of a SHA-256. */

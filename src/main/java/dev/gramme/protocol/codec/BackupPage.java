@@ -15,22 +15,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A page of a backup: keys of one partition in order, each with its <i>state</i> (its siblings and their causal
- * context) or only with the <i>digest</i>, a hash, of that. Nodes return such
- * pages, backups store them in files, and a restore sends them back.
+ * A page of a backup: keys of one partition in order, each with its state or only its digest. Nodes return such pages,
+ * backups store them in files, and a restore sends them back.
  *
- * <p>A page is encoded as its format (1 byte), a flag whether there are states, the number of keys, each key
- * (bucket, name, and state or digest), a flag false if more keys follow on the next page or, for hints, if some are
- * missing, and the CRC32C of all that (4 bytes). {@link StateCodec} encodes the states, without the digests of replaced
- * values.
+ * <p>A page is encoded as its format (1 byte), a flag whether there are states, the number of keys, each key (bucket,
+ * name, and state or digest), a flag false if more keys follow on the next page or, for hints, if some are missing, and
+ * the CRC32C of all that (4 bytes). {@link StateCodec} encodes the states, without the digests of replaced values.
  *
  * <p>A page has the oldest format that can express it, so that older versions can read as many pages as possible:
  *
  * <ol>
  *   <li>Plain states.
- *   <li>A context covers single writes (<i>dots</i>) that its version vector can't express.
- *   <li>A context has long ranges of such dots, a key has a sort key, or a state has a <i>register</i>, the Paxos state
- *       of a strong key.
+ *   <li>A context covers dots that its version vector can't express.
+ *   <li>A context has long ranges of such dots, a key has a sort key, or a state has a register.
  *   <li>A document has appended list elements, or a register has a transaction's lock or unpublished changes.
  * </ol>
  *

@@ -23,8 +23,8 @@ import java.util.stream.LongStream;
  *
  * <p>A bucket is encoded as its name, conflict policy, R, W, time to live and flags; then, as far as it has them, its
  * secondary indexes, DynamoDB table definition, change stream and earlier streams; and last the time of its latest
- * change, followed by a time for each property if these differ. The message ends with the hashes by which large tables
- * are compared in <i>segments</i>. {@code format} is the revision of the wire protocol; older ones lack some fields.
+ * change, followed by a time for each property if these differ. The message ends with the hashes by which large
+ * catalogues are compared in <i>segments</i>. Older formats lack some fields.
  */
 public final class CatalogueCodec {
     /** An empty name, policy, r, w and time. */
@@ -32,7 +32,7 @@ public final class CatalogueCodec {
 
     /**
      * The bits of a bucket's flags. Three are settings by themselves: reads resolve siblings to the latest, keys may
-     * have records (values with a sort key), and quorums are local to a data centre by default.
+     * have records, and quorums are local to a data centre by default.
      */
     private static final int RESOLVES = 1;
 

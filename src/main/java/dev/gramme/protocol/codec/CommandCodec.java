@@ -26,16 +26,15 @@ import java.util.Optional;
  * Encodes a {@link PutCommand} and its {@link PutOutcome}, which travel when a put is forwarded to its coordinator.
  *
  * <p>Every command has the layout of a plain put: key, context, content and options. Other actions put their payload
- * into that content ({@link #contentOf}). The fields that later revisions of the wire protocol ({@link Formats}) have
- * added follow at the end, and last the kind and the arguments of a command for a strong key.
+ * into that content ({@link #contentOf}). The fields that later formats ({@link Formats}) have added follow at the end,
+ * and last the kind and the arguments of a command for a strong key.
  *
- * <p>In a strong bucket every command goes to the one owner that orders the key's writes, so even reads, the locks and
- * releases of transactions, restores from a backup and <i>trims</i> (which drop changes that the change stream has
- * published) travel as puts. Such a command has {@link Preconditions} as its mode: its conditions, and whether the outcome
- * <i>shows</i>, that is returns, the key's content.
+ * <p>In a strong bucket every command goes to the proposer, so even reads, the locks and releases of transactions,
+ * restores from a backup and trims travel as puts. Such a command has {@link Preconditions} as its mode: its
+ * conditions, and whether the outcome returns the key's content.
  *
- * <p>A <i>dot</i> identifies one write, by its actor and a counter. A causal context is written in two parts: first its
- * version vector, and in later formats the dots beyond that vector ({@link #writeRanges}).
+ * <p>A causal context is written in two parts: first its version vector, and in later formats the dots beyond that
+ * vector ({@link #writeRanges}).
  */
 public final class CommandCodec {
     private static final String RESERVED = "application/vnd.gramme.";
@@ -111,7 +110,7 @@ public final class CommandCodec {
         }
     }
 
-    /** Writes two optional parts: the result of a read, and the terms for a strong key. */
+    /** Writes two optional parts: the result of a read, and the preconditions for a strong key. */
     private static void writeMode(ByteWriter out, PutCommand command) {
         switch (command.mode()) {
             case WriteMode.Direct direct -> out.flag(false).flag(false);

@@ -19,8 +19,8 @@ import javax.crypto.Mac;
 
 /**
  * Encodes the context that a client gets with a read and sends back with its next write, as an opaque token in
- * base64url. The context says which versions the client has seen: a version vector, and possibly single writes
- * (<i>dots</i>) beyond it. It also has the time of those versions, and the replica that answered fastest.
+ * base64url. Besides the causal context, it has the time of the versions that the client has seen, and the replica that
+ * answered fastest.
  *
  * <p>The token carries an HMAC-SHA256, under the cluster's secret, over the data key and the context. It is bound to
  * its data key because a node's counters run over all keys, so the context of one key would hide unseen writes of
@@ -34,9 +34,9 @@ import javax.crypto.Mac;
  *       time, and the fastest node;
  *   <li>the CRC32C of all that (4 bytes). It protects nothing, but tells a damaged token from a valid one for another
  *       key;
- *   <li>the first 16 bytes of the HMAC over the format, the name of the bucket, a byte that no bucket name contains
- *       (a slash for a key with a sort key, else zero), the length of the key (4 bytes, so that no byte can move from
- *       the key to the payload), the key, and the payload.
+ *   <li>the first 16 bytes of the HMAC over the format, the name of the bucket, a byte that no bucket name contains (a
+ *       slash for a key with a sort key, else zero), the length of the key (4 bytes, so that no byte can move from the
+ *       key to the payload), the key, and the payload.
  * </ul>
  *
  * <p>A token has format 2 only if its context has dots beyond the vector, and format 3 only if these form long ranges.
@@ -50,8 +50,8 @@ public final class ContextToken {
     private static final int FORMAT_OF_VECTORS = 1;
     private static final int FORMAT_OF_DOTS = 2;
     /**
-     * Longer tokens are refused unread. A context has an entry of about 12 bytes for each actor (an identity of a
-     * coordinating node) that has ever written the key.
+     * Longer tokens are refused unread. A context has an entry of about 12 bytes for each actor that has ever written
+     * the key.
      */
     public static final int MAX_CHARACTERS = 65_536;
 

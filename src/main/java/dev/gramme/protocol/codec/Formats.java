@@ -16,13 +16,13 @@ public final class Formats {
     /** The messages of anti-entropy. */
     static final int EXCHANGES = 2;
 
-    /** The hash of a cluster's first ring, which tells it from other clusters. */
+    /** The lineage of a cluster's rings. */
     static final int LINEAGES = 2;
 
     /** Answers of replicas that may have lost data. */
     static final int INCOMPLETE_PARTITIONS = 3;
 
-    /** Purges of tombstones, and the numbers by which nodes refuse data from before a purge. */
+    /** Purges of tombstones, and their fences. */
     static final int FENCES = 4;
 
     /** A forwarded put names the process for which it is meant, so that a restarted node can refuse it. */
@@ -35,8 +35,8 @@ public final class Formats {
     public static final int RENEWALS = 6;
 
     /**
-     * Single dots (ids of writes) beyond the version vector of a context; digests of replaced values; and the time at
-     * which a put was requested.
+     * Single dots beyond the version vector of a context; digests of replaced values; and the time at which a put was
+     * requested.
      */
     public static final int DOTS = 7;
 
@@ -69,13 +69,13 @@ public final class Formats {
     /** Changes that append to lists, and documents with appended elements. */
     public static final int LISTS = 14;
 
-    /** Conditional writes of DynamoDB items, which the owner that orders the key's writes evaluates. */
+    /** Conditional writes of DynamoDB items, which the proposer evaluates. */
     public static final int ITEM_CHANGES = 14;
 
     /** The command that restores a strong key. */
     public static final int RESTORES = 14;
 
-    /** A time for each property of a bucket, and hashes by which large tables of buckets are compared in parts. */
+    /** A time for each property of a bucket, and hashes by which large catalogues are compared in parts. */
     public static final int CATALOGUES = 14;
 
     static final int ARRAY_INDEXES = 14;
@@ -103,10 +103,7 @@ public final class Formats {
     /** No new message, but a lock shows a small value without being asked, and the size of a large one. */
     public static final int LOCKED_SIZES = 15;
 
-    /**
-     * The stamps that tell a page of a change stream from a lost one with the same number. Older versions refuse the
-     * positions that have them.
-     */
+    /** Page stamps. Older versions refuse the positions that have them. */
     public static final int PAGE_STAMPS = 15;
 
     /** The messages by which a node waits until all writes so far are in a change stream. */
@@ -151,7 +148,7 @@ public final class Formats {
     /** The messages by which members compare their clocks. */
     public static final int CLOCKS = 16;
 
-    /** The provenance of a node's data directory, in exchanges. */
+    /** The provenance of a node's data directory, in syncs. */
     public static final int CLUSTER_IDS = 16;
 
     /** Asking the owners of a partition whether they know of a purge. */

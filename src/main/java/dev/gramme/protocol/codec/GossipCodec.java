@@ -16,10 +16,9 @@ import java.util.Set;
 /**
  * Encodes gossip, the messages that carry it, and the refusal of a node that does not belong to the cluster.
  *
- * <p>Gossip has hashes of the sender's tables, and <i>rumours</i> as in SWIM: a member's own record, or an accusation
- * that it does not answer. A member raises its <i>incarnation</i> number to override earlier rumours. If the hashes
- * differ, nodes send each other an {@code Exchange} with the tables themselves: ring, buckets and access keys. Each
- * {@code read} method must mirror its {@code write} method.
+ * <p>Gossip has hashes of the sender's tables, and rumours as in SWIM: a member's own descriptor, or an accusation that
+ * it does not answer. If the hashes differ, nodes send each other a {@code Sync} with the tables themselves: ring,
+ * buckets and access keys. Each {@code read} method must mirror its {@code write} method.
  */
 public final class GossipCodec {
     /** A rumour's kind, a node of one letter, an incarnation, a flag, a node. */

@@ -10,10 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Encodes the definitions of a bucket's secondary indexes, and the messages that keep the indexes up to date. An index
- * consists of <i>entries</i>, hidden keys that each point to one value. An {@link IndexRequest} carries numbered
- * updates of entries to their owners, and an {@link IndexReply} answers each by its number. The records describe the
- * fields.
+ * Encodes the definitions of a bucket's secondary indexes, and the messages that keep the indexes up to date. An
+ * {@link IndexRequest} carries numbered updates of entries to their owners, and an {@link IndexReply} answers each by
+ * its number. The records describe the fields.
  *
  * <p>Each {@code write} method has a {@code read} method that must mirror it. The {@code MIN_} constants are the sizes
  * of the shortest list items, by which the reader rejects impossible counts.

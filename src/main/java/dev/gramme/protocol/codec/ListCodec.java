@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * Encodes the requests and replies of listings: pages of a bucket's keys, pages of bucket names, and a node's <i>last
  * dots</i> (the ids of its latest writes). Each {@code write} method has a {@code read} method that must mirror it.
  *
- * <p>Since wire format {@link Formats#RECORDS}, a listing can include <i>records</i>, values with a sort key. Names
- * then have two parts, and a page has the digest and possibly the state of each record.
+ * <p>Since wire format {@link Formats#RECORDS}, a listing can include records. Names then have two parts, and a page
+ * has the digest and possibly the state of each record.
  */
 public final class ListCodec {
     /** An empty name, and a flag. */

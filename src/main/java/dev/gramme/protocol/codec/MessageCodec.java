@@ -11,11 +11,10 @@ import dev.gramme.protocol.message.Message;
  * Converts the messages between nodes to bytes and back. This is the entry point for other packages;
  * {@link MessageTypes} says how each message is handled.
  *
- * <p>A <i>format</i> is a numbered revision of the wire protocol, and each member announces the newest one that it
- * understands. An encoded message consists of the number of the oldest format that can express it, its
- * {@link MessageType}, and its fields. Equal messages have equal bytes. The ordinals of the enum constants inside
- * messages are part of the format too. The package description says what may change, and how nodes with different
- * versions work together.
+ * <p>Each member announces the newest format that it understands. An encoded message consists of the number of the
+ * oldest format that can express it, its {@link MessageType}, and its fields. Equal messages have equal bytes. The
+ * ordinals of the enum constants inside messages are part of the format too. The package description says what may
+ * change, and how nodes with different versions work together.
  */
 public final class MessageCodec {
     /** The newest format that this version understands. */

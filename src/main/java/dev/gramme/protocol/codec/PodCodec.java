@@ -6,9 +6,9 @@ import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.PodStatus;
 
 /**
- * Encodes a {@link Message.PodPoll}. With {@code --follow}, a cluster scales itself to the number of nodes (the
- * <i>size</i>) in a Kubernetes StatefulSet or a file, and its nodes poll each other for their status to coordinate
- * that. The <i>round</i> is the number of a poll, which its answer repeats.
+ * Encodes a {@link Message.PodPoll}, by which nodes with {@code --follow} coordinate scaling to the <i>size</i>, the
+ * number of nodes in a Kubernetes StatefulSet or a file. The <i>round</i> is the number of a poll, which its answer
+ * repeats.
  */
 final class PodCodec {
     private static final PodStatus.Stage[] STAGES = PodStatus.Stage.values();

@@ -9,10 +9,9 @@ import dev.gramme.protocol.message.PurgeRequest;
 import java.util.List;
 
 /**
- * Encodes the messages of <i>purge rounds</i>, which remove old tombstones from a partition. The round's leader asks
- * the owners to confirm some keys ({@code Ask}, answered by {@code Keys}), has all nodes adopt a new fence
- * ({@code Raise}), and has the owners drop the keys ({@code Commit}); {@code Done} answers the last two. A <i>fence</i>
- * is a number that grows with each purge, and {@code Outdated} refuses a write whose fence is too low.
+ * Encodes the messages of purge rounds. The round's leader asks the owners to confirm some keys ({@code Ask}, answered
+ * by {@code Keys}), has all nodes adopt a new fence ({@code Raise}), and has the owners drop the keys ({@code Commit});
+ * {@code Done} answers the last two. {@code Outdated} refuses a write whose fence is too low.
  *
  * <p>Each {@code read} method must mirror its {@code write} method.
  */

@@ -19,15 +19,14 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes what a node knows of the ring, for messages and for the node's own disk. That has three parts: the
- * <i>settled</i> ring, which is in force; a <i>proposal</i>, the next ring, to which the members are moving; and the
- * <i>staged</i> changes, which an operator has requested but not committed. A proposal without a target ring withdraws
- * an earlier one. The enclosing message or file has the number of the format.
+ * Encodes what a node knows of the ring, for messages and for the node's own disk: the settled ring, the proposal and
+ * the staged changes. A proposal without a target ring withdraws an earlier one. The enclosing message or file has the
+ * number of the format.
  *
  * <p>A proposal's <i>base</i> (the version of the ring that it changes) and its number of partitions Q are those of the
  * settled ring, and are not repeated. Nor is N, unless it changes.
  *
- * <p>This class also encodes a member's progress through the <i>phases</i> of that move, which it gossips.
+ * <p>This class also encodes a member's progress through the phases of a transition, which it gossips.
  */
 public final class RingSnapshotCodec {
     /**

@@ -9,9 +9,9 @@ import dev.gramme.protocol.message.ShardMessage;
 import java.util.List;
 
 /**
- * Encodes the messages about one <i>shard</i>, an ordered part of a bucket's change stream. They all have the same
- * message type. Each consists of the shard (bucket, id of the stream, number), one byte for its kind, and the fields of
- * that kind, which {@link ShardMessage} describes. {@link #read} must mirror {@link #write}.
+ * Encodes the messages about one shard. They all have the same message type. Each consists of the shard (bucket, id of
+ * the stream, number), one byte for its kind, and the fields of that kind, which {@link ShardMessage} describes.
+ * {@link #read} must mirror {@link #write}.
  */
 final class ShardCodec {
     private static final int CHANGED = 0;

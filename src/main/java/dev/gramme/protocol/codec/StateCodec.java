@@ -22,14 +22,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Encodes the state of a key for messages, the commit log and the partitions' files. Equal states have equal bytes.
  *
- * <p>A <i>state</i> is all that a replica holds of a key: its siblings, and the causal context of the writes that it
- * has seen. Each write is identified by a <i>dot</i>, an <i>actor</i> (an identity of a node) with a counter, and the
- * context is a version vector with possibly further dots beyond it. The <i>replaced writes</i> let a replica recognise
- * a late retry. A strong key also has a <i>register</i>, its Paxos state.
- *
- * <p>A state carries no format number (the revision of the encoding); its container does. It needs format 1, format 2
- * if a sibling expires ({@link #hasExpiry}), format 7 in the cases of {@link #needsFormatSeven}, and format 13 if its
- * context has {@linkplain CausalContext#hasLongRanges long ranges} or if it has a {@link Register}. It consists of
+ * <p>A state carries no format number; its container does. It needs format 1, format 2 if a sibling expires
+ * ({@link #hasExpiry}), format 7 in the cases of {@link #needsFormatSeven}, and format 13 if its context has
+ * {@linkplain CausalContext#hasLongRanges long ranges} or if it has a {@link Register}. It consists of
  *
  * <ul>
  *   <li>the vector of the context: the number of entries, then each actor (8 bytes, ascending unsigned) and its
@@ -37,13 +32,13 @@ import org.jspecify.annotations.Nullable;
  *   <li>the siblings: their number, then for each the index of its actor in the vector, its counter, its time (8
  *       bytes), flags, the time of its expiry if it has one (8 bytes), and its content;
  *   <li>if it has a register, the number {@link #REGISTER_MARKER}, the accepted and the promised ballot, and the recent
- *       requests; and if it is locked, {@link #LOCK_MARKER}, the transaction, its attempt and the lock's dot;
- *       and in a bucket with a history, {@link #CHANGES_MARKER} and the unsent changes;
+ *       requests; and if it is locked, {@link #LOCK_MARKER}, the transaction, its attempt and the lock's dot; and in a
+ *       bucket with a history, {@link #CHANGES_MARKER} and the unsent changes;
  *   <li>in format 7, the number {@link #FORMAT_SEVEN_MARKER} and the dots of the context beyond its vector; in format
  *       13, {@link #RANGES_MARKER} and the ranges of these dots;
- *   <li>the replaced writes: their number, then for each, the oldest first, the hash of its idempotency key (8 bytes),
- *       its time (8 bytes), the index of its actor in the vector, its counter, and in format 7 the digest of its value
- *       (4 bytes).
+ *   <li>the replaced writes, by which a replica recognises a late retry: their number, then for each, the oldest first,
+ *       the hash of its idempotency key (8 bytes), its time (8 bytes), the index of its actor in the vector, its
+ *       counter, and in format 7 the digest of its value (4 bytes).
  * </ul>
  */
 public final class StateCodec {

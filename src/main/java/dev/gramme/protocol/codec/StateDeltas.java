@@ -15,9 +15,8 @@ import org.jspecify.annotations.Nullable;
  * large state. Messages and the commit log then carry only the difference from the previous state, with digests of
  * both, so that a delta is never applied to the wrong one.
  *
- * <p>The <i>base</i> is the previous state, and a <i>digest</i> is a hash of a state. Only strong keys have a
- * <i>register</i>, their Paxos state. A delta repeats the register's two ballots (proposal numbers) outside its edits,
- * so that they can be read without the base.
+ * <p>The <i>base</i> is the previous state. A delta repeats the register's two ballots outside its edits, so that they
+ * can be read without the base.
  */
 public final class StateDeltas {
     /** Smaller states are always sent and logged whole, because an fsync writes a block anyway. */

@@ -19,10 +19,8 @@ import java.util.Map;
  * Computes a 64-bit digest of the whole state of a key. Nodes compare digests to find out whether they hold the same
  * state without sending it: in gets, transfers, anti-entropy and purges.
  *
- * <p>A state has the key's siblings and their causal context, and for a strong key its Paxos state (the
- * <i>register</i>). Each version has a unique id, its <i>dot</i>, so the context and the dots would be enough if memory
- * never failed. But a version that was damaged before its record's checksum was computed still has the right dot, and
- * only its content shows the damage.
+ * <p>Each version has a unique dot, so the context and the dots would be enough if memory never failed. But a version
+ * that was damaged before its checksum was computed still has the right dot, and only its content shows the damage.
  *
  * <p>The list of replaced writes, by which a replica recognises a late retry, is included, because replicas with
  * different lists would resolve the same siblings differently. The digests of their values are not: members with an

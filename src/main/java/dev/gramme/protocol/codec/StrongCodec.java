@@ -16,9 +16,8 @@ import org.jspecify.annotations.Nullable;
  * Encodes the messages of strong buckets, and the parts that these add to states and commands.
  *
  * <p>Strong keys use Paxos. A {@link VoteRequest} asks an owner to show its state of a key ({@code Look}), to promise a
- * <i>ballot</i>, the number of a proposal ({@code Prepare}), or to accept a new state, and a {@link Vote} answers it.
- * The <i>register</i> is the Paxos state that is stored with the key. <i>Tags</i> are the ETags of a write's
- * {@code If-Match} or {@code If-None-Match}, each as the <i>dot</i> (unique id) of a version.
+ * ballot ({@code Prepare}), or to accept a new state, and a {@link Vote} answers it. <i>Tags</i> are the ETags of a
+ * write's {@code If-Match} or {@code If-None-Match}, each as the dot of a version.
  */
 final class StrongCodec {
     private static final int LOOK = 0;

@@ -10,8 +10,7 @@ import dev.gramme.protocol.message.TransactionMessage;
  * sender is still busy with, and {@code Overdue}, with locks that have been held for too long. The first byte tells
  * them apart.
  *
- * <p>A transaction is identified by a name. Each try at it (an <i>attempt</i>) and each lock is identified by a
- * <i>dot</i>, the unique id of a write. A lock is encoded as its key, the name, the attempt's dot and its own dot.
+ * <p>A lock is encoded as its key, the transaction's name, the attempt's dot and its own dot.
  */
 final class TransactionCodec {
     private static final int WORKING = 0;

@@ -15,7 +15,7 @@ import java.util.List;
 /**
  * Encodes the messages by which a node fetches a partition from an owner. {@code PullPartition} and {@code PullKeys}
  * ask for keys, which arrive in a {@code StatesPage}. A {@link BulkRequest} asks for a {@link BulkPiece} of a large
- * partition in the store's own encoding. A <i>proposal</i> is the ring change for which the partition moves.
+ * partition in the store's own encoding.
  */
 final class TransferCodec {
     /** An empty bucket and name, a digest, an empty state. */

@@ -19,16 +19,15 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 
 /**
- * Converts a message for a member that runs an older version, during a rolling upgrade. A <i>format</i> is a numbered
- * revision of the wire protocol, and each member understands the formats up to some number. The conversion leaves out
- * what came with a later one, where that is safe:
+ * Converts a message for a member that runs an older version, during a rolling upgrade. It leaves out what came with a
+ * later format than the member understands, where that is safe:
  *
  * <ul>
  *   <li>Access keys. A node that does not know of them asks its clients for none, until it is upgraded. One that does
  *       not know of their prefixes and certificates refuses the clients with such keys.
- *   <li>The additions of format 7 ({@link Formats#DOTS}): the ids of single writes (<i>dots</i>) that a causal context
- *       covers beyond its version vector, the digests of replaced values, the time at which a put was requested, and
- *       the failure for a reused idempotency key.
+ *   <li>The additions of format 7 ({@link Formats#DOTS}): the dots that a causal context covers beyond its version
+ *       vector, the digests of replaced values, the time at which a put was requested, and the failure for a reused
+ *       idempotency key.
  *   <li>Long ranges of such dots ({@link Formats#RANGES}).
  *   <li>That an owner has lost data. To an older member it is only incomplete, or unavailable.
  * </ul>
@@ -152,8 +151,8 @@ public final class FormatDowngrade {
      * yet) too, and the receiver computes it from the time to live.
      */
     private static PutCommand withoutFormatSeven(PutCommand command) {
-        // Terms are the conditions of a write in a strong bucket, which must not become a plain write. Left as it is,
-        // the command still needs a newer format, and is not sent.
+        // A write in a strong bucket must not become a plain write. Left as it is, the command still needs a newer
+        // format, and is not sent.
         if (command.mode() instanceof Preconditions) {
             return command;
         }

@@ -19,15 +19,13 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * This node's copy of the cluster's access keys, the credentials of clients. It validates and applies an operator's
- * changes, merges the tables that other members send ({@link MetadataSync}), and publishes each new table with an
+ * This node's copy of the cluster's access keys. It validates and applies an operator's changes, merges the tables that
+ * other members send ({@link MetadataSync}), and publishes each new table with an
  * {@link ControlEffect.PublishAccessKeys}.
  *
- * <p>The table is a CRDT, so any node may change it. Each new secret is identified by a <em>dot</em>: the random id of
- * the process (<em>run</em>) that created it, and a counter. A key's id is the dot of its first secret.
+ * <p>The table is a CRDT, so any node may change it. Each new secret is identified by a dot: the boot id of the process
+ * that created it, and a counter. A key's id is the dot of its first secret.
  * {@link dev.gramme.protocol.controlplane.admin.KeyAgreement} checks whether a majority has the same table.
- *
- * <p>The table is <em>open</em> if the cluster has never had a key. Requests then need none.
  */
 final class AccessKeyRegistry {
     /** How long a key is still listed after it has expired. Then the next new key takes its place. */

@@ -29,13 +29,13 @@ import java.util.SortedSet;
 import java.util.function.IntSupplier;
 
 /**
- * This node's copy of the <em>catalogue</em>: the properties of all buckets, such as their quorums and indexes. Any
- * node may change a property, and the change with the later time wins. It validates and applies the changes that
- * clients ask for, merges those that other members send ({@link MetadataSync}), and publishes each new catalogue to
- * the data planes, which serve the keys, with an {@link ControlEffect.PublishBuckets}.
+ * This node's copy of the catalogue. Any node may change a property, and the change with the later time wins. This
+ * class validates and applies the changes that clients ask for, merges those that other members send
+ * ({@link MetadataSync}), and publishes each new catalogue to the data planes with an
+ * {@link ControlEffect.PublishBuckets}.
  *
- * <p>During a rolling upgrade, a property is refused until all members run a version that supports it, and a node
- * whose version does not support a property in use is kept out.
+ * <p>During a rolling upgrade, a property is refused until all members run a version that supports it, and a node whose
+ * version does not support a property in use is kept out.
  */
 final class BucketRegistry {
     private static final long EXPIRY_CHECK_NANOS = 60_000_000_000L;
@@ -308,7 +308,7 @@ final class BucketRegistry {
         return !changed.isEmpty();
     }
 
-    /** Merges properties into the table, and returns those that have changed. */
+    /** Merges properties into the catalogue, and returns those that have changed. */
     private List<BucketProperties> publish(List<BucketProperties> buckets, List<ControlEffect> effects) {
         List<BucketProperties> changed = table.merge(buckets);
         if (!changed.isEmpty()) {

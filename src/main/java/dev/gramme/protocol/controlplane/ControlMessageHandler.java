@@ -31,22 +31,16 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Receives and sends the messages of the {@link ControlPlane}, the state machine that gossips about members and three
- * <em>tables</em>: the ring, the bucket properties and the access keys. It refuses senders that can't be members of
- * this cluster, and passes the messages of the others to failure detection ({@link Swim}), {@link Discovery} and the
+ * Receives and sends the messages of the {@link ControlPlane}. It refuses senders that can't be members of this
+ * cluster, and passes the messages of the others to failure detection ({@link Swim}), {@link Discovery} and the
  * {@link MetadataSync}. It owns these components, and collects what they send as {@link #effects}.
  *
- * <p>An <em>exchange</em> here is a {@link Message.Sync}, by which two nodes introduce themselves and compare their
- * tables. It has nothing to do with anti-entropy.
- *
- * <p>A <em>run id</em> identifies one process, so it tells a restarted or duplicate node from another with the same
- * node id. A <em>record</em> is what a node gossips about itself. A <em>bridge</em> is the address at which a node
- * listens to other nodes. Ring version 0 means "no ring yet".
+ * <p>Ring version 0 means "no ring yet".
  */
 final class ControlMessageHandler implements MembershipEffects {
     /**
-     * Replies to an exchange that begins without knowledge of what the receiver has: the receiver's answer, and then
-     * what the first message left out.
+     * Replies to a sync that begins without knowledge of what the receiver has: the receiver's answer, and then what
+     * the first message left out.
      */
     private static final int EXCHANGE_REPLIES = 2;
 
@@ -75,7 +69,7 @@ final class ControlMessageHandler implements MembershipEffects {
     private Now now;
     private long duplicateSeenNanos;
     private boolean isDuplicateSeen;
-    /** Whether a member has sent back the record of this very process, and so takes it for the owner of its id. */
+    /** Whether a member has sent back the descriptor of this very process, and so takes it for the owner of its id. */
     private boolean isAccepted;
 
     ControlMessageHandler(
@@ -203,7 +197,7 @@ final class ControlMessageHandler implements MembershipEffects {
         }
     }
 
-    /** Checks the sender of an exchange, and merges the exchange if the sender is accepted as a member. */
+    /** Checks the sender of a sync, and merges the sync if the sender is accepted as a member. */
     private void receive(NodeId from, Message.Sync sync) {
         long bootId = sync.gossip().bootId();
         // Either a seed address leads back to this very process, or a second process uses this node's id.
@@ -227,7 +221,7 @@ final class ControlMessageHandler implements MembershipEffects {
         }
     }
 
-    /** Returns whether the exchange may be merged, and otherwise goes on with the handshake. */
+    /** Returns whether the sync may be merged, and otherwise goes on with the handshake. */
     private boolean admits(MemberDescriptor sender, Message.Sync sync) {
         MemberAdmission.Step step = admission.judge(sender, sync, now.nanos());
         if (step != MemberAdmission.Step.MERGE && sync.provenance() != null) {

@@ -43,21 +43,17 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each event goes to the component that it concerns: {@link ControlMessageHandler} for gossip, {@link RingAgreement}
  * for the ring, {@link BucketRegistry} and {@link AccessKeyRegistry} for the two other tables. Afterwards, any changes
- * are published to the other members and to this node's <em>data planes</em>, the state machines that serve the keys.
- *
- * <p>An <em>effect</em> is an action such as sending a message or writing a file. The <em>topology</em> is the ring in
- * use (the <em>settled</em> one; version 0 if there is none) with any change in progress, and the <em>view</em> adds
- * which members are up. A <em>member record</em> is what a node gossips about itself.
+ * are published to the other members and to this node's data planes.
  *
  * <p>Not thread-safe: it runs on a serial loop of its own. That loop must tick it when a tick is {@linkplain #dueNanos
  * due}, because it takes a late tick for a pause of the process.
  *
- * <p>It is created after recovery, so it announces this node as ready and writable until {@link ControlEvent.SelfChanged} says
- * otherwise.
+ * <p>It is created after recovery, so it announces this node as ready and writable until
+ * {@link ControlEvent.SelfChanged} says otherwise.
  */
 public final class ControlPlane {
     /**
-     * This node's member record can change the ring, and the ring can change the record: a few times for one event at
+     * This node's descriptor can change the ring, and the ring can change the descriptor: a few times for one event at
      * most.
      */
     private static final int MAX_ROUNDS = 16;
@@ -80,7 +76,7 @@ public final class ControlPlane {
     private @Nullable ControlMessageHandler controlMessageHandler;
     private boolean hasStarted;
     private boolean stopping;
-    /** The value of {@link #changes} when the ring was last given the members' records. */
+    /** The value of {@link #changes} when the ring was last given the members' descriptors. */
     private long memberChangesSeenByRing = -1;
 
     private long startedNanos;
@@ -230,7 +226,7 @@ public final class ControlPlane {
         return publisher.view();
     }
 
-    /** A counter that grows with each change of a member's record. */
+    /** A counter that grows with each change of a member's descriptor. */
     public long changes() {
         return controlMessageHandler == null ? 0 : controlMessageHandler.swim().changes();
     }
@@ -299,9 +295,7 @@ public final class ControlPlane {
     /**
      * The claim that {@code command} would have to compute; null if there is none. A caller can compute it on another
      * thread and hand it over with {@link #cacheClaim} before it sends the command, so that this loop does not fall
-     * silent for so long. Otherwise, or if another change is staged meanwhile, this loop computes it.
-     *
-     * <p>A claim is the assignment of partitions to the members of a new ring, which can take long to compute.
+     * silent during a long computation. Otherwise, or if another change is staged meanwhile, this loop computes it.
      */
     public @Nullable ClaimRequest claimRequest(ClusterCommand command, Now now) {
         boolean plans = command instanceof ClusterCommand.Plan
@@ -327,8 +321,8 @@ public final class ControlPlane {
     }
 
     /**
-     * Updates this node's member record, the ring and the published snapshots after an event. The first two depend on
-     * each other, so they are updated in turn until no record changes any more.
+     * Updates this node's descriptor, the ring and the published snapshots after an event. The first two depend on each
+     * other, so they are updated in turn until no descriptor changes any more.
      */
     private void publishChanges(ControlMessageHandler messages, Now now, List<ControlEffect> effects) {
         for (int round = 0; round < MAX_ROUNDS; round++) {

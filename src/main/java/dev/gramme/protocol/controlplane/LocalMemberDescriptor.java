@@ -9,15 +9,14 @@ import dev.gramme.protocol.message.TransitionProgress;
 import java.util.Objects;
 
 /**
- * Keeps this node's own {@link MemberDescriptor} up to date: the description of itself that gossip ({@link Swim}) spreads,
- * with its addresses, whether it takes requests (its <em>standing</em>), and its progress in a ring change. The control
- * plane, the state machine for members and ring, calls {@link #update} after each event.
+ * Keeps this node's own {@link MemberDescriptor} up to date for {@link Swim} to spread. Call {@link #update} after each
+ * event.
  *
  * <p>Changes that other members must act on, such as a full disk or a new phase of a ring change, are published at
  * once. Statistics, such as the stored bytes, are published at most once a second.
  */
 final class LocalMemberDescriptor {
-    /** Time between two records that differ only in statistics, such as the stored bytes. */
+    /** Time between two descriptors that differ only in statistics, such as the stored bytes. */
     private static final long MIN_INTERVAL_NANOS = 1_000_000_000L;
 
     /** A change of the stored bytes by less than this, or by less than a sixteenth, is not published. */
@@ -35,7 +34,7 @@ final class LocalMemberDescriptor {
         this.settings = settings;
     }
 
-    /** The first record of this process. Its <em>incarnation</em> is a version number: the highest record holds. */
+    /** The first descriptor of this process. */
     MemberDescriptor initial(TransitionProgress progress, Now now) {
         return new MemberDescriptor(
                 settings.self(),

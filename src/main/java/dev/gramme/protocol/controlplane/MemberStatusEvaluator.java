@@ -25,13 +25,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Derives the status of each node from gossip, the ring, and this node's own probes. {@link ViewPublisher} takes the
- * liveness for routing from it, and {@link ControlPlane#snapshot} the status for operators. An instance is made for one
+ * Derives the status of each node from gossip, the ring, and this node's own probes. An instance is made for one
  * topology, and used at once.
- *
- * <p><em>Liveness</em> says whether a node is up, suspect or down, and whether its disk takes writes. Each node gossips
- * a <em>record</em> about itself, whose <em>standing</em> says whether it takes requests. The <em>topology</em> is the
- * ring in use (the <em>settled</em> one) together with the proposed next ring, if a change is in progress.
  */
 public final class MemberStatusEvaluator {
     private final ControlSettings settings;
@@ -121,7 +116,7 @@ public final class MemberStatusEvaluator {
         return new ClusterSnapshot(states, lines, ring, clusterId, disputes);
     }
 
-    /** Describes a node for operators. It has no record if this process has not heard of it yet. */
+    /** Describes a node for operators. It has no descriptor if this process has not heard of it yet. */
     private MemberState state(NodeId id, String bridge, String problem) {
         MemberDescriptor record = swim.records().get(id);
         long lastHeardMillis = lastHeardMillis(id);

@@ -25,14 +25,12 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps three tables equal on all members: the ring with any pending changes, the properties of all buckets (the
- * <em>catalogue</em>), and the clients' access keys. {@link ControlMessageHandler} calls it for each message with
- * gossip.
+ * Keeps three tables equal on all members: the ring with any pending changes, the catalogue, and the access keys.
  *
  * <p>A table spreads in two ways. A member that has changed one {@linkplain #push pushes} it to a few others. And all
  * gossip carries two digests, one of the ring and one of the buckets and keys together, so that a member that
- * {@linkplain #compare notices a difference} begins an exchange of {@link Message.Sync}s. Of the bucket table, only
- * the differences are sent: see {@link dev.gramme.protocol.catalogue}.
+ * {@linkplain #compare notices a difference} begins a sync ({@link Message.Sync}). Of the catalogue, only the
+ * differences are sent: see {@link dev.gramme.protocol.catalogue}.
  *
  * <p>Two special cases run through the class. An <em>older</em> member runs a version with an earlier format of the
  * catalogue, and so another digest. And while an operator has this node <em>join</em> another cluster
@@ -43,8 +41,8 @@ final class MetadataSync {
     private static final int PUSH_FANOUT = 4;
 
     /**
-     * Time between two exchanges with one member because of a difference, as the reply to the last one may still be on
-     * its way. Also the time after a change here, because members publish a table only when it is on their disk.
+     * Time between two syncs with one member because of a difference, as the reply to the last one may still be on its
+     * way. Also the time after a change here, because members publish a table only when it is on their disk.
      */
     private static final long EXCHANGE_INTERVAL_NANOS = 200_000_000L;
 
@@ -166,8 +164,8 @@ final class MetadataSync {
             boolean hasNews = buckets.merge(table, now, effects);
             if (!table.segments().isEmpty()) {
                 // A large catalogue arrives in pages, along with segments: digests of parts of the sender's catalogue.
-                // While these differ from ours, one more round trip follows if this page brought news, or if the
-                // exchange is still going on and has brought only digests so far.
+                // While these differ from ours, one more round trip follows if this page brought news, or if the sync
+                // is still going on and has brought only digests so far.
                 boolean isFetchingBuckets =
                         (hasNews || (answers > 0 && table.buckets().isEmpty()))
                                 && buckets.table().differsFrom(table.segments());
@@ -262,7 +260,7 @@ final class MetadataSync {
         return conflict != null && conflict.ringHash() == gossip.ringHash();
     }
 
-    /** Begins an exchange if the member's ring or buckets differ from ours. */
+    /** Begins a sync if the member's ring or buckets differ from ours. */
     void compare(NodeId from, Gossip gossip, long nowNanos) {
         boolean ringsDiffer = gossip.ringHash() != ring.tableHash()
                 && !ring.isBeingPersisted(gossip.ringHash())
@@ -284,7 +282,7 @@ final class MetadataSync {
     }
 
     /**
-     * A message with this node's member record alone.
+     * A message with this node's descriptor alone.
      *
      * @param to null if the receiver's id is not known
      * @param answers how often the two sides shall still reply
@@ -293,7 +291,7 @@ final class MetadataSync {
         return message(to, withAllMembers, answers, false, null);
     }
 
-    /** A message with this node's member record and what the sender of {@code theirs} lacks. */
+    /** A message with this node's descriptor and what the sender of {@code theirs} lacks. */
     Message.Sync reply(NodeId to, boolean withAllMembers, Message.Sync theirs, int answers, long nowNanos) {
         Gossip gossip = theirs.gossip();
         return message(
@@ -325,9 +323,9 @@ final class MetadataSync {
     }
 
     /**
-     * Builds an exchange. While this node is joining another cluster, it sends none of its tables.
+     * Builds a sync. While this node is joining another cluster, it sends none of its tables.
      *
-     * @param withAllMembers whether to send all member records, or only this node's own
+     * @param withAllMembers whether to send all descriptors, or only this node's own
      * @param answers how many messages are to follow, from each side in turn
      * @param lacksRing whether the receiver needs our ring table
      * @param table null if the receiver has the same buckets and keys. Otherwise the access keys are sent with it
@@ -354,8 +352,8 @@ final class MetadataSync {
     }
 
     /**
-     * The lineage to send, a number by which members recognise the rings of their own cluster. It is 0 (unknown) to
-     * nodes that are not known yet, and while this node is about to give up its ring.
+     * The lineage to send. It is 0 (unknown) to nodes that are not known yet, and while this node is about to give up
+     * its ring.
      */
     private long lineageFor(@Nullable NodeId to) {
         boolean isKnown = to != null && swim.records().containsKey(to);
@@ -376,8 +374,8 @@ final class MetadataSync {
         if (!ringChanged && !bucketsChanged) {
             return;
         }
-        // compare() begins no exchange for one interval after lastPushNanos. Changes of buckets move it at most every
-        // second interval, so that a stream of them can't put off the exchange with a member that has missed one.
+        // compare() begins no sync for one interval after lastPushNanos. Changes of buckets move it at most every
+        // second interval, so that a stream of them can't put off the sync with a member that has missed one.
         if (ringChanged || nowNanos - lastPushNanos >= 2 * EXCHANGE_INTERVAL_NANOS) {
             lastPushNanos = nowNanos;
         }

@@ -41,14 +41,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node's part in agreeing on the ring. The {@link ControlPlane} passes it the ring tables and member records that
+ * This node's part in agreeing on the ring. The {@link ControlPlane} passes it the ring tables and descriptors that
  * gossip brings, the reports of the data planes, and operators' commands. After each event it asks for the
  * {@link #topology} to use, the {@link #progress} to publish, and the {@link #effects}.
  *
- * <p>There is no leader. Operators <em>stage</em> changes and commit them at any member, and gossip spreads the result
- * in a <em>ring table</em>. Each member then goes through phases, each once all have reached the one before: it writes
- * to the new owners too, copies the partitions that it gains, becomes LOCKED, and reads from the new owners. The
- * <em>topology</em> says which owners the data planes, which serve the keys, must use at present.
+ * <p>There is no leader. Operators stage changes and commit them at any member, and gossip spreads the result in a
+ * <em>ring table</em>. Each member then goes through phases, each once all have reached the one before: it writes to
+ * the new owners too, copies the partitions that it gains, becomes LOCKED, and reads from the new owners.
  *
  * <p>{@link RingAdoption} decides whether another member's settled ring replaces this node's. {@link RingTransition}
  * takes a proposed ring through its phases. This class connects the two with each other and with the disk.
@@ -57,10 +56,8 @@ import org.jspecify.annotations.Nullable;
  * hear of it. This node publishes the proposal that it uses, not the highest that it has heard of. So a node with an
  * empty disk learns from a LOCKED member the proposal that can still succeed.
  *
- * <p>The <em>settled</em> ring is the last one that all members completed; version 0 means that there is none yet. A
- * <em>proposal</em> is a committed change to it, and a <em>withdrawal</em> cancels one; of two proposals, the higher
- * wins. A member in phase LOCKED keeps its proposal unless another member has left it. The <em>lineage</em> is a number
- * that identifies the cluster by its first ring.
+ * <p>Version 0 of the settled ring means that there is none yet. A <em>withdrawal</em> cancels a proposal; of two
+ * proposals, the higher wins. A member in phase LOCKED keeps its proposal unless another member has left it.
  */
 public final class RingAgreement {
     private final ControlSettings settings;
@@ -145,7 +142,7 @@ public final class RingAgreement {
         return persister.durable().table();
     }
 
-    /** The digest of {@link #table}. Two nodes with different digests exchange their tables. */
+    /** The digest of {@link #table}. Two nodes with different digests sync their tables. */
     long tableHash() {
         return RingGossip.hash(table());
     }
@@ -170,7 +167,7 @@ public final class RingAgreement {
     }
 
     /**
-     * Returns the progress to publish in this node's member record, which is only what is on the disk. Must be called
+     * Returns the progress to publish in this node's descriptor, which is only what is on the disk. Must be called
      * after each event, because it also drives the timers.
      */
     public TransitionProgress progress(Now now) {
@@ -351,7 +348,7 @@ public final class RingAgreement {
         return progress;
     }
 
-    /** Must be called whenever a member's record changes; this node's own is among them. */
+    /** Must be called whenever a member's descriptor changes; this node's own is among them. */
     public void membersChanged(SortedMap<NodeId, MemberDescriptor> known) {
         records = Collections.unmodifiableSortedMap(new TreeMap<>(known));
         adoption.membersChanged(records);
@@ -389,8 +386,7 @@ public final class RingAgreement {
     }
 
     /**
-     * The assignment of partitions that this command would compute, so that another thread can do that in advance; null
-     * if none is needed.
+     * The claim that this command would compute, so that another thread can do that in advance; null if none is needed.
      */
     @Nullable
     ClaimRequest claimRequest(

@@ -10,9 +10,9 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Decides whether this node may trust its ring to be the cluster's current one. Until then it coordinates no
- * <em>strict</em> requests, whose quorums count only a key's owners, because it might ask former owners. A member
- * <em>confirms</em> the ring by sending gossip with the same hash of it.
+ * Decides whether this node may trust its ring to be the cluster's current one. Until then it coordinates no strict
+ * requests, because it might ask former owners. A member <em>confirms</em> the ring by sending gossip with the same
+ * hash of it.
  *
  * <p>A node that was down may have been removed by force, and others with it. They come back with the ring from before,
  * and can confirm it only to each other. So a majority of that ring's members, this node included, must have used the
@@ -54,8 +54,8 @@ final class RingConfirmation {
     }
 
     /**
-     * Whether a majority of the members in this node's site (data centre) has confirmed the ring. If a whole site was
-     * removed by force, its members can still confirm each other, because they can't tell that from a cut link.
+     * Whether a majority of the members in this node's site has confirmed the ring. If a whole site was removed by
+     * force, its members can still confirm each other, because they can't tell that from a cut link.
      */
     boolean isCurrentInSite(Topology topology, Collection<MemberDescriptor> records, Sites sites) {
         if (sites.areApart() && !siteHeard) {

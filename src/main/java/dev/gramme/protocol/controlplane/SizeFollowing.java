@@ -21,9 +21,6 @@ import org.jspecify.annotations.Nullable;
  * into effects. A node has a follower only if it was started with {@code --follow}, to make pods join and leave the
  * ring as their Kubernetes StatefulSet is scaled. Before followers act, they <em>poll</em> the other nodes for their
  * state, and a node without a follower answers too.
- *
- * <p>The control plane is the state machine for members and the ring, and its <em>effects</em> are the actions that it
- * asks the runtime to carry out.
  */
 final class SizeFollowing implements SizeFollower.Out {
     private final ControlSettings settings;

@@ -22,13 +22,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tells the rest of the node what the {@link ControlPlane} has learned from gossip. The <em>view</em> goes to the data
- * planes, which route requests by it: the ring with any change in progress (the <em>topology</em>), which members are
- * up, and which message formats they understand. The <em>peers</em> go to the transport: the addresses to stay
- * connected to. Both are checked after each event, and published only when they have changed.
+ * planes, which route requests by it: the topology, which members are up, and which message formats they understand.
+ * The <em>peers</em> go to the transport: the addresses to stay connected to. Both are checked after each event, and
+ * published only when they have changed.
  *
  * <p>The view also says whether the ring is <em>current</em>, which means that a majority of the members has confirmed
- * it since this node started and none reports a later one. It says the same for the members of this node's
- * <em>site</em> (data centre) alone. Only the former also needs a confirmed time.
+ * it since this node started and none reports a later one. It says the same for the members of this node's site alone.
+ * Only the former also needs a confirmed time.
  */
 final class ViewPublisher {
     private final ControlSettings settings;
@@ -107,7 +107,7 @@ final class ViewPublisher {
                 && current == view.isCurrent()
                 && rollbackCheck.isPassed() == view.isDiskChecked()
                 && sites.isConfirmed() == view.sites().isConfirmed();
-        // The rest of the view follows from the topology, the members' records and the disputes.
+        // The rest of the view follows from the topology, the members' descriptors and the disputes.
         Disputes disputes = messages.admission().disputes();
         if (seemsSame && disputes.equals(lastDisputes) && messages.swim().changes() == lastViewChange) {
             return;
@@ -139,7 +139,7 @@ final class ViewPublisher {
         return olderFormats;
     }
 
-    /** A node that is not admitted has the run id 0. */
+    /** A node that is not admitted has the boot id 0. */
     private SortedMap<NodeId, Long> bootIds(ControlMessageHandler messages) {
         SortedMap<NodeId, Long> bootIds = new TreeMap<>();
         Swim swim = messages.swim();

@@ -19,10 +19,8 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
- * Checks whether a {@link StagedChange}, such as a join or a leave that an operator requests for the next ring, is
- * possible. It judges by the ring in use (the <em>settled</em> one), by which nodes are up, and by the {@code records}
- * that the nodes gossip about themselves. {@link ClusterAdmin} asks when an operator stages the change, and
- * {@link RingPlanner} again for each plan.
+ * Checks whether a {@link StagedChange} is possible, judging by the settled ring, by which nodes are up, and by their
+ * descriptors. A change is checked when it is staged, and again for each plan.
  */
 final class ChangeValidator {
     private static final Pattern ZONE = Pattern.compile("[^\\p{Cntrl}\\s]{0,64}");
