@@ -26,9 +26,6 @@ import org.jspecify.annotations.Nullable;
  * The checks with which every request begins: whether this node is overloaded, whether R or W is possible, and whether
  * the ring and the local disk allow the request. They run before any node is asked and anything is written, so a
  * refused request has certainly had no effect. This class also words the refusals for too few replicas.
- *
- * <p>A <i>sloppy</i> quorum counts any nodes, a <i>strict</i> one only the key's owners, and a <i>local</i> one only
- * the owners in this node's site (data centre).
  */
 public final class Admission {
     private static final String FULL = "too many requests are in flight at this node";

@@ -7,7 +7,7 @@ import dev.gramme.protocol.core.EventContext;
  * puts still gave up on a replica after the usual timeout, the hints and second coordinators that follow would only add
  * to the load. So their timeouts grow with this average ({@link #patienceMillis}).
  *
- * <p>{@link PeerLatency} keeps one average for each peer, and one for all puts of an event loop.
+ * <p>{@link PeerLatency} keeps one average for each peer, and one for all puts of a data loop.
  */
 public final class Congestion {
     /** The moving average covers about so many puts. */

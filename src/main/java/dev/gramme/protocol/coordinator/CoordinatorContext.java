@@ -4,9 +4,8 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.core.LocalReplica;
 
 /**
- * The collaborators and the state that all requests of one loop share. A <i>loop</i> is an event queue that handles a
- * share of the node's partitions, one event at a time. {@code Coordinator} creates it once, and passes it to every
- * {@link Operation}.
+ * The collaborators and the state that all requests of one data loop share. {@code Coordinator} creates it once, and
+ * passes it to every {@link Operation}.
  *
  * @param local this node's own replica
  * @param latency how fast the peers answer, and how many messages to them are in flight

@@ -3,14 +3,13 @@ package dev.gramme.protocol.coordinator;
 import dev.gramme.model.ring.NodeId;
 
 /**
- * The limits and timeouts for the client requests that a node coordinates. They apply to each of its event loops
+ * The limits and timeouts for the client requests that a node coordinates. They apply to each of its data loops
  * separately.
  *
  * @param maxRequests unanswered requests; the coordinator refuses the next one as overloaded
  * @param maxInFlightPerPeer unanswered messages to one peer; at this number the peer counts as unreachable
  * @param hedgeCapMillis a read asks one more replica after this time at the latest
- * @param replicaTimeoutMillis a put replaces a silent replica by a fallback, a node that keeps a hint for it, after
- *     this time
+ * @param replicaTimeoutMillis a put replaces a silent replica by a fallback after this time
  */
 public record CoordinatorLimits(
         NodeId self, int maxRequests, int maxInFlightPerPeer, int hedgeCapMillis, int replicaTimeoutMillis) {

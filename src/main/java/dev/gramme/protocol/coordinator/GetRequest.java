@@ -22,8 +22,8 @@ public record GetRequest(
         void answer(GetOutcome outcome, EventContext event);
 
         /**
-         * Whether the requester may read other keys as soon as it has the answer, as a listing does. The event loop
-         * asks this to predict whether handling a reply may block on the disk.
+         * Whether the requester may read other keys as soon as it has the answer, as a listing does. The data loop asks
+         * this to predict whether handling a reply may block on the disk.
          */
         default boolean getsOthersNext() {
             return false;
@@ -45,7 +45,7 @@ public record GetRequest(
                 event.nanosIn(command.options().timeoutMillis()));
     }
 
-    /** Whether only the key's N owners count, and no nodes that stand in for them. */
+    /** Whether only the key's N owners count, and no fallbacks. */
     public boolean strict() {
         return quorum.isStrict();
     }

@@ -1,9 +1,8 @@
 package dev.gramme.protocol.coordinator;
 
 /**
- * Limits hedged reads to about one get in ten. A get <i>hedges</i> when it asks one more replica because those that it
- * has asked are slow (Dean and Barroso 2013, "The Tail at Scale"). That hides a single slow replica. But when all
- * replicas are slow because they are overloaded, more messages would make them slower still.
+ * Limits hedged reads to about one get in ten (Dean and Barroso 2013, "The Tail at Scale"). Hedging hides a single slow
+ * replica. But when all replicas are slow because they are overloaded, more messages would make them slower still.
  *
  * <p>This is a token bucket: each get earns a tenth of a token, and each hedge takes a whole one.
  */

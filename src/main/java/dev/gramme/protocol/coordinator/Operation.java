@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>Once it {@linkplain #isFinished is finished}, it is removed and {@linkplain #release released}.
  * </ol>
  *
- * <p>All calls come from one <i>loop</i>, the event queue that handles the operation's partition.
+ * <p>All calls come from the data loop of the operation's partition.
  */
 public abstract class Operation {
     public static final long NEVER = Long.MAX_VALUE;
@@ -31,8 +31,8 @@ public abstract class Operation {
     public final long id;
     public final int partition;
     /**
-     * The partition's <i>fence</i>, a number that grows with each purge of tombstones, when the request began. No state
-     * that it reads or writes is older, and the next purge waits until it has ended.
+     * The partition's fence when the request began. No state that it reads or writes is older, and the next purge waits
+     * until it has ended.
      */
     public final PurgeFence fence;
 
@@ -40,7 +40,7 @@ public abstract class Operation {
     long armedNanos = NEVER;
     /** For {@link OperationTable}: whether this operation counts as unanswered. */
     boolean counted;
-    /** For {@link OperationTable}: the version of this node's knowledge of the ring when the request began. */
+    /** For {@link OperationTable}: the epoch when the request began. */
     long epoch;
     /** For {@link OperationTable}: the ids that messages of this operation bear besides {@link #id}. */
     List<Long> furtherIds = List.of();

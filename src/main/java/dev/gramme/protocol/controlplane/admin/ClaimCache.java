@@ -4,10 +4,9 @@ import dev.gramme.model.ring.Ring;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds one ring that was computed in advance. Assigning partitions to the members of a new ring, the <em>claim</em>,
- * can take so long that the thread that also answers pings would make the node look failed. So another thread computes
- * it before an operator's plan or commit is handled, and leaves the result here. On a miss it is computed on the
- * calling thread, with the same result.
+ * Holds one ring that was computed in advance. A claim can take so long that the thread that also answers pings would
+ * make the node look failed. So another thread computes it before an operator's plan or commit is handled, and leaves
+ * the result here. On a miss it is computed on the calling thread, with the same result.
  */
 public final class ClaimCache {
     private @Nullable ClaimRequest request;

@@ -6,10 +6,9 @@ import dev.gramme.model.ring.claim.Claim;
 import java.util.List;
 
 /**
- * The input of a <em>claim</em>, the algorithm that assigns partitions to members: which ring follows {@code before}
- * when its N and its members become these? The answer depends on the request alone, so any thread may compute it. That
- * matters because with thousands of partitions and a hundred members, it would block the thread that answers pings for
- * long enough to make the node look failed.
+ * The input of a claim: which ring follows {@code before} when its N and its members become these? The answer depends
+ * on the request alone, so any thread may compute it. That matters because with thousands of partitions and a hundred
+ * members, it would block the thread that answers pings for long enough to make the node look failed.
  *
  * @param members in order of id
  */

@@ -24,11 +24,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Carries out one {@link ClusterCommand} of an operator. {@link RingOperations} creates an instance for each command.
  *
- * <p>A ring is changed in three steps. The operator <em>stages</em> changes, such as a join or a leave, looks at the
- * <em>plan</em> that {@link RingPlanner} makes of them, and <em>commits</em> it. The commit becomes a {@link Proposal},
- * the next ring, which gossip spreads. In the <em>transition</em> that follows, all members copy the partitions that
- * they gain, then reach {@link Phase#LOCKED}, and then switch to the new ring, which becomes the <em>settled</em> one.
- * The change can be cancelled until a member is LOCKED.
+ * <p>The operator stages changes, reviews the plan that {@link RingPlanner} makes of them, and commits it as a
+ * {@link Proposal}. The change can be cancelled until a member is LOCKED.
  *
  * <p>A LOCKED member keeps its proposal, so that the change can complete. A lock is <em>assumed</em> if this node
  * adopted the proposal with an empty disk and may have been LOCKED before; it is <em>seen</em> if this node or a
@@ -122,8 +119,8 @@ public final class ClusterAdmin {
     }
 
     /**
-     * The assignment of partitions that a plan or its commit would compute, so that another thread can do that in
-     * advance; null if none is needed.
+     * The claim that a plan or its commit would compute, so that another thread can do that in advance; null if none is
+     * needed.
      */
     public @Nullable ClaimRequest claimRequest(ClusterCommand command) {
         List<StagedChange> changes =

@@ -10,15 +10,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * An operator's command about the ring, at any node. {@link ControlEffect.Administered} answers.
  *
- * <p>A ring is changed in three steps: the operator <em>stages</em> changes such as joins and leaves, reviews the
- * <em>plan</em> that shows their effect, and <em>commits</em> it. That starts a <em>transition</em>, in which the
- * members move the data and switch to the new ring.
+ * <p>A ring is changed in three steps: the operator stages changes, reviews their plan, and commits it, which starts a
+ * transition.
  */
 public sealed interface ClusterCommand {
-    /**
-     * This node is to join the cluster that it finds at these addresses (host:port, where its members listen to other
-     * nodes). It must not hold any data.
-     */
+    /** This node is to join the cluster that it finds at these bridges (host:port). It must not hold any data. */
     record Join(List<String> seeds) implements ClusterCommand {}
 
     /**

@@ -16,9 +16,8 @@ import java.util.TreeSet;
 
 /**
  * Carries out an operator's {@link ClusterCommand.Join}, which tells a running, empty node to look for a cluster at the
- * given <em>seeds</em>, the addresses of some members. {@link Discovery} contacts them, and this class waits for the
- * result and answers the operator. It only finds the cluster: entering its ring is a later change that an operator
- * commits.
+ * given seeds. {@link Discovery} contacts them, and this class waits for the result and answers the operator. It only
+ * finds the cluster: entering its ring is a later change that an operator commits.
  *
  * <p>The node may have a ring of its own, with itself as the only member. It gives that up only when a member of a
  * cluster with a ring has answered, so a failed join changes nothing.

@@ -19,11 +19,10 @@ import java.util.List;
 public record ClusterSnapshot(
         List<MemberState> members, List<String> problems, RingStatus ring, String clusterId, Disputes disputes) {
     /**
-     * One node. A <em>transition</em> is a change of the ring in progress.
+     * One node.
      *
-     * @param zone its failure domain, such as a rack
      * @param weight its share of the partitions, relative to the others
-     * @param bridge the address at which it listens to other nodes, host:port
+     * @param bridge host:port
      * @param http address of its REST interface, host:port; empty if not yet known
      * @param ready whether it takes requests (it has recovered and is not stopping), as last heard
      * @param writable whether its disk takes writes, as last heard

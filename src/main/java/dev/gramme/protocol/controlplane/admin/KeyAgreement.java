@@ -14,8 +14,8 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * Finds out whether a majority of the members has the same access keys as this node. Access keys are the clients'
- * credentials. Any node may change them, and gossip spreads the changes, so a node may be behind.
+ * Finds out whether a majority of the members has the same access keys as this node. Any node may change them, and
+ * gossip spreads the changes, so a node may be behind.
  *
  * <p>A node checks this before each request that needs the permission {@code admin}, and before it acknowledges a
  * change of the keys. Two majorities have a member in common. So once the removal of a key is acknowledged, no node
@@ -23,7 +23,7 @@ import java.util.function.Predicate;
  * writes of values skip the check.
  *
  * <p>The check sends a <em>wave</em> of pings to all members, whose answers carry the digest of their keys. A member
- * with different keys exchanges them with this node, and is asked again in the next wave. Concurrent checks share their
+ * with different keys syncs them with this node, and is asked again in the next wave. Concurrent checks share their
  * waves.
  *
  * <p>A node that may have lost its disk may have forgotten a removal that it had confirmed. It does not count towards a
@@ -99,7 +99,7 @@ public final class KeyAgreement {
         this.pings = pings;
         this.mayLack = mayLack;
         this.startedNanos = nowNanos;
-        // The top bits keep these pings apart from those of failure detection, and the run id from other runs.
+        // The top bits keep these pings apart from those of failure detection, and the boot id from other runs.
         this.firstSequence = 1L << 62 | bootId >>> 24 << 20;
     }
 

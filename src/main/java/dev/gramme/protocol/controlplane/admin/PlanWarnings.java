@@ -14,11 +14,8 @@ import java.util.stream.IntStream;
 
 /**
  * Writes the warnings of a {@link RingPlan}: what the change costs in safety and in traffic, one line each, for the
- * operator to read before the commit. A <em>place</em> is one replica of one partition.
- *
- * <p>A <em>zone</em> is a failure domain over which replicas are spread, and a <em>site</em> is a zone that is a
- * separate data centre. <em>Excluded</em> members are dead, and are removed without handing off their data. A
- * <em>strict</em> request counts only a key's owners towards its quorum, no fallbacks.
+ * operator to read before the commit. <em>Excluded</em> members are dead, and are removed without handing off their
+ * data.
  */
 final class PlanWarnings {
     /** A plan that moves more than this share of all places gets a warning. */

@@ -15,10 +15,9 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies the changes that an operator has requested (<em>staged</em>) to the members of the ring in use (the
- * <em>settled</em> one), and computes the next ring from the result, for {@link RingPlanner}. Most changes need a new
- * {@linkplain ClaimRequest claim}, which reassigns partitions. A replacement alone does not, because the successor
- * inherits the old member's <em>places</em>, its positions in the partitions' lists of owners.
+ * Applies the staged changes to the members of the settled ring, and computes the next ring from the result. Most
+ * changes need a new {@linkplain ClaimRequest claim}. A replacement alone does not, because the successor inherits the
+ * old member's places.
  */
 final class PlannedMembers {
     private final Ring settled;
@@ -43,7 +42,7 @@ final class PlannedMembers {
         return excluded;
     }
 
-    /** @param records what each node has gossiped about itself, which gives a new member its zone and weight */
+    /** @param records the nodes' descriptors, which give a new member its zone and weight */
     void apply(StagedChange change, SortedMap<NodeId, MemberDescriptor> records) {
         NodeId node = change.node();
         NodeId successor = change.successor();

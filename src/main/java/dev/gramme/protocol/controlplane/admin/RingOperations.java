@@ -22,15 +22,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The operators' side of {@link dev.gramme.protocol.controlplane.RingAgreement}, this node's part in changing the ring. It
- * creates the {@link ClusterAdmin} that carries out a command, and collects the data planes' reports about transfers
- * for the {@link RingStatus}.
+ * The operators' side of {@link dev.gramme.protocol.controlplane.RingAgreement}. It creates the {@link ClusterAdmin}
+ * that carries out a command, and collects the data planes' reports about transfers for the {@link RingStatus}.
  *
- * <p>An operator first <em>stages</em> changes of the ring, and then commits them as a <em>proposal</em>. In the
- * <em>transition</em> that follows, the <em>data planes</em>, which serve this node's keys, copy the partitions that it
- * gains (<em>transfers</em>). If two proposals compete, the higher one wins, unless the members have already
- * <em>locked</em> the other. A <em>claim</em> is the slow computation of the next ring's owners, which may be done in
- * advance.
+ * <p>If two proposals compete, the higher one wins, unless the members have already locked the other.
  */
 public final class RingOperations {
     private final ControlSettings settings;

@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.SortedSet;
 
 /**
- * The effect of the <em>staged</em> changes, the joins, leaves and so on that operators have requested so far. An
- * operator reviews this plan, and then commits it to start the move from the ring {@code before} to {@code after}.
+ * The effect of the staged changes. An operator reviews this plan, and then commits it to start the transition from the
+ * ring {@code before} to {@code after}.
  *
  * @param id a hash of the two rings and the changes. A commit names it, and is refused if the plan has changed since
  * @param changes in order of node, joins included
- * @param excluded the dead members that are removed by force or replaced; the move does not wait for them
+ * @param excluded the dead members that are removed by force or replaced; the transition does not wait for them
  * @param shares the partitions of each member of either ring, in order of id
  * @param moves the number of replicas of partitions that go to a new owner
  * @param leastMoves the fewest moves of any ring with these shares

@@ -19,13 +19,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the {@link RingPlan} that an operator reviews before committing the <em>staged</em> changes, such as joins and
- * leaves that were requested so far: the members afterwards, the next ring, and what it costs. It changes nothing.
+ * Makes the {@link RingPlan} that an operator reviews before committing the staged changes: the members afterwards, the
+ * next ring, and what it costs. It changes nothing.
  *
- * <p>A <em>claim</em> assigns the partitions to the members of the next ring. A <em>place</em> is one replica of one
- * partition. The <em>settled</em> ring is the one in use, and a <em>transition</em> is the move to the next.
- * <em>Excluded</em> members were declared permanently gone, so the transition does not wait for them. {@code records}
- * holds what each node has gossiped about itself, and {@code hasSites} says whether zones are separate data centres.
+ * <p><em>Excluded</em> members were declared permanently gone, so the transition does not wait for them.
  */
 final class RingPlanner {
     private final Ring settled;

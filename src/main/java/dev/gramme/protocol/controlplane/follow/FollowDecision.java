@@ -6,16 +6,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Tells a node that runs as a Kubernetes pod what to do next. With {@code --follow}, the ring follows the <em>size</em>
- * of the StatefulSet, the number of pods that it asks for: added pods join, and surplus pods leave. A pod that has
- * received SIGTERM keeps running until it has handed off its data or, if it is only being restarted, until it is its
- * turn.
+ * Tells a node that runs as a Kubernetes pod what to do next. A pod that has received SIGTERM keeps running until it
+ * has handed off its data or, if it is only being restarted, until it is its turn.
  *
- * <p>The {@link SizeFollower} decides both matters about once a second. The runtime then commits the ring change or
- * stops the process, and shows operators what is in the way.
+ * <p>The {@link SizeFollower} decides about once a second. The runtime then commits the ring change or stops the
+ * process, and shows operators what is in the way.
  *
- * @param ring the next step towards a ring of that size: none, create the first ring, commit a change, or report an
- *     obstacle
+ * @param ring the next step towards a ring of the StatefulSet's size: none, create the first ring, commit a change, or
+ *     report an obstacle
  * @param mayStop whether this node has received SIGTERM and need not wait any longer
  * @param stopObstacle why this node keeps running after SIGTERM, as text for operators; empty before SIGTERM, and once
  *     it may stop

@@ -9,8 +9,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The timers of a node that makes the ring follow the size (the number of pods) of its Kubernetes StatefulSet. The ring
- * changes only once that size, or the pods' zones, have been the same for a while. A pod that has received SIGTERM (is
+ * The timers of a node that makes the ring follow the size of its Kubernetes StatefulSet. The ring changes only once
+ * that size, or the pods' zones, have been the same for a while. A pod that has received SIGTERM (is
  * <em>terminating</em>) waits for absent members before it stops, but not forever.
  *
  * <p>The {@link SizeFollower} reports what it sees, and {@link #elapsed} says which of the {@link FollowTimings} have

@@ -10,13 +10,11 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ring and the nodes as gossip shows them to this node. From this, the {@link SizeFollower} decides which
- * Kubernetes pods join or leave the ring, and when its own may stop. Gossip lags, so it also <em>polls</em> the other
- * nodes, asking each directly for its present state.
+ * The ring and the nodes as gossip shows them to this node. Gossip lags, so the {@link SizeFollower} also polls the
+ * other nodes.
  *
- * @param topology the ring in use (the <em>settled</em> one; version 0 if there is none), and any change to it in
- *     progress
- * @param records what each node has published about itself
+ * @param topology its settled ring has version 0 if there is none
+ * @param records the nodes' descriptors
  * @param liveness of all known nodes, in the ring or not
  * @param hasSites whether zones are data centres
  */

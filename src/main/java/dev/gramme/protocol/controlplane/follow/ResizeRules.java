@@ -18,13 +18,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Decides which change makes the ring match the <em>size</em> of a Kubernetes StatefulSet, the number of pods that it
- * asks for. With size 3, the pods with the ordinals 0 to 2 are <em>wanted</em> and must join, and any higher one is
- * <em>surplus</em> and must leave. The rules also create the first ring, and update the zone (failure domain) of a pod
- * that has moved.
+ * Decides which change makes the ring match the size of the StatefulSet: wanted pods must join, and surplus pods must
+ * leave. The rules also create the first ring, and update the zone of a pod that has moved.
  *
- * <p>This is a pure function of a {@link Situation}: the size, the ring, the members' gossiped records, and the
- * <em>answers</em> that the other nodes have just given about their own state.
+ * <p>This is a pure function of a {@link Situation}.
  *
  * <p>Every pod evaluates the rules, so that each can report what blocks a change. Only the member with the lowest
  * ordinal acts, so that pods do not commit rival changes.
@@ -145,8 +142,8 @@ final class ResizeRules {
     }
 
     /**
-     * The pods that announce another zone than the ring has, with that zone. Empty if the zones are separate data
-     * centres (sites), because only an operator moves a node between those.
+     * The pods that announce another zone than the ring has, with that zone. Empty if the zones are sites, because only
+     * an operator moves a node between those.
      */
     static SortedMap<NodeId, String> movedPods(PodSet pods, KnownCluster cluster) {
         SortedMap<NodeId, String> moved = new TreeMap<>();

@@ -9,9 +9,7 @@ import java.util.SortedSet;
 
 /**
  * Everything that a node with {@code --follow} knows when it decides which pods join or leave the ring
- * ({@link ResizeRules}), and whether it may stop after SIGTERM ({@link StopRules}). The <em>size</em> is the number of
- * pods that its Kubernetes StatefulSet asks for. The {@link SizeFollower} collects this, and when a decision is due,
- * first <em>polls</em> the other nodes for their present state.
+ * ({@link ResizeRules}), and whether it may stop after SIGTERM ({@link StopRules}).
  *
  * @param own the latest facts about this node's own pod, including its latest attempt to read the size
  * @param size the last size that this node could read; {@link PodStatus#UNKNOWN_SIZE} if there was none

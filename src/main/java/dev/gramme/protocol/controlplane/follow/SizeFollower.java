@@ -12,9 +12,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Makes the ring follow the size of a Kubernetes StatefulSet, the number of pods that it asks for: added pods join, and
- * surplus pods leave. It also decides when a pod that has received SIGTERM (is <em>terminating</em>) may stop: a
- * surplus one after it has handed off its data, any other when it is its turn to restart.
+ * Makes the ring follow the size of a Kubernetes StatefulSet: added pods join, and surplus pods leave. It also decides
+ * when a pod that has received SIGTERM (is <em>terminating</em>) may stop: a surplus one after it has handed off its
+ * data, any other when it is its turn to restart.
  *
  * <p>The control plane passes it a {@link PodObservation} every second. If there is no ring yet, a change is due or
  * this pod is terminating, it first polls the other nodes for their {@link PodStatus}. It then applies

@@ -12,13 +12,11 @@ import java.util.TreeSet;
 
 /**
  * Decides when a Kubernetes pod that has received SIGTERM may stop. Until then it serves its peers. This is a pure
- * function of a {@link Situation}: the <em>size</em> (the number of pods) that the StatefulSet asks for, the ring, and
- * the <em>answers</em> that the other nodes have just given to a poll about their state.
+ * function of a {@link Situation}.
  *
- * <p>A <em>surplus</em> pod, whose ordinal is not below the size of the StatefulSet, is never started again. It waits
- * until it has left the ring and handed off its data. Any other pod is only being restarted. It waits until the other
- * owners of its partitions are up, so that they restart one at a time, the highest ordinal first. If the whole set is
- * stopping, no pod waits.
+ * <p>A surplus pod is never started again. It waits until it has left the ring and handed off its data. Any other pod
+ * is only being restarted. It waits until the other owners of its partitions are up, so that they restart one at a
+ * time, the highest ordinal first. If the whole set is stopping, no pod waits.
  */
 final class StopRules {
     private StopRules() {}

@@ -35,7 +35,7 @@ final class Callers {
         }
     }
 
-    /** By run id, because two clusters may use the same node ids. */
+    /** By boot id, because two clusters may use the same node ids. */
     private final SortedMap<Long, Caller> byRun = new TreeMap<>();
 
     void heard(MemberDescriptor record, Provenance provenance, Optional<Objection> objection, long nowNanos) {

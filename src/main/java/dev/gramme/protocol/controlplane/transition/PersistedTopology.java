@@ -10,16 +10,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The ring as a node stores it for its next start, with the node's progress in any ring change, so that it can continue
- * after a crash. A change begins as a <em>proposal</em>, the next ring, which each member takes through phases: it
- * writes to the new owners too, copies the partitions that it gains, commits itself to the proposal (LOCKED), and reads
- * from the new owners.
+ * after a crash.
  *
- * @param table the ring in use, the proposal if there is one, and the changes that operators have not committed yet
+ * @param table the settled ring, the proposal if there is one, and the staged changes
  * @param phase this node's phase with the proposal of {@code table}; null if it has not reached the first
  * @param received the partitions that this node has finished copying for the proposal; callers must not modify it
  * @param bridges the last known addresses of the other members, by id: the nodes to ask after a restart
- * @param lineage a number, derived from the cluster's first ring, that tells its rings from another cluster's; 0 if it
- *     is not known
+ * @param lineage 0 if it is not known
  * @param isLockAssumed whether this node adopted the proposal with an empty disk. It may have been LOCKED before, so it
  *     behaves as if it were
  */

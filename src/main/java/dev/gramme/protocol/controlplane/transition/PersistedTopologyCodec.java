@@ -15,14 +15,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Encodes the {@link PersistedTopology}, the ring and the progress of a ring change that a node stores for its next
- * start. In order, the bytes are:
+ * Encodes the {@link PersistedTopology}. In order, the bytes are:
  *
  * <ol>
  *   <li>the format, one byte;
- *   <li>the ring, with the proposed next ring and the uncommitted changes;
+ *   <li>the ring, with the proposal and the staged changes;
  *   <li>this node's phase in the change, and a bit set of the partitions that it has received;
- *   <li>the other members' ids and addresses (<em>bridges</em>), in order of id;
+ *   <li>the other members' ids and bridges, in order of id;
  *   <li>from format 2 on, the lineage;
  *   <li>in format 4, whether a lock is assumed, and the {@link ClusterIdentity}.
  * </ol>

@@ -13,22 +13,20 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether this node adopts the ring that another member has sent. Members gossip a <em>ring table</em>: their
- * <em>settled</em> ring, the last one that all members completed, and the <em>proposal</em> for the next one if a
- * change (a <em>transition</em>) is in progress. {@link dev.gramme.protocol.controlplane.RingAgreement} asks for each ring
- * table that arrives, and carries out the {@link Verdict}.
+ * Decides whether this node adopts the ring that another member has sent.
+ * {@link dev.gramme.protocol.controlplane.RingAgreement} asks for each ring table that arrives, and carries out the
+ * {@link Verdict}.
  *
  * <p>Normally the ring with the higher version wins. This class recognises the exceptions:
  *
  * <ul>
- *   <li>The ring belongs to another cluster. Each cluster has a <em>lineage</em>, a number derived from its first ring
- *       ({@link Ring#lineageIfFirst}), which this class keeps.
+ *   <li>The ring belongs to another cluster, as it does not match the lineage ({@link Ring#lineageIfFirst}) that this
+ *       class keeps.
  *   <li>The ring shows that this node was a member before it lost its disk, so its partitions lack acknowledged writes.
  *   <li>The ring shows that this node was removed by force, so it may hold writes that no owner has.
  * </ul>
  *
- * <p>Ring version 0 means "no ring". READY is the last phase of a transition, in which a member reads from the new
- * owners.
+ * <p>Ring version 0 means "no ring".
  */
 public final class RingAdoption {
     /** The decision about another member's ring. */

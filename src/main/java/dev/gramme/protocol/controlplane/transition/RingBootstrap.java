@@ -19,13 +19,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>If the node was configured with a list of members, it uses the ring of that list, once a member has answered and
  * none knows a later ring. Otherwise it adopts the ring that a member sends. A node that is not in the adopted ring
- * then stages its own join, which is a request that an operator still has to commit. It does so again whenever another
- * ring takes effect (<em>settles</em>) without it, until an operator cancels the join. A node that has left does not
- * ask to join again.
- *
- * <p>A <em>transition</em> moves the members from the settled ring to a <em>proposal</em>, the next ring. In its last
- * phases each member <em>locks</em> the proposal, promising to keep it, and then reads from the new owners (READY).
- * {@code records} are what the nodes gossip about themselves, including their zone and their progress with the ring.
+ * then stages its own join, which an operator still has to commit. It does so again whenever another ring settles
+ * without it, until an operator cancels the join. A node that has left does not ask to join again.
  */
 public final class RingBootstrap {
     private final NodeId self;
@@ -58,7 +53,7 @@ public final class RingBootstrap {
         return membersChanged(records);
     }
 
-    /** The same after the records of members have changed. */
+    /** The same after the descriptors of members have changed. */
     public @Nullable Ring membersChanged(SortedMap<NodeId, MemberDescriptor> records) {
         // The listed ring must not be used if some member has a ring, nor before any member has answered, because one
         // might have.

@@ -17,12 +17,9 @@ import java.util.TreeMap;
 
 /**
  * Functions for the gossip about the ring: the digest and the progress that a member publishes, and the checks that
- * another member's ring belongs to the same cluster. A <em>lineage</em> is the number that identifies a cluster by its
- * first ring ({@link Ring#lineageIfFirst}).
+ * another member's ring belongs to the same cluster.
  *
- * <p>Members gossip a <em>table</em> with the <em>settled</em> ring, which is in use; the <em>proposal</em>, the next
- * ring, while a change is in progress; and the <em>staged</em> changes, which operators have not committed yet. Ring
- * version 0 means "no ring", and version 1 is a cluster's first.
+ * <p>Ring version 0 means "no ring", and version 1 is a cluster's first.
  */
 public final class RingGossip {
     private RingGossip() {}

@@ -10,9 +10,7 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ring and any change to it, as this node knows them, for operators. Changes such as joins are first
- * <em>staged</em>. Committing them starts a <em>transition</em>, in which the members move to the next ring phase by
- * phase.
+ * The ring and any change to it, as this node knows them, for operators.
  *
  * @param topology the ring in use and the next one, as this node last heard. Requests use it once it is on the disk, a
  *     moment later

@@ -15,22 +15,19 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state machine of one member in a <em>transition</em>, the move from the ring in use (the <em>settled</em> one) to
- * a <em>proposal</em>, the next ring. It holds both, and the {@link Phase} that this member has reached.
- * {@link dev.gramme.protocol.controlplane.RingAgreement} feeds it proposals and the progress of all members, and
- * {@link #advance} takes the steps that {@link TransitionRules} allow. A member goes on only when all others have
- * reached its phase.
+ * The state machine of one member in a transition. It holds the settled ring, the proposal, and the {@link Phase} that
+ * this member has reached. {@link dev.gramme.protocol.controlplane.RingAgreement} feeds it proposals and the progress
+ * of all members, and {@link #advance} takes the steps that {@link TransitionRules} allow. A member goes on only when
+ * all others have reached its phase.
  *
  * <p>This state is in memory and may be ahead of the disk. Other members hear of a phase only once it is stored.
  *
- * <p>In short, the phases are PREPARED (writes go to old and new owners), RECEIVED (the gained partitions are copied),
- * LOCKED (the member keeps this proposal) and READY (reads use the new owners); then the new ring settles. A
- * <em>withdrawal</em> is a proposal without a ring, which cancels a lower one. A proposal <em>excludes</em> the dead
- * members that it does not wait for.
+ * <p>A <em>withdrawal</em> is a proposal without a ring, which cancels a lower one. A proposal <em>excludes</em> the
+ * dead members that it does not wait for.
  *
- * <p>The result is the {@link Topology} by which requests are routed, and its <em>epoch</em> grows when the routing
- * changes. Some steps wait until the <em>data planes</em>, which serve the keys, each on its own <em>loop</em>, have
- * <em>caught up</em>: they have answered all requests that they began in an earlier epoch.
+ * <p>The result is the {@link Topology} by which requests are routed, and its epoch grows when the routing changes.
+ * Some steps wait until the data planes have <em>caught up</em>: they have answered all requests that they began in an
+ * earlier epoch.
  */
 public final class RingTransition {
     private final NodeId self;

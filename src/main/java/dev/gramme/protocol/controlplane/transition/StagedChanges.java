@@ -10,8 +10,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The changes that operators have asked for and not yet committed, such as joins and leaves: at most one for each node.
- * They apply to one version of the ring in use (the <em>settled</em> ring), and are dropped when another takes effect.
+ * The staged changes, at most one for each node. They apply to one version of the settled ring, and are dropped when
+ * another takes effect.
  *
  * <p>Changes can be staged at any node, and gossip spreads them. Each gets a number above all that its node has seen.
  * Of two changes for the same node, the higher number wins, and the other fields break ties, so all members reach the

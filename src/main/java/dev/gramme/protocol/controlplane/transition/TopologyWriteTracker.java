@@ -7,14 +7,13 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks which <em>topology</em> is on this node's disk: the ring, and the node's progress in changing it. Other
- * members may hear only of what a crash can't undo, so the node gossips {@link #durable}, not its newest state.
+ * Tracks which topology is on this node's disk: the ring, and the node's progress in changing it. Other members may
+ * hear only of what a crash can't undo, so the node gossips {@link #durable}, not its newest state.
  *
  * <p>This class does no I/O. {@link #nextWrite} hands out one write at a time, always of the newest state, and
  * {@link #persisted} takes its result. A failed write is repeated after a second.
  *
- * <p>A write can also mark the node's data as <em>incomplete</em>, which means that it may lack writes and must be
- * compared with the other owners. An <em>epoch</em>, the version number of a topology, says up to when.
+ * <p>A write can also mark the node's data as incomplete, up to a given epoch.
  */
 public final class TopologyWriteTracker {
     static final int RETRY_MILLIS = 1_000;

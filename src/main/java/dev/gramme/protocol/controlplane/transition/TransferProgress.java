@@ -4,9 +4,9 @@ import dev.gramme.model.version.Now;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How much data this node has received of the partitions that it gains in the present ring change
- * (<em>transition</em>), for operators. The figures are gossiped with the node's description of itself. They are
- * sampled once a second, so that this description does not change with each page that arrives.
+ * How much data this node has received of the partitions that it gains in the present transition, for operators. The
+ * figures are gossiped in the node's descriptor. They are sampled once a second, so that the descriptor does not change
+ * with each page that arrives.
  */
 public final class TransferProgress {
     static final int SAMPLE_MILLIS = 1_000;

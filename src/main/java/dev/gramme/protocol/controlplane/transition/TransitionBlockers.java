@@ -13,10 +13,8 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells operators which members a ring change (<em>transition</em>) waits for, and what they can do. The members take
- * the <em>proposal</em>, the next ring, through four phases: PREPARED (they write to the new owners too), RECEIVED
- * (they have copied the partitions that they gain), LOCKED (they keep this proposal) and READY (they read from the new
- * owners). Nobody goes on until all have reached the same phase, so the blockers are those in the lowest one.
+ * Tells operators which members a transition waits for, and what they can do. Nobody goes on until all have reached the
+ * same phase, so the blockers are those in the lowest one.
  */
 public final class TransitionBlockers {
     private TransitionBlockers() {}

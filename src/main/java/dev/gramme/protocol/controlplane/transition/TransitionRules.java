@@ -10,11 +10,11 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules by which a member moves from the ring in use (the <em>settled</em> one) to a <em>proposal</em>, the next
- * ring, without a leader. Each member gossips its phase, and goes on only when all members that the proposal needs have
- * reached the same one. It needs those of both rings, except for dead ones that it <em>excludes</em>. The phases are
- * PREPARED (writes go to old and new owners), RECEIVED (the gained partitions are copied), LOCKED (the member keeps
- * this proposal) and READY (reads use the new owners).
+ * The rules by which a member moves from the settled ring to a proposal without a leader. Each member gossips its
+ * phase, and goes on only when all members that the proposal needs have reached the same one. It needs those of both
+ * rings, except for dead ones that it <em>excludes</em>. The phases are PREPARED (writes go to old and new owners),
+ * RECEIVED (the gained partitions are copied), LOCKED (the member keeps this proposal) and READY (reads use the new
+ * owners).
  *
  * <p>Two operators may commit <em>rival</em> proposals. The higher one wins if members may still leave the lower one
  * ({@link #mayAbandon}). Members must never read from the new owners of both, which rests on three details:

@@ -19,11 +19,6 @@ import java.util.stream.IntStream;
  * <p>A node that is configured alone and finds its disk empty starts a cluster. If it was wiped while others were
  * joining, they still use the same first ring. Then only the transition in progress shows that this node had a part in
  * it. If the others had joined already, their ring shows it ({@link RingAdoption}).
- *
- * <p>A ring change (<em>transition</em>) carries out a <em>proposal</em>, the next ring; a <em>withdrawal</em> cancels
- * one. In its first phase, PREPARED, members write to the new owners too, and then they copy partitions until they are
- * RECEIVED. Each node gossips its progress in its <em>record</em>. A <em>lineage</em> is a number that is derived from
- * a cluster's first ring and identifies the cluster.
  */
 public final class WipedFirstNode {
     private final NodeId self;
