@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests in progress in one of the node's event loops. The table has three duties:
+ * The requests in progress in one data loop. The table has three duties:
  *
  * <ul>
  *   <li>It finds the {@link Operation} that a reply belongs to, and wakes operations when their timers are due.
@@ -32,10 +32,7 @@ public final class OperationTable {
 
     private final Deadlines deadlines = new Deadlines();
 
-    /**
-     * Identifies the current topology: the ring, and how far a change of it has come. Each operation notes the epoch
-     * under which it began.
-     */
+    /** The current epoch. Each operation notes the epoch under which it began. */
     private long epoch;
 
     private int unanswered;
@@ -148,8 +145,8 @@ public final class OperationTable {
     }
 
     /**
-     * Whether a request on {@code partition} is in progress that began under an older fence, the number that grows with
-     * each purge of tombstones. The next purge must wait for such requests.
+     * Whether a request on {@code partition} is in progress that began under an older fence. The next purge must wait
+     * for such requests.
      */
     public boolean isAnyOlderThan(int partition, PurgeFence fence) {
         return byId.values().stream().anyMatch(each -> each.partition == partition && each.fence.isOlderThan(fence));

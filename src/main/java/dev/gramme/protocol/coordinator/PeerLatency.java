@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * each reply that took longer, down by 0.05 of a step for each other one. So it rests where 5% of the replies take
  * longer, and no samples need to be kept.
  *
- * <p>Each event loop of a node has its own instance. For puts it also keeps {@link Congestion} averages, by which their
- * timeouts grow under load.
+ * <p>Each data loop has its own instance. For puts it also keeps {@link Congestion} averages, by which their timeouts
+ * grow under load.
  */
 public final class PeerLatency {
     private static final double MEAN_WEIGHT = 0.1;

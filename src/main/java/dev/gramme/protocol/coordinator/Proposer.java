@@ -7,9 +7,8 @@ import dev.gramme.protocol.message.ShardMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Port through which the coordinator hands over the requests for strong buckets. These use no sloppy quorum. Instead,
- * one owner of the key, its <i>proposer</i>, gets a majority of the owners to accept each new state in a <i>round</i>
- * of CASPaxos. The package {@code strong} implements the port and explains the protocol.
+ * Port through which the coordinator hands over the requests for strong buckets, which use CASPaxos instead of a sloppy
+ * quorum. The package {@code strong} implements the port and explains the protocol.
  */
 public interface Proposer {
     /**

@@ -22,11 +22,11 @@ import java.util.List;
 
 /**
  * A write that a client or a peer asks of this node, with its partition, quorum and deadline worked out. It is a put or
- * delete, a renewal of an expiry, or several changes of a document that are combined into one put and so {@linkplain
- * SharedVersions share a version}.
+ * delete, a renewal of an expiry, or several changes of a document that are combined into one put and so
+ * {@linkplain SharedVersions share a version}.
  *
- * <p>In a strong bucket, one owner of the key (its <i>proposer</i>) orders all commands. They all reach it as puts,
- * even a {@linkplain #isRead read} on which the replicas disagree.
+ * <p>In a strong bucket, all commands reach the proposer as puts, even a {@linkplain #isRead read} on which the
+ * replicas disagree.
  *
  * @param replyTarget receives the outcome
  * @param needed W in the newest ring, as error messages report it. {@code WritePlan} works out the W of each ring
@@ -40,7 +40,8 @@ public record PutRequest(ReplyTarget replyTarget, ClientWrite write, int partiti
         BucketProperties bucket = event.cluster().bucket(write.key().bucket());
         int partition = event.cluster().partitionOf(write.key());
         Ring ring = event.cluster().view().topology().latest();
-        // Terms mark a put as one for a strong bucket, also for a coordinator that has not heard of the bucket yet.
+        // Preconditions mark a put as one for a strong bucket, also for a coordinator that has not heard of the bucket
+        // yet.
         ClientWrite marked = bucket.policy() == ConflictPolicy.STRONG
                         && write instanceof PutCommand put
                         && !(put.mode() instanceof Preconditions)

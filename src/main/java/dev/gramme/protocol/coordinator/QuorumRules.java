@@ -11,9 +11,6 @@ import dev.gramme.model.ring.Ring;
  * Works out the R or W of a request (DeCandia et al. 2007, 4.5): the request's own choice, or else the bucket's. In
  * {@link RequestOptions}, 0 means that the request has made no choice. Each result holds for one ring only, because the
  * next ring may have another N.
- *
- * <p>A <i>sloppy</i> quorum counts any nodes, a <i>strict</i> one only the key's owners, and a <i>local</i> one is a
- * majority of the owners in this node's site (data centre).
  */
 public final class QuorumRules {
     private QuorumRules() {}

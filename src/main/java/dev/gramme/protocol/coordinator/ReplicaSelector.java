@@ -16,13 +16,6 @@ import java.util.List;
  * Turns a key's preference list (DeCandia et al. 2007, 4.3) into the order in which a request tries the nodes:
  * {@link #coordinators} for a put, and {@link #forReads} for a get or a listing. The nodes that store a put's copies
  * are chosen by {@code WritePlan}.
- *
- * <p>In a {@link PreferenceList}, the <i>entries</i> are the owners that are up ({@code isPrimary}) and the fallbacks
- * for the <i>missing</i> ones, and the <i>spare</i> nodes are all others that are up. A <i>suspect</i> is a node that
- * the failure detector doubts but has not declared down.
- *
- * <p>A <i>site</i> is a data centre. An owner is <i>incomplete</i> if it may have lost part of the partition. The
- * <i>settled</i> ring is the one in force, without any change in progress.
  */
 public final class ReplicaSelector {
     private ReplicaSelector() {}

@@ -19,8 +19,8 @@ public sealed interface ReplyTarget {
     default void progressed(EventContext event) {}
 
     /**
-     * Whether the receiver may read other keys as soon as it has the answer, as a listing does. The event loop asks
-     * this to predict whether handling a reply may block on the disk.
+     * Whether the receiver may read other keys as soon as it has the answer, as a listing does. The data loop asks this
+     * to predict whether handling a reply may block on the disk.
      */
     default boolean getsOthersNext() {
         return false;
@@ -34,7 +34,7 @@ public sealed interface ReplyTarget {
         }
     }
 
-    /** An internal caller on the same event loop. */
+    /** An internal caller on the same data loop. */
     record Local(Consumer<PutOutcome> then) implements ReplyTarget {
         @Override
         public void answer(PutOutcome outcome, EventContext event) {
@@ -74,8 +74,8 @@ public sealed interface ReplyTarget {
     }
 
     /**
-     * A get of a strong key on which the replicas disagree. Only the key's proposer, the owner that orders its writes,
-     * can settle that, so the get was sent there as a put that changes nothing. Its outcome is converted back.
+     * A get of a strong key on which the replicas disagree. Only the key's proposer can settle that, so the get was
+     * sent there as a put that changes nothing. Its outcome is converted back.
      */
     record Reader(GetRequest.Requester requester) implements ReplyTarget {
         @Override

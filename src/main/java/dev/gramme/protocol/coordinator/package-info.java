@@ -24,9 +24,9 @@
  * {@link OperationTable} holds the operations in progress. Requests for strong buckets leave through the
  * {@link Proposer} port.
  *
- * <p>A node divides its partitions among several <i>loops</i>, each of which handles one event at a time and has its
- * own coordinator. So nothing here needs a lock, and nothing reads a clock or sends a message by itself: the time and
- * the collector of effects come with each event ({@link dev.gramme.protocol.core.EventContext}).
+ * <p>Each data loop handles one event at a time and has its own coordinator. So nothing here needs a lock, and nothing
+ * reads a clock or sends a message by itself: the time and the collector of effects come with each event
+ * ({@link dev.gramme.protocol.core.EventContext}).
  *
  * <p>A reply carries the id of its request, by which it finds its operation. Messages may be lost, duplicated and
  * reordered: an operation takes a reply only from a node that it has asked and that has not answered yet.
@@ -57,9 +57,8 @@
  *       fallback for it, so a put that needs it asks it again.
  *   <li>Members begin and end a change one after the other. A new owner that has not heard of the change is asked again
  *       until the deadline. A former owner that has ended the change needs no copy ({@code NonOwner}).
- *   <li>A request keeps the owners with which it began. {@code Coordinator.isCaughtUp} tells
- *       when no unanswered request of an earlier topology is left. Only then does this node tell other members that it
- *       has entered the next phase.
+ *   <li>A request keeps the owners with which it began. {@code Coordinator.isCaughtUp} tells when no unanswered request
+ *       of an earlier topology is left. Only then does this node tell other members that it has entered the next phase.
  *   <li>Old owners are preferred as coordinators. A new owner that has not received the partition yet would write a
  *       correct version, but could not tell the client about its siblings.
  * </ul>

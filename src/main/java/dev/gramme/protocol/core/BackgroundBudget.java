@@ -4,9 +4,8 @@ package dev.gramme.protocol.core;
  * The share of the node that one kind of background work may use now. It shrinks while clients need the time (DeCandia
  * et al. 2007, 6.5), and never to nothing.
  *
- * <p>Background work is done in <i>slices</i>, short steps of a limited number of bytes. Call {@link #isOpen} before
- * each slice, and {@link #used} after it. Work that is refused must ask again at the next tick of its event loop's
- * timer, or after {@link #RETRY_MILLIS}, or it loses its turn.
+ * <p>Call {@link #isOpen} before each slice, and {@link #used} after it. Work that is refused must ask again at the
+ * next tick of its data loop's timer, or after {@link #RETRY_MILLIS}, or it loses its turn.
  */
 public interface BackgroundBudget {
     /** For a thread that has no ticks. */

@@ -1,10 +1,10 @@
 package dev.gramme.protocol.core;
 
 /**
- * Hands out the budgets that throttle a node's background work, such as repair and hinted handoff, while clients need
- * the resources. One controller stands behind all of them, so they share one limit.
+ * Hands out the budgets that throttle a node's background work while clients need the resources. One controller stands
+ * behind all of them, so they share one limit.
  */
 public interface BackgroundBudgets {
-    /** A new budget, for one event loop or thread that does such work, and for use on that thread only. */
+    /** A new budget, for one data loop or thread that does such work, and for use on that thread only. */
     BackgroundBudget of(BackgroundWork work);
 }

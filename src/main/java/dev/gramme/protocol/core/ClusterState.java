@@ -14,13 +14,12 @@ import dev.gramme.protocol.message.ReplicaStatus;
 import java.util.SortedMap;
 
 /**
- * The cluster as one of the node's event loops knows it while it handles an event. Every decision gets it as an
- * argument, so none looks up a hidden "current ring".
+ * The cluster as one data loop knows it while it handles an event. Every decision gets it as an argument, so none looks
+ * up a hidden "current ring".
  *
  * @param view the ring, any change of it that is in progress, and which members are up
  * @param buckets the properties of the buckets that differ from the defaults
- * @param purgeFences for each of the loop's partitions, how old data may be without undoing a purge of tombstones; not
- *     a snapshot, but always up to date
+ * @param purgeFences of the loop's partitions; not a snapshot, but always up to date
  */
 public record ClusterState(ClusterView view, Catalogue buckets, PurgeFences purgeFences) {
     public ClusterState withView(ClusterView next) {
@@ -41,8 +40,8 @@ public record ClusterState(ClusterView view, Catalogue buckets, PurgeFences purg
     }
 
     /**
-     * Returns the ring version to put into a strict request (one that counts only owners) for {@code node}, which
-     * refuses the request if that ring does not fit its own.
+     * Returns the ring version to put into a strict request for {@code node}, which refuses the request if that ring
+     * does not fit its own.
      *
      * @return {@code ring}, or 0 if {@code node} runs an older version, which knows no such messages
      */

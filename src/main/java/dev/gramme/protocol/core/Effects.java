@@ -16,9 +16,8 @@ import java.util.List;
  * mutations} to be written, and clients to be answered. The effects are collected, and carried out after the event has
  * been handled: by the runtime in production, and by the simulator in tests.
  *
- * <p>Each of a node's <i>loops</i>, the event queues among which it divides its partitions, runs one such state
- * machine. In the methods that answer clients, {@code request} is the number under which the client's request came in.
- * The reports at the end tell the rest of the node about background work.
+ * <p>In the methods that answer clients, {@code request} is the number under which the client's request came in. The
+ * reports at the end tell the rest of the node about background work.
  */
 public interface Effects {
     long NO_DEADLINE = Long.MAX_VALUE;
@@ -34,7 +33,7 @@ public interface Effects {
     /**
      * Makes the mutations visible at once, and durable soon.
      *
-     * @return the id, under which the commit log will report that they are durable, or never will be
+     * @return the write id, under which the commit log will report that they are durable, or never will be
      */
     WriteId persist(List<Mutation> mutations);
 
@@ -81,12 +80,12 @@ public interface Effects {
     void partitionReceived(Proposal.Id proposal, int partition, long keys, long bytes);
 
     /**
-     * Reports the end of an exchange, one anti-entropy session with another owner of a partition.
+     * Reports the end of an anti-entropy exchange.
      *
      * @param left how many exchanges that an operator asked for have not ended yet
      */
     void exchangeEnded(ExchangeReport exchangeReport, int left);
 
-    /** Reports the end of a purge round, one attempt to remove old tombstones, that this node has led. */
+    /** Reports the end of a purge round that this node has led. */
     void purgeRoundEnded(PurgeReport purgeReport);
 }

@@ -7,8 +7,7 @@ import dev.gramme.model.version.Now;
  * for that event only.
  *
  * <p>The protocol is written as deterministic state machines, so that a simulator can run it. An <i>event</i> is a
- * message, a client's request, the end of a disk write or a timer tick. A <i>loop</i> is an event queue that handles a
- * share of the node's partitions, one event at a time.
+ * message, a client's request, the end of a disk write or a timer tick.
  *
  * @param cluster the ring, the members and the buckets, as this loop knows them
  * @param now the time of the event

@@ -6,15 +6,11 @@ import dev.gramme.model.version.VersionSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the hints of this node: the writes that it keeps for owners (replicas) that have missed them. A hint is
- * normally the whole <i>state</i> of a key, with all siblings. If this node owns the key too, the hint is an empty
- * state that points to its own copy.
+ * Reads the hints of this node. A hint is normally the whole state of a key. If this node owns the key too, the hint is
+ * an empty state that points to its own copy.
  */
 public interface HintedStates {
-    /**
-     * Returns all hints for {@code key}, merged; empty if there are none. A node that stands in for an owner answers
-     * reads with that.
-     */
+    /** Returns all hints for {@code key}, merged; empty if there are none. A fallback answers reads with that. */
     VersionSet read(int partition, Key key);
 
     /**

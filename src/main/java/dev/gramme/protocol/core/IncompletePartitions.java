@@ -9,9 +9,9 @@ import dev.gramme.protocol.message.ReplicaStatus;
  * <p>An owner whose partition is incomplete takes writes and takes part in anti-entropy. But its answers do not count
  * for reads, and no new owner copies the partition from it.
  *
- * <p>A <i>rebuild</i> compares the partition with all its other owners, and then marks it complete. Each loss has a
- * number, so a rebuild that repairs one loss does not mark the partition complete if there was another loss meanwhile.
- * A new data directory marks every partition incomplete, because the node may have lost an earlier disk.
+ * <p>Each loss has a number, so a rebuild that repairs one loss does not mark the partition complete if there was
+ * another loss meanwhile. A new data directory marks every partition incomplete, because the node may have lost an
+ * earlier disk.
  *
  * <p>A copy is <i>damaged</i> if its loss is certain, as after a failed checksum, and not merely possible, as in a
  * copied directory. A complete copy without damage is <i>intact</i>. If no owner's copy is intact, the damage outlasts
@@ -20,9 +20,6 @@ import dev.gramme.protocol.message.ReplicaStatus;
  *
  * <p>Contract: a partition is marked incomplete, here and on the disk, before any read can find that something is
  * missing. If the mark can't be written, the lost data must not look empty: reads fail as from a broken store.
- *
- * <p>An <i>epoch</i> is the version number of this node's <i>topology</i>, its knowledge of the ring and of any change
- * in progress.
  */
 public interface IncompletePartitions {
     /** The number that stands for no loss. */
@@ -58,7 +55,7 @@ public interface IncompletePartitions {
 
     /**
      * Marks {@code partition} complete, unless it had another loss after {@code loss}. A crash may undo this. To be
-     * called from the event loop that handles the partition.
+     * called from the partition's data loop.
      *
      * @param epoch of the topology whose owners the partition was compared with
      */

@@ -17,10 +17,9 @@ import org.jspecify.annotations.Nullable;
  * Port through which the coordinator reads and writes this node's own copies of keys, without a message: those that it
  * holds as an owner, and the hints that it keeps for other owners. {@code Replica} implements it.
  *
- * <p>A write is visible at once and durable later. It returns a {@link WriteId}, with which the caller can {@linkplain
- * Effects#await wait} for that. A <i>state</i> is a key's siblings with their causal context. Its <i>fence</i>, a
- * number that grows with each purge of tombstones, tells how recent it is. A state from before a purge is not stored,
- * because it could bring a deleted value back.
+ * <p>A write is visible at once and durable later. It returns a {@link WriteId}, with which the caller can
+ * {@linkplain Effects#await wait} for that. A state with a fence from before a purge is not stored, because it could
+ * bring a deleted value back.
  */
 public interface LocalReplica {
     /** Whether the disk takes writes. */

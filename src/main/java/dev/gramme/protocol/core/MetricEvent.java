@@ -2,12 +2,9 @@ package dev.gramme.protocol.core;
 
 /**
  * Events that are counted: as metrics in production, and in the simulator as a proof that rare paths were taken. The
- * metrics are named after them, so they keep some words of the first release: a <em>collection</em> is a purge
- * of tombstones, a <em>range</em> a partition in transfer, a <em>former life</em> an earlier run, and <em>lacking</em>
+ * metrics are named after them, so they keep some words of the first release: a <em>collection</em> is a purge of
+ * tombstones, a <em>range</em> a partition in transfer, a <em>former life</em> an earlier run, and <em>lacking</em>
  * means incomplete.
- *
- * <p>An <i>exchange</i> is one anti-entropy session between two owners of a partition. A partition is <i>incomplete</i>
- * at a node that may have lost some of it. A <i>fallback</i> stands in for an owner that is down.
  */
 public enum MetricEvent {
     PUT_FORWARDED,
@@ -109,10 +106,7 @@ public enum MetricEvent {
     COLLECTION_UNKNOWN_HERE,
     /** This node has missed a purge that the other owners did not confirm, and has kept its data. */
     PURGE_OVERRULED,
-    /**
-     * The owners of a secondary index's entry have stored an update that this node had queued for them. Metric names
-     * call such updates debts.
-     */
+    /** The owners of an index entry have stored a pending update of this node, which metric names call a debt. */
     INDEX_DEBT_PAID,
     /** A pending update has to wait, because owners of its entry did not store it. */
     INDEX_DEBT_PUT_OFF,

@@ -13,10 +13,8 @@ import org.jspecify.annotations.Nullable;
  * One change to what a node stores; the unit of the commit log. Each holds a whole state, so the last one of a kind
  * wins.
  *
- * <p>A <i>state</i> is a key's siblings with their causal context. A <i>purge</i> removes old tombstones from a
- * partition, and has a <i>fence</i>, a number higher than that of all earlier purges. Every node first promises the
- * fence ({@link PromiseFence}), and then the owners carry the purge out ({@link Purge}). An owner refuses data from
- * before the fence of its last purge, its <i>purged fence</i>.
+ * <p>In a purge, every node first promises the fence ({@link PromiseFence}), and then the owners carry the purge out
+ * ({@link Purge}). An owner refuses data from before its purged fence.
  */
 public sealed interface Mutation {
     int partition();
@@ -51,8 +49,7 @@ public sealed interface Mutation {
     record DropHint(int partition, Key key, NodeId owner) implements KeyMutation {}
 
     /**
-     * Adds an update of an index entry to the outbox, the durable queue of updates that this node has yet to deliver,
-     * in place of an earlier one.
+     * Adds an update of an index entry to the outbox, in place of an earlier one.
      *
      * @param partition of the value, not of the entry
      */

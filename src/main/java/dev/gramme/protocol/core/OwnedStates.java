@@ -14,8 +14,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Port through which background work reads and merges the states that this node holds as an owner, mostly a page of
  * keys at a time. A null result means that the partition's store can't be read now. Any thread may read pages.
- *
- * <p>A <i>state</i> is a key's siblings with their causal context, and an <i>owner</i> is one of the key's N replicas.
  */
 public interface OwnedStates {
     /** @param complete whether no wanted key follows the last one */
@@ -23,8 +21,7 @@ public interface OwnedStates {
         /**
          * Returns this page as the answer to a request.
          *
-         * @param fence this node's fence, a number that grows with each purge of tombstones, when it began to read the
-         *     page. It tells the receiver how recent the page is
+         * @param fence this node's fence when it began to read the page. It tells the receiver how recent the page is
          */
         public Message.StatesPage answering(Message.PartitionRequest request, PurgeFence fence, PurgeFences fences) {
             PurgeFence purgedFence = fences.purgedFence(request.partition());

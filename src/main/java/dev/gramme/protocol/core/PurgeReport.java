@@ -4,8 +4,8 @@ import dev.gramme.model.ring.NodeId;
 import java.util.List;
 
 /**
- * The result of a <i>purge round</i>, for operators to see. In a round, the first owner of a partition gets all members
- * to agree that some old tombstones can be removed. It gives the round up if a member refuses or stays silent.
+ * The result of a purge round, for operators to see. The partition's first owner gives the round up if a member refuses
+ * or stays silent.
  *
  * @param committed whether the tombstones were purged; else the round was given up
  * @param keys how many keys the round was about

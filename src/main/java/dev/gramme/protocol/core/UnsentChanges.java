@@ -19,14 +19,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The changes of one strong key that have not been published to its bucket's <i>history</i> yet, the change stream that
- * has every write with its old and new value. They are stored in the key's own {@link Register}, the Paxos state next
- * to its value, so the owners agree on a write and on its event together, and neither can be lost without the other.
+ * The changes of one strong key that have not been published to its bucket's history yet. They are stored in the key's
+ * own {@link Register}, so the owners agree on a write and on its event together, and neither can be lost without the
+ * other.
  *
- * <p>The key's proposer, the owner that orders its writes, decodes them into an instance of this class, {@linkplain
- * #add adds} a change for each write, and {@linkplain #encode encodes} them into the new state. The stream's publisher,
- * the node that appends its events in batches called <i>pages</i>, reads the {@linkplain #oldest oldest} ones, appends
- * them to the stream, and then has them {@linkplain #trim trimmed} from the key.
+ * <p>The key's proposer decodes them into an instance of this class, {@linkplain #add adds} a change for each write,
+ * and {@linkplain #encode encodes} them into the new state. The stream's publisher reads the {@linkplain #oldest
+ * oldest} ones, appends them to the stream, and then has them {@linkplain #trim trimmed} from the key.
  *
  * <p>The encoding is the id of the stream, and then the changes, the oldest first. Each has only its old version,
  * because its new one is the old version of the next change, or else the key's present one.

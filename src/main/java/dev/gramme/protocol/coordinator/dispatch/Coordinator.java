@@ -45,9 +45,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entry point for the requests of one loop (DeCandia et al. 2007, 4.5). A <i>loop</i> is an event queue that
- * handles a share of the node's partitions, one event at a time. The loop's {@code DataPlane} calls it for each request
- * of a client, each put that a peer forwards, each reply, and each tick of the clock.
+ * The entry point for the requests of one data loop (DeCandia et al. 2007, 4.5).
  *
  * <p>A request becomes an {@link Operation}, to which the coordinator passes all later events:
  *
@@ -55,8 +53,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>A get becomes a {@link GetOperation}, and a listing a {@link ListOperation} or a {@link DotsOperation}.
  *   <li>A put becomes a {@code PutOperation} if this node is the best one to coordinate it, and otherwise a
  *       {@link ForwardedPut}, which sends it to a node that calls {@link #coordinatePut}.
- *   <li>A request that this node coordinates in a strong bucket goes to the {@link Proposer}, which runs Paxos among
- *       the key's owners.
+ *   <li>A request that this node coordinates in a strong bucket goes to the {@link Proposer}.
  * </ul>
  *
  * <p>Not thread-safe.
@@ -69,10 +66,7 @@ public final class Coordinator {
     private final OperationTable operations;
     private final ForwardedPutFilter forwardedPuts;
 
-    /**
-     * @param epoch the version of the topology, this node's knowledge of the ring and of any change in progress: see
-     *     {@link #isCaughtUp}
-     */
+    /** @param epoch of the current topology: see {@link #isCaughtUp} */
     public Coordinator(CoordinatorLimits limits, LocalReplica local, Proposer proposer, long epoch) {
         this.operations = new OperationTable(limits.maxRequests(), epoch);
         this.context = new CoordinatorContext(
@@ -322,8 +316,8 @@ public final class Coordinator {
     }
 
     /**
-     * Whether a request on {@code partition} is in progress that began before the purge of tombstones with the number
-     * {@code fence}. That purge must wait for it.
+     * Whether a request on {@code partition} is in progress that began before the purge with {@code fence}. That purge
+     * must wait for it.
      */
     public boolean hasOlderRequests(int partition, PurgeFence fence) {
         return operations.isAnyOlderThan(partition, fence);

@@ -37,19 +37,15 @@ import org.jspecify.annotations.Nullable;
  *       repair).
  * </ol>
  *
- * <p>The answer of an incomplete replica, one that may have lost data, does not count. If R others can't be reached, a
- * sloppy get takes it all the same, rather than none. A strict get never does. No get reports a key as
- * absent while that is {@linkplain ReadAttempts#isAbsenceInDoubt in doubt}.
+ * <p>The answer of an incomplete replica does not count. If R others can't be reached, a sloppy get takes it all the
+ * same, rather than none. A strict get never does. No get reports a key as absent while that is
+ * {@linkplain ReadAttempts#isAbsenceInDoubt in doubt}.
  *
  * <p>This class makes the decisions. {@link ReplicaReader} sends the requests, {@link ReadAttempts} keeps the answers,
  * {@link GetSchedule} has the timers, and {@link ReadRepair} does the last step.
  *
- * <p>Tombstones may be purged while the get runs. Each answer therefore carries a <i>fence</i>, a number that grows
- * with each purge. An answer from before a known purge is discarded, and the result and the repair carry the lowest
- * fence of the answers that were used.
- *
- * <p>A <i>strict</i> get asks only the key's owners. A <i>sloppy</i> one may also ask <i>fallbacks</i>, other nodes
- * that may keep hints for them. A <i>suspect</i> has missed a ping but is not declared down.
+ * <p>Tombstones may be purged while the get runs. Each answer therefore carries a fence. An answer from before a known
+ * purge is discarded, and the result and the repair carry the lowest fence of the answers that were used.
  */
 public final class GetOperation extends Operation {
     /** How long an answered get waits for the other replicas it has asked, to repair them. */
@@ -97,8 +93,8 @@ public final class GetOperation extends Operation {
     }
 
     /**
-     * Begins a get, refuses it, or hands it to the Paxos code (the proposer) if the bucket is strong. In each case
-     * {@code client} gets exactly one answer, possibly before this method returns.
+     * Begins a get, refuses it, or hands it to the proposer if the bucket is strong. In each case {@code client} gets
+     * exactly one answer, possibly before this method returns.
      */
     public static void start(
             GetRequest.Requester client, GetCommand command, EventContext event, CoordinatorContext context) {

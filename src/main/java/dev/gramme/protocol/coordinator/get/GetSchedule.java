@@ -11,8 +11,6 @@ import dev.gramme.protocol.core.EventContext;
  *   <li>The <i>repeat</i> timer says when to send the request to the silent replicas again, because a message may have
  *       been lost.
  * </ul>
- *
- * <p>A <i>fallback</i> is a node that does not own the key, but may keep a hint for an owner that missed a write.
  */
 final class GetSchedule {
     /**

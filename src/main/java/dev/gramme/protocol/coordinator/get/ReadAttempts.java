@@ -20,11 +20,9 @@ import org.jspecify.annotations.Nullable;
  * The replicas that one get has asked, what they answered, and which answers count. Counts their messages in
  * {@link PeerLatency}.
  *
- * <p>An answer from an incomplete partition, of which the replica may have lost a part, does not count towards R, but
- * its state is merged. An answer that is older than a known purge of tombstones does not count at all, even if it came
- * before this node heard of the purge: it may hold a value that was deleted.
- *
- * <p>A <i>fence</i> is a number that grows with each purge. An answer is older than a purge if its fence is lower.
+ * <p>An answer from an incomplete partition does not count towards R, but its state is merged. An answer that is older
+ * than a known purge of tombstones does not count at all, even if it came before this node heard of the purge: it may
+ * hold a value that was deleted.
  */
 final class ReadAttempts {
     private final int partition;

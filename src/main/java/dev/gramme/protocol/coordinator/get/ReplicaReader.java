@@ -22,12 +22,10 @@ import org.jspecify.annotations.Nullable;
  * may ask, best first; it sends the requests, and records the answers in {@link ReadAttempts}. The operation decides
  * when to ask, and when the answers are enough.
  *
- * <p>If this node is a replica, it is normally read first. The requests to the others then carry the digest (a hash) of
- * its state, so that a replica with the same state need not send it.
+ * <p>If this node is a replica, it is normally read first. The requests to the others then carry the digest of its
+ * state, so that a replica with the same state need not send it.
  *
- * <p>The candidates are the key's owners and, unless the quorum is <i>strict</i>, other nodes that may keep hints for
- * them. A <i>suspect</i> is a node that has missed a ping but is not declared down. An answer is <i>incomplete</i>
- * ({@code INCOMPLETE}) if the replica may have lost part of the partition.
+ * <p>The candidates are the key's owners and, unless the quorum is strict, fallbacks.
  */
 final class ReplicaReader {
     private final long id;

@@ -12,11 +12,11 @@ import dev.gramme.protocol.coordinator.StoredSize;
 import dev.gramme.protocol.core.EventContext;
 
 /**
- * Keeps concurrent gets of large values from exhausting the heap. Each request has a {@link Reservation}, its account
- * with the node's memory limit. This class wraps the callback of a get, and charges the reservation for the key's state
- * (its siblings). If there is no room, the callback gets {@link GetOutcome#NO_MEMORY} in place of the value.
+ * Keeps concurrent gets of large values from exhausting the heap. This class wraps the callback of a get, and charges
+ * the request's {@link Reservation} for the key's state. If there is no room, the callback gets
+ * {@link GetOutcome#NO_MEMORY} in place of the value.
  *
- * <p>The size of a state is known only after it has been read. So each event loop holds one state at a time without a
+ * <p>The size of a state is known only after it has been read. So each data loop holds one state at a time without a
  * reservation, and drops it within the same event if there is no room.
  */
 public final class ReservedRead implements GetRequest.Requester {

@@ -27,9 +27,8 @@ import java.util.TreeSet;
  * Finds out which writes exist in the cluster now. A background delete of many keys begins with this, because it must
  * spare the versions that are written while it runs.
  *
- * <p>Each write is identified by a <i>dot</i>: an <i>actor</i> (an identity of the node that coordinated it) and that
- * actor's counter. So this operation asks all members for their <i>last dots</i>, the highest of each actor so far, and
- * joins the answers into one causal context (a version vector), which covers the earlier writes and no later one.
+ * <p>This operation asks all members for their <i>last dots</i>, the highest of each actor so far, and joins the
+ * answers into one causal context, which covers the earlier writes and no later one.
  *
  * <p>The result lacks the dots of members that are down or stay silent.
  */
@@ -46,8 +45,8 @@ public final class DotsOperation extends Operation {
     private boolean answered;
 
     private DotsOperation(long client, ListCommand.Dots command, EventContext event, CoordinatorContext context) {
-        // A purge of tombstones waits for the operations whose fence (a purge number) is lower than its own. This one
-        // writes nothing, so it takes the highest fence and holds up no purge.
+        // A purge waits for the operations whose fence is lower than its own. This one writes nothing, so it takes the
+        // highest fence and holds up no purge.
         super(event.out().nextId(RequestOrigin.COORDINATOR), command.partition(), PurgeFence.HIGHEST);
         this.client = client;
         this.context = context;

@@ -34,9 +34,8 @@ final class KeyPageMerge {
      * {@code p}, the result ends at {@code k}, because the first owner has said nothing about later keys.
      *
      * <p>A key is <i>certain</i> to have a value only if every page lists it as certain. Otherwise it may have been
-     * deleted, or an owner has missed it, and only a get can tell. A page may also carry the state of a record (a value
-     * with a sort key), or just its digest, a hash. The merged page keeps that state only if all pages have the same
-     * digest for it.
+     * deleted, or an owner has missed it, and only a get can tell. A page may also carry the state of a record, or just
+     * its digest. The merged page keeps that state only if all pages have the same digest for it.
      */
     static KeyPage merge(List<KeyPage> pages, Comparator<FullName> order, int maxKeys) {
         FullName end = pages.stream()

@@ -39,16 +39,12 @@ import org.jspecify.annotations.Nullable;
  * <p>So a listing shows what gets with the same quorum would find. If R owners all hold a key without any tombstone, it
  * needs no get: whatever their merged state is, it has a value.
  *
- * <p>If the client wants values, the first owner sends the states of records (values with a sort key), and the others
- * their digests. A record on which they agree needs no get either, unless its bucket is strong: a page does not tell
- * whether the owners have decided on a state.
+ * <p>If the client wants values, the first owner sends the states of records, and the others their digests. A record on
+ * which they agree needs no get either, unless its bucket is strong: a page does not tell whether the owners have
+ * decided on a state.
  *
  * <p>The page of an owner with an incomplete partition does not count. If R others can't be reached, a sloppy listing
  * settles for the pages that it has. A strict one never does. Fallbacks are not asked, because hints are not listed.
- *
- * <p>The <i>owners</i> of a partition are its N replicas. An owner's partition is <i>incomplete</i> ({@code INCOMPLETE})
- * if it may have lost some of it, for example with a disk. A <i>suspect</i> has missed a ping but is not declared down.
- * A <i>fence</i> is a number that grows with each purge of tombstones, and tells how recent data is.
  */
 public final class ListOperation extends Operation {
     private final long client;

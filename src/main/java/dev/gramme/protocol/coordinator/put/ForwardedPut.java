@@ -39,12 +39,8 @@ import org.jspecify.annotations.Nullable;
  * into one. So this node also tries the next candidate when a coordinator answers that the outcome is indeterminate.
  * The client hears "failed" only if no candidate can have written anything: each refused the put, or was never reached.
  *
- * <p>Requests for <i>strong</i> keys, even reads, are forwarded in the same way. Their coordinator is called the
- * proposer, and needs a majority of the owners. A <i>record</i> is a value with a sort key; the records of one batch
+ * <p>Requests for strong keys, even reads, are forwarded to their proposer in the same way. The records of one batch
  * are separate puts that must all reach the same coordinator.
- *
- * <p>A <i>site</i> is a data centre, and a <i>local</i> quorum counts only the owners in this node's site. A
- * <i>fence</i> is a number that grows with each purge of tombstones, and tells how recent a request is.
  */
 public final class ForwardedPut extends Operation {
     public static final PutOutcome.Failed UNREACHABLE =
@@ -211,8 +207,8 @@ public final class ForwardedPut extends Operation {
         silent.add(candidate);
         context.latency().sent(candidate);
         PutCommand rest = command.withTimeoutMillis((int) leftMillis);
-        // The candidate does not carry out the put if it has restarted since (another run id), or has purged tombstones
-        // since the put began (a higher fence). In both cases a late copy could bring back a deleted value.
+        // The candidate does not carry out the put if it has restarted since (another boot id), or has purged
+        // tombstones since the put began (a higher fence). In both cases a late copy could bring back a deleted value.
         long bootId = event.cluster().view().bootId(candidate);
         event.out().send(candidate, new Message.CoordinatePut(id, rest, fence, bootId), lastSendNanos());
     }

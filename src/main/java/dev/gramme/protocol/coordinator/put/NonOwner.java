@@ -16,8 +16,8 @@ import java.util.List;
  *   <li>Anything else, such as a lost disk, is a refusal ({@link State#REFUSED}).
  * </ul>
  *
- * <p>During a change, the <i>settled</i> ring is the old one and the <i>target</i> the new one. Each node first reads
- * from the old owners, and switches to the new ones ({@code readRing}) shortly before the change is complete.
+ * <p>During a change, each node first reads from the old owners, and switches to the new ones ({@code readRing})
+ * shortly before the change is complete.
  */
 final class NonOwner {
     private NonOwner() {}

@@ -40,8 +40,8 @@ import org.jspecify.annotations.Nullable;
  *       and {@link PutVerdict} whether the client can have its answer.
  * </ol>
  *
- * <p>The operation outlives its answer: it ends at the deadline, or as soon as each owner has the version or some
- * node keeps a hint for it.
+ * <p>The operation outlives its answer: it ends at the deadline, or as soon as each owner has the version or some node
+ * keeps a hint for it.
  *
  * <p>An attempt is {@code PLANNED} until it is sent, and then {@code WAITING}. It ends as {@code STORED}, as
  * {@code REFUSED}, or as {@code FORMER_OWNER} if a ring change has made its copy unnecessary. In two further states the
@@ -54,13 +54,9 @@ import org.jspecify.annotations.Nullable;
  *       after a backoff, unless the client has its answer by then.
  * </ul>
  *
- * <p>All methods run on the key's loop, one at a time. Each event must end with {@code operations().stepped(this)},
- * which sets the timer or removes the finished operation. The caller does that for the callbacks of {@link Operation};
- * {@link #begin} and {@link #writeEnded} must do it themselves.
- *
- * <p>A <i>fallback</i> is a node that stands in for an owner and keeps a hint for it. The <i>view</i> is this node's
- * knowledge of the ring and of who is up. A <i>loop</i> is an event queue that handles a share of the node's
- * partitions, one event at a time.
+ * <p>All methods run on the key's data loop, one at a time. Each event must end with
+ * {@code operations().stepped(this)}, which sets the timer or removes the finished operation. The caller does that for
+ * the callbacks of {@link Operation}; {@link #begin} and {@link #writeEnded} must do it themselves.
  */
 final class PutOperation extends Operation implements WriteWaiter {
     private final PutRequest request;
@@ -94,8 +90,8 @@ final class PutOperation extends Operation implements WriteWaiter {
         this.version = version;
         this.context = context;
         this.self = context.self();
-        // A strict put (owners only, no fallbacks) names the ring whose owners it counts, so that a replica with a
-        // newer ring can refuse it. A sloppy put sends 0, which skips that check.
+        // A strict put names the ring whose owners it counts, so that a replica with a newer ring can refuse it. A
+        // sloppy put sends 0, which skips that check.
         long strictRing =
                 request.isStrict() ? event.cluster().view().topology().latest().version() : 0;
         this.sender = new VersionSender(this, request.key(), version.state(), strictRing, context);
@@ -234,10 +230,9 @@ final class PutOperation extends Operation implements WriteWaiter {
             when put.status() == ReplicaStatus.NOT_OWNER ->
                 NonOwner.resultOf(
                         attempt, plan.quorums(), event.cluster().view().topology(), partition);
-            // A fence is a number that grows with each purge of tombstones, and replicas refuse writes from before a
-            // purge. If the fence under which this put began is at least the replica's current and last purged one, the
-            // put is not too old. The replica is then a new owner that refuses writes until it has learned which
-            // tombstones were purged, usually within 50 ms.
+            // Replicas refuse writes from before a purge. If the fence under which this put began is at least the
+            // replica's current and last purged one, the put is not too old. The replica is then a new owner that
+            // refuses writes until it has learned which tombstones were purged, usually within 50 ms.
             case Message.Outdated outdated
             when fence.isAtLeast(PurgeFence.max(outdated.fence(), outdated.purgedFence())) -> State.NOT_YET;
             default -> State.REFUSED;

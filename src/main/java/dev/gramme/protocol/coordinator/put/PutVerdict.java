@@ -14,15 +14,13 @@ import org.jspecify.annotations.Nullable;
  * the version by then, so the put can no longer fail. It is one of:
  *
  * <ul>
- *   <li>Written: W {@linkplain Places places} are filled. Each owner of the key has one place, which its own durable
- *       copy or another node's hint for it fills. Some puts that need only one place also wait for a {@link SecondCopy}
- *       on another disk.
+ *   <li>Written: W {@linkplain Places places} are filled. Some puts that need only one place also wait for a
+ *       {@link SecondCopy} on another disk.
  *   <li>Indeterminate: the deadline has passed, or every node that was asked has answered or is down. A node that
  *       refused or did not answer may have the version all the same.
  * </ul>
  *
- * <p>An <i>attempt</i> is the request to one node to store a copy. During a ring change, the old and the new owners are
- * two sets that each need their own W.
+ * <p>During a ring change, the old and the new owners are two sets that each need their own W.
  */
 final class PutVerdict {
     private final WritePlan plan;

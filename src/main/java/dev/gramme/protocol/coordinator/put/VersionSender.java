@@ -15,11 +15,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries out the {@linkplain WriteAttempt attempts} of one {@link PutOperation}. An attempt asks one node to store a
- * copy: as an owner of the key, or as a <i>fallback</i> that keeps a hint for an owner. This class sends the key's new
- * state to another node, or stores it here as a hint, and sets the time after which a silent node counts as late, so
- * that the put turns to a fallback. It also reports the messages in flight and their delays to the loop's
- * {@code PeerLatency}.
+ * Carries out the {@linkplain WriteAttempt attempts} of one {@link PutOperation}. It sends the key's new state to
+ * another node, or stores it here as a hint, and sets the time after which a silent node counts as late, so that the
+ * put turns to a fallback. It also reports the messages in flight and their delays to the loop's {@code PeerLatency}.
  */
 final class VersionSender {
     /**
@@ -75,7 +73,7 @@ final class VersionSender {
 
     /**
      * Sets when the node is late: after the replica timeout, which grows with the state's size and with the load. The
-     * records of a batch (values with a sort key) must go to a fallback together, so their sizes do not count.
+     * records of a batch must go to a fallback together, so their sizes do not count.
      */
     void startTimer(WriteAttempt attempt, EventContext event) {
         int millis = context.limits().replicaTimeoutMillis()

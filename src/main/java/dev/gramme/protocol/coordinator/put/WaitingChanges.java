@@ -15,10 +15,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Combines concurrent changes of one document (a JSON CRDT) into one version, much like a group commit. Each version is
- * a whole copy of the document that must be written and replicated. So while one is being replicated, further changes
- * wait, and then a single put carries out all of them. If a hundred clients increment a counter at once, that may take
- * two versions instead of a hundred.
+ * Combines concurrent changes of one document into one version, much like a group commit. Each version is a whole copy
+ * of the document that must be written and replicated. So while one is being replicated, further changes wait, and then
+ * a single put carries out all of them. If a hundred clients increment a counter at once, that may take two versions
+ * instead of a hundred.
  *
  * <p>Only <i>shareable</i> requests take part: patches that do not depend on an earlier read. For each document:
  *
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *       with the same quorum and similar deadlines become one put, which continues at step 2.
  * </ol>
  *
- * <p>Each event loop of the node has its own instance. Not thread-safe.
+ * <p>Each data loop has its own instance. Not thread-safe.
  */
 public final class WaitingChanges implements SharedVersions {
     /** For each document of which a version is being stored: the changes that wait for that. */

@@ -11,9 +11,8 @@ import org.jspecify.annotations.Nullable;
  * One copy that a put tries to store: {@link #node} is asked to store the version on behalf of {@link #owner}. If the
  * two are the same, this is the owner's own copy. Otherwise the node is a fallback, and keeps a hint for the owner.
  *
- * <p>{@link WritePlan} creates the attempts, and counts them by {@link Places}: each owner has one <i>place</i> in the
- * quorum, and a put needs W of them filled. An <i>open</i> place may go to a fallback. Most go from {@code PLANNED}
- * through {@code WAITING} to {@code STORED}.
+ * <p>{@link WritePlan} creates the attempts, and counts them by {@link Places}. Most go from {@code PLANNED} through
+ * {@code WAITING} to {@code STORED}.
  */
 final class WriteAttempt {
     enum State {

@@ -26,25 +26,21 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>Each owner that is up gets the version.
- *   <li>Each {@linkplain Places open place} goes to the next node in its owner's site (data centre) that is up and can
- *       take it.
- *   <li>If fewer than W places are held even then, the nodes of all sites may take them, and then the suspects, which
- *       have missed a ping but are not declared down.
+ *   <li>Each {@linkplain Places open place} goes to the next node in its owner's site that is up and can take it.
+ *   <li>If fewer than W places are held even then, the nodes of all sites may take them, and then the suspects.
  *   <li>If one place is enough but the put must reach two disks ({@link SecondCopy}), another node keeps a hint.
  *   <li>The coordinator keeps a hint for each owner that would not get the version otherwise.
  * </ol>
  *
- * <p>Each owner has one <i>place</i>, and an <i>attempt</i> asks one node to store a copy for one owner. A put succeeds
- * whenever W nodes answer before its deadline. While the ring changes it needs each ring's own W of that ring's places
- * ({@link WriteQuorums}), so that a read from either set meets the write. A node may hold a place in both sets, so W
- * nodes are still enough.
+ * <p>A put succeeds whenever W nodes answer before its deadline. While the ring changes it needs each ring's own W of
+ * that ring's places ({@link WriteQuorums}), so that a read from either set meets the write. A node may hold a place in
+ * both sets, so W nodes are still enough.
  *
  * <p>A put with a local quorum goes to all owners too, but only those in this site have places, and it needs a majority
  * of them.
  *
- * <p>The plan sends nothing. {@link PutOperation} carries out the attempts and changes their states. A place is
- * <i>held</i> by an attempt that has succeeded or is expected to, <i>filled</i> once it has succeeded, and otherwise
- * <i>open</i>. Only {@link #update} notices that an attempt has failed or is late, and opens its place.
+ * <p>The plan sends nothing. {@link PutOperation} carries out the attempts and changes their states. Only
+ * {@link #update} notices that an attempt has failed or is late, and opens its place.
  */
 public final class WritePlan {
     private final int partition;

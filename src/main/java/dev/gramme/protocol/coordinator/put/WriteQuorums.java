@@ -10,18 +10,15 @@ import java.util.SequencedSet;
 import java.util.function.ToIntFunction;
 
 /**
- * Works out which sets of a partition's owners (its N replicas) a put must reach, and how many of each set. A
- * {@link Places} is one such set with its required count, and the put succeeds when every set has its count.
+ * Works out which sets of a partition's owners a put must reach, and how many of each set. The put succeeds when every
+ * set has its count.
  *
- * <p>Normally there is one set. While the cluster moves from one ring to the next (a <i>transition</i>), some nodes
- * still read from the old owners and others already from the new ones. So a put needs a quorum of both, to overlap with
- * every read.
+ * <p>Normally there is one set. During a transition, some nodes still read from the old owners and others already from
+ * the new ones. So a put needs a quorum of both, to overlap with every read.
  *
- * <p>A <i>zone</i> is a failure domain that the ring records for each member. If the cluster spans data centres, each
- * zone is one of them and is called a <i>site</i>; otherwise the whole cluster is one site. A <i>local</i> put needs
- * only a majority of the owners in its coordinator's site.
+ * <p>A local put needs only a majority of the owners in its coordinator's site.
  *
- * @param before the settled ring, that is, the one whose transition ended last
+ * @param before the settled ring
  * @param after the proposed ring; the settled one outside a transition
  */
 record WriteQuorums(int partition, Ring before, Ring after) {
