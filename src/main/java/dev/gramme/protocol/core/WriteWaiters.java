@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The callbacks that wait for writes to the commit log. A write has
- * ended when it is durable or has failed. Each event loop of a node has its own instance.
+ * The callbacks that wait for writes to the commit log. A write has ended when it is durable or has failed. Each data
+ * loop has its own instance.
  *
  * <p>Mostly only the part that asked for the write waits for it. But if the same data arrives again before it is
  * durable, it is not written twice, and the second request waits for the first one's write. Not thread-safe.

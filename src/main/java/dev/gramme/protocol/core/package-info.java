@@ -1,7 +1,6 @@
 /**
- * Types that the state machines of the data plane share. The <i>data plane</i> is the part of a node that handles keys:
- * coordinator, replica, hints, transfers, anti-entropy and purges. A node runs one on each of its <i>loops</i>, which
- * own separate partitions and handle one event at a time.
+ * Types that the state machines of the data plane share: coordinator, replica, hints, transfers, anti-entropy and
+ * purges.
  *
  * <p>The state machines are pure. Each event comes with an {@link EventContext}, which has the time, the
  * {@link ClusterState}, and the {@link Effects} through which they send messages and write to the disk. Interfaces that

@@ -26,11 +26,10 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state machine that serves a share of this node's keys. A node has several, each on a <em>loop</em>, a queue whose
- * events are handled one at a time, and each has its own {@code LoopPartitions}. The runtime, or
- * the simulator, calls {@link #handle} with one event at a time and carries out the effects that it returns, such as
- * messages and log writes. A separate <em>control plane</em> gossips with other nodes, and sends this one the bucket
- * properties and the <em>view</em>: the ring, and which members are up. Not thread-safe.
+ * The state machine that serves a share of this node's keys. Each data loop has one, with its own
+ * {@link LoopPartitions}. The runtime, or the simulator, calls {@link #handle} with one event at a time and carries out
+ * the effects that it returns, such as messages and log writes. The control plane sends it the bucket properties and
+ * the view. Not thread-safe.
  *
  * <p>The work is done by the {@link PlaneComponents}: coordinator, replica, anti-entropy and so on. This class takes
  * each event through four steps:
@@ -51,7 +50,7 @@ public final class DataPlane {
 
     private final NodeId self;
     private final int loop;
-    /** The source of this loop's version ids (dots). Here its actors only seed the request ids. */
+    /** The source of this loop's dots. Here its actors only seed the request ids. */
     private final DotSource dots;
 
     private final ReplicaStore store;
@@ -173,8 +172,8 @@ public final class DataPlane {
     }
 
     /**
-     * Whether the event concerns a batch of records (items with a sort key) beneath one key: a message with several
-     * requests, or the end of their joined write. Its replies are then sent together too; see {@link RecordBundles}.
+     * Whether the event concerns a batch of records beneath one key: a message with several requests, or the end of
+     * their joined write. Its replies are then sent together too; see {@link RecordBundles}.
      */
     private boolean isBundle(DataEvent event) {
         return (event instanceof DataEvent.Received received && received.message() instanceof Message.Requests)
@@ -280,7 +279,7 @@ public final class DataPlane {
 
     /**
      * Shows a write to the components that track writes, and returns it with the outbox entries that it causes. These
-     * note follow-up work, such as an index update, in the same log record, so that a crash keeps both or neither.
+     * go into the same log record, so that a crash keeps both or neither.
      */
     private DataEffect.Persist beforeWrite(DataEffect.Persist write, EventContext context) {
         List<Mutation> record = write.mutations();
@@ -302,9 +301,7 @@ public final class DataPlane {
      * Tells the control plane, once for each topology, that all requests begun under an older one have been answered. A
      * ring transition waits for this report from every loop.
      *
-     * <p>A topology is the ring with any change in progress, and the epoch is its version. The report also waits until
-     * this loop knows the purge fences, the numbers by which it recognizes states that are older than a purge of
-     * tombstones.
+     * <p>The report also waits until this loop knows the purge fences.
      */
     private void reportCaughtUp(PlaneEffects out) {
         long epoch = clusterState.view().topology().epoch();

@@ -6,8 +6,7 @@ import dev.gramme.protocol.hints.HintLimits;
 import dev.gramme.protocol.tombstone.PurgeLimits;
 
 /**
- * The limits of a node's data planes. A node divides its partitions among several data planes. Each is a state machine
- * that handles the requests and background work of its partitions one event at a time, on a <em>loop</em> of its own.
+ * The limits of a node's data planes.
  *
  * @param loops K, the number of data planes
  * @param maxRequestsPerLoop clients' requests in progress in one plane; further ones are refused as overloaded
@@ -21,7 +20,7 @@ import dev.gramme.protocol.tombstone.PurgeLimits;
  * @param pullPageBytes the approximate amount of data that such a copy asks for in one request
  * @param exchanges limits of anti-entropy
  * @param hints limits of the hints for owners that are down
- * @param purges limits of the garbage collection of tombstones
+ * @param purges limits of the tombstone purge
  * @param heapBytes the largest possible heap, from which memory budgets are derived
  */
 public record DataPlaneSettings(

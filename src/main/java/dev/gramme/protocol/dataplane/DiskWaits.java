@@ -83,8 +83,8 @@ final class DiskWaits {
     }
 
     /**
-     * Whether a request about this key may need the disk: to reserve more dots (version ids), or to read hints, the
-     * key's own versions, or the outbox, which lists the follow-up work of writes, such as index updates.
+     * Whether a request about this key may need the disk: to reserve more dots, or to read hints, the key's own
+     * versions, or the outbox.
      *
      * @param key null if the states of other keys may be needed too
      */

@@ -15,11 +15,9 @@ import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.pending.PendingRequests;
 
 /**
- * Creates and ticks the anti-entropy components of one data plane, the state machine for a share of this node's
- * partitions. In an <em>exchange</em>, two owners compare their Merkle trees of a partition and repair the differences.
- * The {@link ExchangeInitiator} runs the exchanges that this node begins, the {@link ExchangeResponder} answers those
- * that other owners begin, and a queue builds the trees for both. Each side has a {@link BackgroundBudget}, which
- * throttles it in favour of clients.
+ * Creates and ticks the anti-entropy components of one data plane. The {@link ExchangeInitiator} runs the exchanges
+ * that this node begins, the {@link ExchangeResponder} answers those that other owners begin, and a queue builds the
+ * trees for both. Each side has a {@link BackgroundBudget}.
  */
 final class Exchanges {
     private final ExchangeInitiator initiator;

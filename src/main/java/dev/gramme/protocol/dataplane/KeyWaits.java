@@ -14,12 +14,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A snapshot of what the requests of one data plane (the state machine for a share of this node's partitions) are
- * waiting for, by key: a queue, the disk, a transaction's lock, or other replicas. The runtime samples it to report
- * where a slow request spends its time. It is valid until the plane's next event.
+ * A snapshot of what the requests of one data plane are waiting for, by key: a queue, the disk, a transaction's lock,
+ * or other replicas. The runtime samples it to report where a slow request spends its time. It is valid until the
+ * plane's next event.
  *
- * <p>{@link DataPlane#waits} fills it by having each request in progress call {@link #waits}. Requests that are
- * <em>parked</em>, set aside until their key is read from the disk, have not begun and are looked up separately.
+ * <p>{@link DataPlane#waits} fills it by having each request in progress call {@link #waits}. Parked requests have not
+ * begun and are looked up separately.
  */
 public final class KeyWaits implements Wait.Observer {
     private final NodeId self;

@@ -19,13 +19,10 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Gives the code that maintains secondary indexes ({@link dev.gramme.protocol.index.IndexUpkeep}) access to the data of
- * one data plane, the state machine that serves a share of this node's partitions. That code scans local keys to build
- * or check an index, and stores index entries as hidden keys.
+ * Gives {@link dev.gramme.protocol.index.IndexUpkeep} access to the data of one data plane.
  *
  * <p>All methods only delegate. {@link #get} is a read from the key's replicas, like a client's; the others use this
- * node alone. A partition is <em>incomplete</em> if this node may have lost some of it, and {@link #merge} returns the
- * ids of its log writes.
+ * node alone. {@link #merge} returns the ids of its log writes.
  */
 final class LocalIndexStore implements IndexStore {
     private final Replica replica;

@@ -31,20 +31,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives the <em>purge</em>, the garbage collection of tombstones, access to the store, the hints and the coordinator of
- * one data plane, the state machine for a share of this node's partitions.
+ * Gives the purge access to the store, the hints and the coordinator of one data plane.
  *
- * <p>A tombstone may go only when no older copy of its key can return. So in a purge, the owners agree on the keys, all
- * nodes <em>promise</em> to keep no older hint, and then the owners drop the keys. A node whose disk has missed a purge
- * sets the partition aside in <em>quarantine</em>, and marks it as <em>incomplete</em> until it has fetched it again
- * from the other owners.
+ * <p>A tombstone may go only when no older copy of its key can return. A node whose disk has missed a purge sets the
+ * partition aside in quarantine, and marks it as incomplete until it has fetched it again from the other owners.
  *
  * <p>Besides delegating, this class decides which states are old enough to be purged: those that hold only tombstones
  * or expired values, and take part in no undecided write of a strong key or transaction.
  *
- * <p>A <em>fence</em> is the number of a purge, and begins with its time. A <em>ballot</em> numbers a proposal in the
- * consensus on a strong key, and has a time too. An <em>actor</em> is the identity under which this node creates
- * versions.
+ * <p>Fences and ballots both contain a time.
  */
 final class LocalPurgeStore implements PurgeStore {
     /** The least that an entry counts towards the size of a page. It is low, because candidates are only inspected. */

@@ -24,18 +24,13 @@ import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives the background work that copies data between nodes access to the local data of one data plane, the state
- * machine for a share of this node's partitions. That work is anti-entropy, hinted handoff, and moving partitions to
- * new owners, key by key (a <em>transfer</em>) or as a file (a <em>bulk copy</em>). Each declares an interface for what
- * it needs, and this class implements them by reading from the store and writing through the {@link Replica}.
+ * Gives anti-entropy, hinted handoff, transfers and bulk copies access to the local data of one data plane. Each
+ * declares an interface for what it needs, and this class implements them by reading from the store and writing through
+ * the {@link Replica}.
  *
  * <p>These interfaces report an unreadable store as null or false, so a {@link StoreBrokenException} is dropped here.
  * The store itself has reported the damage by then. {@link #drop} and {@link #reassign} also return false if the
  * current event has written the hint's key, because the store does not show that write yet.
- *
- * <p>A <em>state</em> is all that a replica holds of one key. A partition is <em>incomplete</em> if this node may have
- * lost some of it. An <em>actor</em> is an identity under which this node numbers its writes, and a <em>fence</em>
- * tells which purges of tombstones precede some data.
  */
 final class LocalStores implements TransferStore, HintDelivery.Holder, BulkCopies.Receiver {
     private final Replica replica;

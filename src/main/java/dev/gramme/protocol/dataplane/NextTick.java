@@ -6,9 +6,8 @@ import dev.gramme.protocol.core.BackgroundBudgets;
 import dev.gramme.protocol.message.Message;
 
 /**
- * Decides when a data plane (the state machine for a share of this node's partitions) needs its next tick, the timer
- * event that drives its timeouts and background work. Without this, an idle node would spend its time on ticks. Not
- * thread-safe.
+ * Decides when a data plane needs its next tick, the timer event that drives its timeouts and background work. Without
+ * this, an idle node would spend its time on ticks. Not thread-safe.
  *
  * <p>The plane is <em>awake</em>, and is ticked every {@link DataPlane#TICK_MILLIS} ms, while requests, transfers or
  * exchanges are in progress, while the throttle holds background work back, and for a moment after each event other

@@ -8,19 +8,19 @@ import dev.gramme.protocol.transaction.Sweep;
 import java.util.function.BiPredicate;
 
 /**
- * Decides which keys a {@linkplain dev.gramme.protocol.bulk bulk copy} may install. Such a copy brings a partition from
- * another node as one file, and skips the merge that each key's <em>state</em> (its versions and their causal context)
- * normally goes through. That is safe only for a <em>plain</em> state, which a merge into an empty store would do
- * nothing but store. The others are left out, and arrive later by an ordinary merge. They are the states that:
+ * Decides which keys a {@linkplain dev.gramme.protocol.bulk bulk copy} may install. Such a copy skips the merge that
+ * each key's state normally goes through. That is safe only for a <em>plain</em> state, which a merge into an empty
+ * store would do nothing but store. The others are left out, and arrive later by an ordinary merge. They are the states
+ * that:
  *
  * <ul>
  *   <li>have seen a write of this node's own. The node has lost that write, so it must take a new actor;
  *   <li>have a time that is not in the past. The node's hybrid logical clock must advance beyond it;
  *   <li>belong to a strong key with an unfinished transaction, or with changes that its stream has not published. The
- *       node must note that work in its <em>outbox</em>, the durable list of what it has yet to do.
+ *       node must note that work in its outbox.
  * </ul>
  *
- * @param actor the identity under which this node numbers its writes in vector clocks
+ * @param actor this node's actor
  * @param wallMillis the present time at this node
  */
 public record PlainStates(long actor, long wallMillis) implements BiPredicate<Key, VersionSet> {

@@ -50,18 +50,12 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
- * Creates the components of one {@link DataPlane}, the state machine for a share of this node's partitions. It connects
- * them, and fixes the order in which they are <em>ticked</em>, that is, called by the plane's timer. The plane itself
- * passes events to them.
+ * Creates the components of one {@link DataPlane}, connects them, and fixes the order in which they are ticked. The
+ * plane itself passes events to them.
  *
  * <p>The plane is an object graph that is built by hand, because the same code runs in the simulator, without CDI. A
  * new component is created in the constructor. If it works in the background, it also needs a place in
  * {@link #tasksInOrder}.
- *
- * <p>Some names need explaining. The <em>acceptor</em> and the <em>proposer</em> are the two roles in the Paxos
- * consensus on strong keys. <em>Fences</em> number the purges of tombstones, so that older data can be refused. The
- * <em>outbox</em> durably lists the work that writes leave behind: index updates, <em>notices</em> that tell change
- * streams of a write, and the <em>sweep</em> for abandoned transactions. <em>Budgets</em> throttle background work.
  */
 final class PlaneComponents {
     // Admission: whether an event is handled now, later or never.

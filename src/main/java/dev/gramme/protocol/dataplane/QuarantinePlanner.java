@@ -17,24 +17,22 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Plans the log records with which a node discards outdated data of a partition. A node whose disk has missed a
- * <em>purge</em>, the garbage collection of tombstones, for example because it was restored from a snapshot, may hold
- * values that were deleted since. It moves the partition's data to <em>quarantine</em>, a directory that is not read,
- * and drops the hints. Only versions that it has written since it started are known to be fresh, and this class picks
- * them out for {@link LocalPurgeStore}.
+ * Plans the log records with which a node discards outdated data of a partition. A node whose disk has missed a purge,
+ * for example because it was restored from a snapshot, may hold values that were deleted since. It moves the
+ * partition's data to quarantine and drops the hints. Only versions that it has written since it started are known to
+ * be fresh, and this class picks them out for {@link LocalPurgeStore}.
  *
- * <p>A log record is a list of mutations that are written atomically. Each is small enough for the queue of a busy log.
- * A larger one might be refused again and again, and the outdated data would stay in use.
+ * <p>A log record is written atomically. Each is small enough for the queue of a busy log. A larger one might be
+ * refused again and again, and the outdated data would stay in use.
  *
- * <p>To <em>mint</em> a version is to create it as its coordinator. A <em>fence</em> is the number of a purge; later
- * purges have higher ones.
+ * <p>To <em>mint</em> a version is to create it as its coordinator.
  */
 final class QuarantinePlanner {
     private static final System.Logger LOG = System.getLogger(QuarantinePlanner.class.getName());
 
     /**
-     * Most mutations of one record for states, and as many for hints: each an eighth of what may wait for the log by
-     * default.
+     * Most mutations of one log record for states, and as many for hints: each an eighth of what may wait for the log
+     * by default.
      */
     static final int MAX_MUTATIONS = 4_096;
 
@@ -48,7 +46,7 @@ final class QuarantinePlanner {
     private final Hints hints;
     private final long maxBytes;
 
-    /** @param maxBytes of the states that one record keeps, and as many of hints */
+    /** @param maxBytes of the states that one log record keeps, and as many of hints */
     QuarantinePlanner(Replica replica, ReplicaStore store, Hints hints, long maxBytes) {
         this.replica = replica;
         this.store = store;
@@ -74,7 +72,7 @@ final class QuarantinePlanner {
 
     /**
      * Returns the mutations that write back, after the quarantine, the versions that this process has minted: as many
-     * as fit into one record. Null if the store can't be read. See {@link PurgeStore#ownVersionsToKeep}.
+     * as fit into one log record. Null if the store can't be read. See {@link PurgeStore#ownVersionsToKeep}.
      */
     @Nullable
     List<Mutation> mintedInThisRun(int partition) {

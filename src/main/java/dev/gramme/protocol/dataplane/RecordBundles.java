@@ -20,12 +20,11 @@ import org.jspecify.annotations.Nullable;
  * or none. Not thread-safe.
  *
  * <p>Each record has a put of its own, and the puts of a batch take each step in the same event. At the end of that
- * event, {@link DataPlane} passes the effects through {@link #bundle}, which joins their mutations into one record of
- * the log, and their messages to each node into one message. When the joined write ends, {@link #ended} says which puts
- * were waiting for it.
+ * event, {@link DataPlane} passes the effects through {@link #bundle}, which joins their mutations into one log record,
+ * and their messages to each node into one message. When the joined write ends, {@link #ended} says which puts were
+ * waiting for it.
  *
- * <p>"Record" alone means an item with a sort key; the records <em>beneath</em> one key differ only in that.
- * A joined write takes the id of its last part.
+ * <p>A joined write takes the id of its last part.
  */
 final class RecordBundles {
     /** A frame between two nodes holds 12 MiB. More than this is sent in several messages. */

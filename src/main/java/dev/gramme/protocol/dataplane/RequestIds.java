@@ -6,13 +6,11 @@ import dev.gramme.model.version.Now;
 import dev.gramme.protocol.core.RequestOrigin;
 
 /**
- * Gives out the ids of the requests that one data plane sends to other nodes. A node divides its partitions among
- * several data planes, each a state machine on its own numbered event queue, or <em>loop</em>. A reply repeats the id,
- * which says where to deliver it: the low 44 bits are a sequence number, and the bits above them encode the loop and
- * the <em>origin</em>, which is either the coordinator of clients' requests or background work.
+ * Gives out the ids of the requests that one data plane sends to other nodes. A reply repeats the id, which says where
+ * to deliver it: the low 44 bits are a sequence number, and the bits above them encode the loop and the origin.
  *
- * <p>A reply may arrive after this node was restarted. It must not match a request of the new process (<em>run</em>),
- * because an acknowledgement of another request could report a put as written. So each run begins at an id of its own.
+ * <p>A reply may arrive after this node was restarted. It must not match a request of the new run, because an
+ * acknowledgement of another request could report a put as written. So each run begins at an id of its own.
  *
  * <p>The sequence number is in the lowest bits, because ids are the keys of hash tables. Ids with equal low bits would
  * collide and form chains, which slows the garbage collector: a removed entry in the old generation keeps the rest of
@@ -28,8 +26,8 @@ public final class RequestIds {
     private long sequence;
 
     /**
-     * Derives the first sequence number from values that differ between runs: the two <em>actors</em>, the identities
-     * under which the loop numbers its writes, are new after a crash, and the time tells clean restarts apart.
+     * Derives the first sequence number from values that differ between runs: the loop's two actors are new after a
+     * crash, and the time tells clean restarts apart.
      */
     RequestIds(int loop, long actor, long hintActor, Now now) {
         this.loop = loop;

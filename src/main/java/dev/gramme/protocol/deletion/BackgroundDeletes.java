@@ -22,10 +22,9 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * The entry point for bulk deletes that run in the background, such as that of a whole bucket. It begins them with a
- * {@link DeleteRun} at this node, and shows and cancels those of all nodes through their <i>records</i>: the progress
- * of each delete, which its node saves regularly in a replicated key ({@link DeleteJobs}). It also reads those
- * records regularly, and takes over a delete whose record has stopped changing. Not thread-safe.
+ * The entry point for background deletes. It begins them with a {@link DeleteRun} at this node, and shows and cancels
+ * those of all nodes through their job records ({@link DeleteJobs}). It also reads those records regularly, and takes
+ * over a delete whose record has stopped changing. Not thread-safe.
  */
 public final class BackgroundDeletes {
     /** The key whose siblings are the {@linkplain DeleteJobs records}. */

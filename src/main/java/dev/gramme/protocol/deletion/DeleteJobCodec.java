@@ -11,9 +11,8 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.codec.ListCodec;
 
 /**
- * Encodes a {@link BackgroundDelete}, the progress of a bulk delete, as the value that is stored in the cluster (its
- * <i>record</i>). {@code hasRecords} and {@link #FORMAT_OF_RECORDS} mean something else: that the range to delete
- * includes sorted records, the values that have a sort key.
+ * Encodes a {@link BackgroundDelete} as its job record. {@code hasRecords} and {@link #FORMAT_OF_RECORDS} mean that the
+ * range to delete includes sorted records.
  */
 final class DeleteJobCodec {
     /** For a range of plain keys. Only the part that is left is stored; its bucket and prefix give the whole range. */

@@ -29,9 +29,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores the progress of all background deletes, which are bulk deletes that any node can take over. Each has a
- * <i>record</i>, an encoded {@link BackgroundDelete}. The records are the siblings of one ordinary key, so a node finds
- * them all with one get, and each can be replaced without the others.
+ * Stores the progress of all background deletes, so that any node can take them over. Each has a <i>job record</i>, an
+ * encoded {@link BackgroundDelete}. The records are the siblings of one ordinary key, so a node finds them all with one
+ * get, and each can be replaced without the others.
  *
  * <p>A delete that is over is forgotten when many others have followed. But a node that was cut off may still hold an
  * earlier record of it, and a client may repeat its request. So each delete that is over also has a lasting record,

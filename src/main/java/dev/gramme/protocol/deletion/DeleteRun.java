@@ -27,11 +27,11 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries out one {@link BackgroundDelete} at this node. That is a bulk delete of a range of keys, whose progress is
- * stored in the cluster as its <em>record</em>, so that another node can take over. Two chains of callbacks run side by
- * side. One lists a page of keys, deletes the versions from before the delete began, and goes on with the next page,
- * partition by partition. The other {@linkplain #save saves} the progress regularly, and stops the run if the stored
- * record overrides it, because the delete was cancelled or another node has taken over.
+ * Carries out one {@link BackgroundDelete} at this node. The progress is stored in a job record, so that another node
+ * can take over. Two chains of callbacks run side by side. One lists a page of keys, deletes the versions from before
+ * the delete began, and goes on with the next page, partition by partition. The other {@linkplain #save saves} the
+ * progress regularly, and stops the run if the stored record overrides it, because the delete was cancelled or another
+ * node has taken over.
  */
 final class DeleteRun {
     /**
@@ -166,7 +166,7 @@ final class DeleteRun {
                         Content.delete().withIdempotencyKey(idempotencyKey),
                         options)
                 .withRequestTime(HybridLogicalClock.firstOf(dateOfTombstones(now)), 0);
-        // A change of a document (a CRDT) must know what it replaces, so its delete carries the state that was read.
+        // A change of a document must know what it replaces, so its delete carries the state that was read.
         boolean isDocument = found.replicaState().siblings().stream()
                 .anyMatch(version -> version.content().isOfDocument());
         return isDocument ? command.withFound(found) : command;
@@ -234,8 +234,7 @@ final class DeleteRun {
     }
 
     /**
-     * Saves the record, unless the delete has ended elsewhere. Its <em>lasting</em> record shows that: a separate key
-     * that is written when a delete is done or cancelled.
+     * Saves the record, unless the delete has ended elsewhere. Its lasting record shows that.
      *
      * @param known the stored record that the new one replaces; empty if there is none
      */

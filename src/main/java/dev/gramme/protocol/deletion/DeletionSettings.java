@@ -1,8 +1,7 @@
 package dev.gramme.protocol.deletion;
 
 /**
- * The pace of background deletes, which remove a range of keys page by page. The node that runs one regularly saves its
- * progress in a shared <i>record</i>, so that another node can take over. Only tests change it.
+ * The pace of background deletes. Only tests change it.
  *
  * @param keysAtOnce the most keys that one delete lists, and then deletes, at once
  * @param requestMillis the deadline of each request

@@ -9,9 +9,8 @@ import dev.gramme.model.version.Version;
  * The moment at which a delete began. A bulk delete runs in the background for some time, and must remove the versions
  * that existed then but spare later ones.
  *
- * <p>Clocks are too inexact for that, so it uses <i>dots</i>. A dot identifies a write by an <i>actor</i>, the id under
- * which a node numbers its writes, and a counter. A node sometimes switches to a new actor, and {@link ActorLine} tells
- * whether one actor followed another at the same node.
+ * <p>Clocks are too inexact for that, so it uses dots. A node sometimes switches to a new actor, and {@link ActorLine}
+ * tells whether one actor followed another at the same node.
  *
  * @param lastDots the highest counter of each actor at that moment, for the members and for nodes that had left the
  *     ring

@@ -67,10 +67,7 @@ public final class HintDelivery {
          */
         boolean isIncomplete(int partition);
 
-        /**
-         * The current <i>actor</i>, the identity in version vectors, for the writes that this node coordinates as a
-         * fallback, without owning the key.
-         */
+        /** The current actor for the writes that this node coordinates as a fallback. */
         long hintActor();
 
         /** Switches to a new actor for fallback writes, because hints with versions of the current one were dropped. */
@@ -244,8 +241,8 @@ public final class HintDelivery {
         // A node that has left the ring must name the owner. Members accept no other writes from it.
         NodeId hintFor = event.cluster().view().serves(context.self()) ? null : id;
         long messageId = event.out().nextId(RequestOrigin.BACKGROUND);
-        // A fence is a number that grows with each purge of tombstones, and owners refuse writes from before a purge.
-        // This node has promised that none of its hints is older than this fence, so the owner can accept it.
+        // Owners refuse writes from before a purge. This node has promised that none of its hints is older than this
+        // fence, so the owner can accept it.
         PurgeFence promised = event.cluster().purgeFences().promisedFence(hint.partition());
         Message put = new Message.ReplicaPut(messageId, hint.key(), state, hintFor, promised);
         owner.requests.send(id, messageId, put, timeoutMillis, new SentHint(hint, StateDigest.of(state)), event);

@@ -22,8 +22,7 @@ import java.util.TreeMap;
  * <p>No hint expires while its owner is up or the ring changes. The hint is then about to be delivered, or the node
  * that takes the owner's place needs it.
  *
- * <p>Not thread-safe. Background work is throttled, so hints expire in <i>turns</i>, each with a <i>slice</i> of bytes
- * that the budget sets.
+ * <p>Not thread-safe. Background work is throttled, so hints expire in turns of one slice each.
  */
 final class HintExpiry {
     /** The most hints that expire in one turn. The turn ends earlier after a slice of background work. */

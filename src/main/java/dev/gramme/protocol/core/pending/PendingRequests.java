@@ -14,12 +14,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The requests of background work, such as hinted handoff and anti-entropy, that wait for another node's reply. Each
- * event loop of a node has one such table. Not thread-safe. The same rules hold for all requests:
+ * The requests of background work that wait for another node's reply. Each data loop has one such table. Not
+ * thread-safe. The same rules hold for all requests:
  *
  * <ul>
  *   <li>The timeout grows with the bytes in flight ({@link RetryTimeout}) and with the distance to the node. It starts
- *       again with each {@link Message.Progress}, a report that a large message is still on its way.
+ *       again with each {@link Message.Progress}.
  *   <li>A request that has not begun to leave by its first timeout is dropped from the connection's send queue. So a
  *       retry neither queues behind its predecessor nor overlaps a transfer that is advancing.
  *   <li>Each {@link Group} has its own limit of bytes in flight, so a stalled task blocks no other.

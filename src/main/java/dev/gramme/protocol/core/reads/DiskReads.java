@@ -11,9 +11,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Lets an event loop read this node's own copies of keys without blocking: other threads wait for the disk while the
- * loop handles other events. A callback runs on the loop: at once if nothing has to be waited for, and otherwise in an
- * event of its own.
+ * Lets a data loop read this node's own copies of keys without blocking: other threads wait for the disk while the loop
+ * handles other events. A callback runs on the loop: at once if nothing has to be waited for, and otherwise in an event
+ * of its own.
  */
 public interface DiskReads {
     /**
@@ -30,8 +30,8 @@ public interface DiskReads {
 
     /**
      * Reads a page, a batch of one partition's keys. It shows each key as it was at some moment between this call and
-     * {@code then}. Tombstones may be purged in between, so a message with the page must carry the {@linkplain
-     * PurgeFences#fence fence} (the number that grows with each purge) from before this call.
+     * {@code then}. Tombstones may be purged in between, so a message with the page must carry the
+     * {@linkplain PurgeFences#fence fence} from before this call.
      *
      * @param lane the group of threads that reads
      * @param read runs on another thread, so it may use only immutable values and the thread-safe methods of a store

@@ -5,7 +5,7 @@ import dev.gramme.protocol.core.EventContext;
 import java.util.List;
 
 /**
- * Lets a background task bring keys from the disk into memory without blocking its event loop, and without the callback
+ * Lets a background task bring keys from the disk into memory without blocking its data loop, and without the callback
  * of {@link DiskReads#load}. The task runs with each tick of the loop's timer. It calls {@link #poll} with the keys
  * that it is about to read, and goes on when that returns true.
  */

@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lets a background task read a page of a partition's keys on another thread, without the callback of
- * {@link DiskReads#readPage}. The task runs with each tick of its event loop's timer, and calls {@link #poll} until
- * that returns the page. If the ring or the partition has changed during the read, the next poll begins it again.
+ * {@link DiskReads#readPage}. The task runs with each tick of its data loop's timer, and calls {@link #poll} until that
+ * returns the page. If the ring or the partition has changed during the read, the next poll begins it again.
  */
 public final class PolledPage<T> {
     private boolean isWaiting;

@@ -12,9 +12,8 @@ import java.util.Set;
 
 /**
  * Throttles a node's background work to what clients' latency allows: the admission controller of the Dynamo paper,
- * section 6.5. Each kind of work, such as repair or backup, in each thread or <em>loop</em> (the event queue of some
- * partitions) has a {@link BackgroundBudget}. It asks the budget before each <em>slice</em>, a small amount of work
- * measured in bytes, and reports afterwards what it has used. Not thread-safe.
+ * section 6.5. Each kind of work in each thread or data loop has a {@link BackgroundBudget}. It asks the budget before
+ * each slice, and reports afterwards how many bytes it has used. Not thread-safe.
  *
  * <p><b>Rate.</b> Without clients the rate is the highest. Under load it follows their latency: four times a second the
  * {@link AdaptiveRate} falls if more than one answer in a hundred was slow, and otherwise rises while work is waiting.

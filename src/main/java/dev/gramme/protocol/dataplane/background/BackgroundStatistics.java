@@ -4,9 +4,7 @@ import dev.gramme.protocol.core.BackgroundWork;
 import java.util.Map;
 
 /**
- * Shows operators how a node has throttled its background work, such as repair and backups, since its start. The
- * {@link BackgroundController} admits that work in small <em>slices</em>, at a rate that it lowers when clients'
- * requests are slow and raises otherwise.
+ * Shows operators how a node has throttled its background work since its start.
  *
  * @param bytesPerSecond the present rate
  * @param lowered how often the rate was lowered

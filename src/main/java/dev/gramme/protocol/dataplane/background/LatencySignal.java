@@ -1,12 +1,11 @@
 package dev.gramme.protocol.dataplane.background;
 
 /**
- * The measurements by which a node notices that background work, such as repair, slows its clients down. The
+ * The measurements by which a node notices that background work slows its clients down. The
  * {@link BackgroundController} lowers the rate of that work when too many samples are <em>slow</em>: above a limit of
  * twice the usual 99th percentile, kept within the bounds given here.
  *
- * <p>Samples come from the <em>loops</em>, the queues that each handle the events of some partitions one at a time. A
- * <em>tick</em> is a loop's timer event.
+ * <p>Samples come from the data loops.
  */
 public enum LatencySignal {
     /** Nanoseconds from the moment when a loop takes a client's read from its queue until it answers. */

@@ -1,9 +1,9 @@
 package dev.gramme.protocol.dataplane.background;
 
 /**
- * Tells whether background work, such as repair, is slowing clients down, so that it can be throttled. For one
- * <em>signal</em>, such as the latency of reads, it learns the 99th percentile while there is no background work, and
- * counts the samples during background work that are slow: above twice that percentile. Not thread-safe.
+ * Tells whether background work is slowing clients down, so that it can be throttled. For one signal, it learns the
+ * 99th percentile while there is no background work, and counts the samples during background work that are slow: above
+ * twice that percentile. Not thread-safe.
  *
  * <p>The estimate rises by 5% with each sample above it, and falls by a 99th of that with each other one. So it settles
  * where one sample in a hundred is above it (stochastic approximation, Robbins and Monro 1951).

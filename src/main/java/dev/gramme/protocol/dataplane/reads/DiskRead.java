@@ -5,10 +5,9 @@ import dev.gramme.protocol.core.reads.ReadLane;
 import dev.gramme.protocol.dataplane.PlaneEffects;
 
 /**
- * A read from the disk that runs on another thread, so that it does not hold up other requests. A data plane, the state
- * machine that handles the events of some partitions one at a time on its <em>loop</em>, hands this object to the
- * runtime. That calls {@link #run} on a reader thread, and passes the object back as an event, in which the plane calls
- * {@link #ended}.
+ * A read from the disk that runs on another thread, so that it does not hold up other requests. A data plane hands this
+ * object to the runtime. That calls {@link #run} on a reader thread, and passes the object back as an event, in which
+ * the plane calls {@link #ended}.
  */
 public abstract class DiskRead {
     DiskRead() {}

@@ -18,10 +18,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings the stored versions (<em>states</em>) of keys from the disk into the cache of one <em>loop</em>, which handles
- * the events of some partitions one at a time and so should not wait for the disk. Each read is handed to another
- * thread as an {@link DataEffect.Read}, and its listeners are called back on the loop. Everything that waits for the same
- * key shares one read. If the loop changes the key during the read, the result is discarded. Not thread-safe.
+ * Brings the states of keys from the disk into the cache of one data loop, which should not wait for the disk. Each
+ * read is handed to another thread as a {@link DataEffect.Read}, and its listeners are called back on the loop.
+ * Everything that waits for the same key shares one read. If the loop changes the key during the read, the result is
+ * discarded. Not thread-safe.
  */
 public final class KeyLoads {
     /** A larger state is read by the threads of {@link ReadLane#LARGE}, so that it does not delay the small reads. */

@@ -11,9 +11,8 @@ import java.util.Iterator;
 import java.util.List;
 
 /**
- * Loads the keys of one <em>parked</em> event: a request or other work that {@link ParkedEvents} has set aside because
- * its keys are only on the disk, so that other events can be handled meanwhile. It loads them into the cache a few at a
- * time, on other threads, and then emits an {@link DataEffect.Resume}, which has the event handled.
+ * Loads the keys of one event in {@link ParkedEvents} into the cache a few at a time, on other threads, and then emits
+ * a {@link DataEffect.Resume}, which has the event handled.
  *
  * <p>A wait can also {@linkplain #follow follow} earlier ones, which keeps the requests for one key in order. It ends
  * when its own loads and all those waits have ended.

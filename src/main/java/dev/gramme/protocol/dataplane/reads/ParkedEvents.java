@@ -21,15 +21,14 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds back (<em>parks</em>) the events whose keys are not in memory, while other threads read them. A <em>loop</em>
- * handles the events of its partitions one at a time, so waiting for the disk would delay all other keys too. Not
- * thread-safe.
+ * Holds back (<em>parks</em>) the events whose keys are not in memory, while other threads read them. Waiting for the
+ * disk would delay all other keys of the data loop too. Not thread-safe.
  *
  * <p>A parked event has not begun. When it resumes, it is checked like an event that the network has delayed, so
  * neither a ring change nor a purge of tombstones has to wait for it. A client's request resumes only while its client
  * still waits, because the client may have written something newer afterwards.
  *
- * <p>{@link #admits} parks an event and starts a {@link KeyWait}. When its keys are loaded, the runtime delivers an
+ * <p>{@link #admits} parks an event and starts a {@link KeyWait}. When its keys are loaded, the runtime delivers a
  * {@link DataEvent.Resumed}, for which the plane calls {@link #unwrap} and then {@link #resume}. Requests for one key
  * resume in order of arrival. Background work is parked too, but is neither ordered nor timed out.
  */

@@ -19,10 +19,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets the components of a data plane read from the disk without blocking it. A data plane handles the events of some
- * partitions one at a time, on its <em>loop</em>. This class turns a component's read into an {@link DataEffect.Read},
- * which runs on another thread, and calls the component back in a later event. The <em>lane</em> selects the pool of
- * threads. Not thread-safe.
+ * Lets the components of a data plane read from the disk without blocking it. This class turns a component's read into
+ * a {@link DataEffect.Read}, which runs on another thread, and calls the component back in a later event. Not
+ * thread-safe.
  *
  * <p>{@link #load} brings single keys into the cache, {@link #readPage} scans a part of a partition, and
  * {@link #runBulk} runs a step of copying a partition as a file. If the ring changes or the partition's data is lost
