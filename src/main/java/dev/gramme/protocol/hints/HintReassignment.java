@@ -19,8 +19,7 @@ import org.jspecify.annotations.Nullable;
  * the hint goes on to that node. A hint for a node that owns the partition in neither the current nor the proposed ring
  * goes to all nodes that do.
  *
- * <p>A hint with an empty state is a <i>pointer</i> to this node's own copy of the key. Background work is throttled,
- * and one <i>turn</i> may handle only a <i>slice</i>, a number of bytes that its budget sets.
+ * <p>A hint with an empty state is a <i>pointer</i> to this node's own copy of the key.
  */
 final class HintReassignment {
     private final HintContext context;
@@ -147,10 +146,8 @@ final class HintReassignment {
     }
 
     /**
-     * Notes that a hint was dropped. An <i>actor</i> is an identity under which this node numbers its writes in version
-     * vectors, and the hint actor is the one for keys that it does not own. An actor may create versions of a key only
-     * while this node holds all of its earlier ones. So if the current hint actor has created versions in this hint,
-     * the node switches to a new actor.
+     * Notes that a hint was dropped. An actor may create versions of a key only while this node holds all of its
+     * earlier ones. So if the current hint actor has created versions in this hint, the node switches to a new actor.
      */
     void forget(VersionSet hint) {
         if (hint.context().counterOf(context.holder().hintActor()) > 0) {

@@ -19,10 +19,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Computes the entries that a JSON value has in an index over an array: usually one for each distinct element. An entry
- * is a hidden sorted record. Its key is the element, and its sort key consists of the index's optional <em>second
- * field</em>, by which results are ordered, the name of the value, and a <em>spelling</em>. The spelling is empty
- * unless the element is a text that looks like a number, which shares the key of that number.
+ * Computes the entries that a JSON value has in an index over an array: usually one for each distinct element. The
+ * element is the entry's key.
  *
  * <p>A value can't be refused for having too many elements, because it may result from a merge, or be older than the
  * index. So such a value gets one entry beneath {@link #OVERFLOW} instead, or one for each second field of its

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Computes the entries that a value has in the secondary indexes of its bucket, and the names under which they are
- * stored. An entry is a sorted record (a key with a sort key) in a hidden bucket, and all its information is in that
- * name. An index finds JSON values by a <em>first field</em>, and may order them by a <em>second field</em>.
+ * stored. All the information of an entry is in its name. An index finds JSON values by a <em>first field</em>, and may
+ * order them by a <em>second field</em>.
  *
  * <p>An index's bucket is named {@code #BUCKET#INDEX#TIME}, with the time of the index's creation. The key of an entry
  * is its {@linkplain Field#name first field}. Its sort key {@linkplain FullName#joined joins} four parts: the

@@ -20,11 +20,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Sends index updates to the nodes that store the index. A secondary index consists of <em>entries</em>, hidden keys
- * that each point to one value, and that have replicas (<em>owners</em>) of their own. When this node stores a value,
- * it adds updates to its <em>outbox</em> on disk, each of which says that an entry is present or absent as of some
- * time. This class delivers them, for the partitions of one event loop. An update is done when all owners that are up
- * have stored it, if they are a majority. Otherwise it stays in the outbox for later.
+ * Delivers the pending updates of one data loop to the owners of their entries. An update is done when all owners that
+ * are up have stored it, if they are a majority. Otherwise it stays in the outbox for later.
  *
  * <p>An owner <em>contradicts</em> an update if it holds a later state of the entry that says the opposite. Timestamps
  * can't tell which is right, so this class reads the indexed value from a majority. If that confirms the update, it is
@@ -90,8 +87,7 @@ final class EntryDelivery {
 
         @Override
         public void answered(NodeId node, IndexReply.Answer answer, EventContext event) {
-            // The fence is the number of the owner's last purge of tombstones. A refusal names it only if that purge
-            // was the reason.
+            // A refusal names a fence only if the owner's last purge was the reason.
             hasFailed |= !answer.isDone() && answer.fence().isNone();
             hasMissedPurge |= !answer.isDone() && !answer.fence().isNone();
             contradictedAt = Math.max(contradictedAt, answer.contradictedAt());

@@ -23,12 +23,12 @@ import java.util.TreeMap;
 
 /**
  * Batches the items that the maintenance of secondary indexes sends to other nodes into {@link IndexRequest}s, and
- * hands each answer back to the item's sender. An index consists of <em>entries</em>, hidden keys that each point to
- * one value. An item is either an update for a replica of an entry ({@link EntryDelivery}), or asks a replica of the
- * value whether the entry is still right ({@link Pass}). {@link EntryResponder} is the receiving side.
+ * hands each answer back to the item's sender. An item is either an update for a replica of an entry
+ * ({@link EntryDelivery}), or asks a replica of the value whether the entry is still right ({@link Pass}).
+ * {@link EntryResponder} is the receiving side.
  */
 final class EntryRequests {
-    /** The receiver's event loop does nothing else while it stores these. */
+    /** The receiver's data loop does nothing else while it stores these. */
     private static final int MAX_ITEMS = 128;
 
     private static final int MAX_BATCH_BYTES = 64 << 10;
@@ -55,7 +55,7 @@ final class EntryRequests {
             this.node = node;
         }
 
-        /** The node spreads its partitions over several event loops, each of which answers its own items. */
+        /** The node spreads its partitions over several data loops, each of which answers its own items. */
         @Override
         public boolean expectsSeveralReplies() {
             return true;
@@ -90,9 +90,8 @@ final class EntryRequests {
     private record Copy(NodeId node, int partition) {}
 
     /**
-     * The last <em>fence</em> that each replica has named: the number of its latest purge of tombstones. A replica
-     * refuses an update from before that purge, which might bring back a removed entry, unless the item repeats the
-     * fence and so proves that it is no delayed message.
+     * The last purged fence that each replica has named. A replica refuses an update from before that purge, which
+     * might bring back a removed entry, unless the item repeats the fence and so proves that it is no delayed message.
      */
     private final Map<Copy, PurgeFence> fences = new HashMap<>();
 

@@ -21,17 +21,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The receiving side of index maintenance. A secondary index consists of <em>entries</em>, hidden keys that each point
- * to one value, and are present or absent as of some time. An entry and its value usually have different replicas
- * (<em>owners</em>). This class handles those items of one {@link IndexRequest} that belong to the partitions of this
- * event loop, and replies once its writes are durable. There are two kinds of items:
+ * Handles those items of one {@link IndexRequest} that belong to the partitions of this data loop, and replies once its
+ * writes are durable. There are two kinds of items:
  *
  * <ul>
  *   <li>An item with a state updates an index entry that this node owns. The answer says whether a later state here
  *       contradicts it.
  *   <li>An item with an empty state comes from a background check of the index ({@link Pass}), and asks the owner of
  *       the indexed value whether the entry is still right. If it is not, this node puts its removal into its own
- *       outbox, the queue of index updates that it has yet to send.
+ *       outbox.
  * </ul>
  */
 final class EntryResponder implements WriteWaiter {
@@ -54,8 +52,8 @@ final class EntryResponder implements WriteWaiter {
         try {
             for (IndexRequest.Item item : request.items()) {
                 boolean isOwner = store.isWritable() && responder.accepts(item, self, event.cluster());
-                // The fence identifies the partition's last purge of tombstones, and includes its time. A refusal
-                // without one tells the sender that the purge was not the reason.
+                // The fence includes the time of the last purge. A refusal without one tells the sender that the purge
+                // was not the reason.
                 PurgeFence fence =
                         isOwner ? event.cluster().purgeFences().minimumMergeFence(item.partition()) : PurgeFence.NONE;
                 boolean isDone = isOwner && !mayUndoPurge(item, fence);

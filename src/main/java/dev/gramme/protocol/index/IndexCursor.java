@@ -8,10 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Walks through the results of a query of a secondary index. The index has an <em>entry</em> for each value, which is
- * stored under the indexed field as its key, and ordered by a sort key. An {@link IndexQuery} may have to list the
- * entries of several keys, for instance of a text and of the number that it spells, and this class merges those sorted
- * lists.
+ * Walks through the results of a query of a secondary index. An {@link IndexQuery} may have to list the entries of
+ * several keys, for instance of a text and of the number that it spells, and this class merges those sorted lists.
  *
  * <p>It does no I/O. Until the cursor {@link #isAtEnd}, the caller repeats this: if a range is {@link #wanted}, it
  * fetches a page of that and passes it to {@link #listed}, and otherwise it takes the {@link #next} entry.

@@ -19,12 +19,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A query of a secondary index, and its translation into ranges of stored keys. It asks for the values whose first
- * indexed field equals a text or a number. An index may have a second field, which orders and bounds the results.
- *
- * <p>The index has an <em>entry</em> for each value, a sorted record in a hidden bucket. Its key is the first field.
- * Its sort key consists of the second field, the name of the value, and a <em>spelling</em>. A text such as "1.50"
- * shares the key of the number 1.5, and the spelling is then that text; otherwise it is empty.
+ * A query of a secondary index, and its translation into ranges of entries, whose layout {@code Entries} describes. It
+ * asks for the values whose first indexed field equals a text or a number. An index may have a second field, which
+ * orders and bounds the results.
  *
  * <p>Numbers come before texts in the second field. A bound limits texts, and if it looks like a number also numbers.
  * So "from 2026" finds the text 2026-01 and the number 2026.5.

@@ -15,9 +15,9 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Port: the storage that the maintenance of secondary indexes ({@link IndexUpkeep}) needs, for the partitions of one of
- * the node's event loops. A write shows in reads only from the loop's next event on. Reads throw an
- * {@link UnreadableException} while the partition can't be read. Any thread may list keys and buckets.
+ * Port: the storage that the maintenance of secondary indexes ({@link IndexUpkeep}) needs, for the partitions of one
+ * data loop. A write shows in reads only from the loop's next event on. Reads throw an {@link UnreadableException}
+ * while the partition can't be read. Any thread may list keys and buckets.
  */
 public interface IndexStore {
     /** Returns the state that this node holds as one of the key's replicas, without hints. */

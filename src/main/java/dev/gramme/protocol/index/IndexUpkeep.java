@@ -25,14 +25,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entry point for maintaining secondary indexes, for the partitions of one of the node's event loops. An index
- * consists of <em>entries</em>, hidden keys that each point to one value. They are placed by the indexed field, so an
- * entry and its value usually have different replicas (<em>owners</em>), and entries are updated asynchronously. A node
- * has three roles in that:
+ * The entry point for maintaining secondary indexes, for the partitions of one data loop. Entries are placed by the
+ * indexed field, so an entry and its value usually have different owners, and entries are updated asynchronously. A
+ * node has three roles:
  *
  * <ul>
- *   <li>As an owner of values, it adds the index updates that a write causes to the <em>outbox</em>, a queue on disk
- *       that is written atomically with the value. {@link EntryDelivery} sends them from there.
+ *   <li>As an owner of values, it adds the index updates that a write causes to the outbox, atomically with the value.
+ *       {@link EntryDelivery} sends them from there.
  *   <li>As an owner of index entries, it stores the updates that it is sent ({@link EntryResponder}).
  *   <li>In the background, it builds, checks and removes indexes by scanning partitions ({@link Passes}).
  * </ul>

@@ -26,10 +26,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A background scan of one partition that builds, checks or removes its part of some secondary indexes. An index
- * consists of <em>entries</em>, hidden keys that each point to one value, mostly in another partition. So a pass works
- * through other nodes: it sends <em>updates</em> of entries through the outbox, the queue on disk that ordinary writes
- * use too, and asks the replicas (<em>owners</em>) of values <em>questions</em> about the entries that it finds.
+ * A background scan of one partition that builds, checks or removes its part of some secondary indexes. An entry and
+ * its value mostly lie in different partitions, so a pass works through other nodes: it sends updates through the
+ * outbox, and asks the owners of values <em>questions</em> about the entries that it finds.
  *
  * <p>{@link Passes} plans a pass as a list of {@linkplain Step steps}, most of which walk through a range of keys page
  * by page. The next page begins when all updates and questions of the last one are answered. If one has failed, the
@@ -61,7 +60,7 @@ final class Pass implements PendingUpdate.Watcher, EntryRequests.Asker {
     /** Removes the entries and marks in the range that belong to dropped indexes. */
     record Removal(KeyRange range) implements Step {}
 
-    /** Stores a <em>mark</em>, a hidden key that records when a pass has finished this partition for one index. */
+    /** Stores the partition's mark for one index. */
     record Mark(Key mark) implements Step {}
 
     final int partition;

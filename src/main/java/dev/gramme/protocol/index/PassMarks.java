@@ -6,11 +6,10 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
 
 /**
- * Names the <em>marks</em>: hidden keys that record when a background scan ({@link Pass}) last built or checked a
- * secondary index for one partition. An index is complete once all partitions have a mark. A mark is stored and
- * replicated like an entry of the index, and must lie in the partition that it is about. So its key is the first of
- * "0", "1", "2", ... that hashes into that partition. Its sort key is the name of the hidden bucket that holds the
- * index's entries.
+ * Names the <em>marks</em>: hidden keys that record when a {@link Pass} last built or checked a secondary index for one
+ * partition. An index is complete once all partitions have a mark. A mark is stored and replicated like an entry of the
+ * index, and must lie in the partition that it is about. So its key is the first of "0", "1", "2", ... that hashes into
+ * that partition. Its sort key is the name of the hidden bucket that holds the index's entries.
  */
 public final class PassMarks {
     private static final String BUCKET = Entries.HIDDEN;

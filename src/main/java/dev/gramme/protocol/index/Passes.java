@@ -30,14 +30,12 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Schedules the background scans ({@linkplain Pass passes}) that build, check and remove secondary indexes, for the
- * partitions of one of the node's event loops. An index is a hidden bucket of <em>entries</em>, each of which points to
- * one value. Writes normally keep the entries up to date, but failures may leave wrong ones. A partition needs a pass
- * if an index is new or dropped, if its last pass was a day ago, if an operator asks for a repair, or if its values
- * were copied here in bulk, which updates no index.
+ * Schedules the {@linkplain Pass passes} of one data loop. Writes normally keep the entries up to date, but failures
+ * may leave wrong ones. A partition needs a pass if an index is new or dropped, if its last pass was a day ago, if an
+ * operator asks for a repair, or if its values were copied here in bulk, which updates no index.
  *
- * <p>The scheduler checks one partition after the other, if this node is the first of its replicas (owners) that is up.
- * It does so whenever the buckets or the members change, and at least every hour.
+ * <p>The scheduler checks one partition after the other, if this node is the first of its owners that is up. It does so
+ * whenever the buckets or the members change, and at least every hour.
  */
 final class Passes {
     static final long CHECK_AFTER_MILLIS = 24 * 3_600_000L;
@@ -53,10 +51,7 @@ final class Passes {
     /** A pass mostly waits for other nodes, so several take turns. */
     private static final int MAX_AT_ONCE = 4;
 
-    /**
-     * The marks and the buckets of index entries in a partition. A <em>mark</em> records when a pass last finished the
-     * partition for one index ({@link PassMarks}).
-     */
+    /** The marks and the buckets of index entries in a partition. */
     private record Stored(KeyPage marks, List<String> hiddenBuckets) {}
 
     private final NodeId self;

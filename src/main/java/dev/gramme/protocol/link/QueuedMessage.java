@@ -9,9 +9,9 @@ import dev.gramme.protocol.message.ShardMessage;
 import java.util.Arrays;
 
 /**
- * A message that waits in a {@link SendQueue} for the connection to one node, and how much of it has left. It waits in
- * a <i>lane</i>, the queue of its priority. A large message leaves in fragments, so that urgent ones can pass between
- * them, and its requester gets reports of progress meanwhile, so that it does not time out.
+ * A message that waits in a {@link SendQueue} for the connection to one node, and how much of it has left. A large
+ * message leaves in fragments, so that urgent ones can pass between them, and its requester gets reports of progress
+ * meanwhile, so that it does not time out.
  */
 final class QueuedMessage {
     final Message message;

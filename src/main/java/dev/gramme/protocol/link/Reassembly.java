@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Joins the fragments into which other nodes split large messages, so that urgent messages can pass between them. A
- * sender has one queue (<i>lane</i>) for each priority, and splits one message per lane at a time. A message that
- * misses a fragment, because its connection has ended, is lost like any other. Not thread-safe.
+ * sender splits one message per lane at a time. A message that misses a fragment, because its connection has ended, is
+ * lost like any other. Not thread-safe.
  */
 public final class Reassembly {
     /** Beyond this, the messages whose last fragment came longest ago are dropped. */

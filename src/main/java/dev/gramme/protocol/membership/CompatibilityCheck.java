@@ -13,12 +13,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Checks, when another node introduces itself, that it belongs to this cluster and that its <em>record</em>, the
- * description of itself that gossip will spread, is valid. The introduction is an {@link Sync} message. A node that
- * fails a check is refused with the text that the check returns.
+ * Checks, when another node introduces itself, that it belongs to this cluster and that its descriptor is valid. The
+ * introduction is a {@link Sync} message. A node that fails a check is refused with the text that the check returns.
  *
- * <p>A record has an <em>incarnation</em>, a counter that starts at the node's wall-clock time. The node raises it to
- * refute a rumour that it is down, so there must always be room for a higher one.
+ * <p>An incarnation starts at the node's wall-clock time. The node raises it to refute a rumour that it is down, so
+ * there must always be room for a higher one.
  */
 public final class CompatibilityCheck {
     private static final Pattern ADDRESS =
@@ -83,7 +82,7 @@ public final class CompatibilityCheck {
                 : Optional.empty();
     }
 
-    /** Returns what is impossible in a member's record, as text for its operator; empty if nothing is. */
+    /** Returns what is impossible in a member's descriptor, as text for its operator; empty if nothing is. */
     public static Optional<Objection> objection(MemberDescriptor record) {
         if (!isAddress(record.bridge())) {
             return Objection.of("its address is '" + record.bridge()

@@ -9,12 +9,11 @@ import java.util.TreeMap;
 
 /**
  * Finds the other members of the cluster. It contacts configured members, and those known from before, until they have
- * introduced themselves. It contacts seeds, which are addresses of unknown nodes, until any member has answered.
+ * introduced themselves. It contacts seeds until any member has answered.
  *
  * <p>Now and then it contacts a seed again, so that two halves of a cluster that have forgotten each other meet again.
  *
- * <p>To contact a node is to send it an <em>exchange</em>, a message in which this node introduces itself and asks for
- * the same in return. A <em>bridge</em> is the address at which a node listens to other nodes.
+ * <p>To contact a node is to send it a sync, in which this node introduces itself and asks for the same in return.
  */
 public final class Discovery {
     /** The most seeds that are used. One name may stand for many nodes. */
@@ -30,21 +29,21 @@ public final class Discovery {
     private static final int MEMBERS_AT_ONCE = 4;
 
     /**
-     * A member that has just introduced itself may not be connected yet, so an exchange that could not be sent is
-     * repeated after this time.
+     * A member that has just introduced itself may not be connected yet, so a sync that could not be sent is repeated
+     * after this time.
      */
     private static final long RETRY_NANOS = 100_000_000L;
 
     private static final int MAX_RETRIES = 30;
 
-    /** @param atNanos when to send the exchange again; {@code Long.MAX_VALUE} once that is done */
+    /** @param atNanos when to send the sync again; {@code Long.MAX_VALUE} once that is done */
     private record Retry(int tries, long atNanos) {}
 
     private final Swim swim;
     private final MembershipEffects out;
     private final SortedMap<NodeId, String> bridges;
     private final SortedMap<NodeId, String> formerAddresses;
-    /** By member, the exchanges sent since it was last heard or a message to it could not be sent. */
+    /** By member, the syncs sent since it was last heard or a message to it could not be sent. */
     private final SortedMap<NodeId, Integer> unanswered = new TreeMap<>();
 
     private final SortedMap<NodeId, Retry> retries = new TreeMap<>();
@@ -134,7 +133,7 @@ public final class Discovery {
         retries.remove(from);
     }
 
-    /** Retries an exchange that could not be sent. */
+    /** Retries a sync that could not be sent. */
     public void undeliverable(NodeId to, long nowNanos) {
         unanswered.remove(to);
         if (swim.isAlive(to)) {

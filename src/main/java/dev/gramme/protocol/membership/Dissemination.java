@@ -12,9 +12,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The queue of rumours that this node still piggybacks on its gossip. A <em>rumour</em> is either a member's own record
- * ({@code Alive}), or another's accusation that it is suspect or down. It carries the member's <em>incarnation</em>, a
- * counter that the member raises to override older rumours.
+ * The queue of rumours that this node still piggybacks on its gossip.
  *
  * <p>Each rumour is sent {@link #RETRANSMISSIONS} times the logarithm of the number of members; after that, all members
  * have heard it with high probability (Das et al. 2002, 4.1). Rumours that were sent least come first, so that a fresh
@@ -29,7 +27,7 @@ final class Dissemination {
 
     /**
      * The subject of a rumour. The suspicions of different accusers are separate subjects, because each further accuser
-     * shortens the suspect's time to refute, and so must be heard. The accuser is empty for a member's own record.
+     * shortens the suspect's time to refute, and so must be heard. The accuser is empty for a member's own descriptor.
      */
     private record Subject(NodeId member, String accuser) implements Comparable<Subject> {
         private static final Comparator<Subject> ORDER =
@@ -63,7 +61,7 @@ final class Dissemination {
         return queue.isEmpty();
     }
 
-    /** Whether this record, or a newer one of the same member, is still to be sent. */
+    /** Whether this descriptor, or a newer one of the same member, is still to be sent. */
     boolean isQueued(MemberDescriptor record) {
         QueuedRumour queued = bySubject.get(new Subject(record.id(), ""));
         return queued != null && queued.rumour().incarnation() >= record.incarnation();

@@ -18,10 +18,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>A second process, started by mistake, is refused, because the first one answers.
  * </ul>
  *
- * <p>Each process has a <em>run id</em> of its own. A <em>rival</em> is a process that uses a member's id with another
- * run id than the known one. A <em>dispute</em> lasts while the known address is being pinged. A process describes
- * itself, with its address ({@code bridge}), in a <em>record</em>, and in an <em>exchange</em> two nodes send each
- * other these records.
+ * <p>A <em>rival</em> is a process that uses a member's id with another boot id than the known one. A <em>dispute</em>
+ * lasts while the known address is being pinged.
  */
 final class DuplicateIdResolver {
     /** After this many pings without an answer, each lasting {@link Timings#probeMillis}, nobody is there. */
@@ -59,7 +57,7 @@ final class DuplicateIdResolver {
         this.out = out;
     }
 
-    /** Returns what is known about the process with run id {@code bootId} that calls itself {@code from}. */
+    /** Returns what is known about the process with this {@code bootId} that calls itself {@code from}. */
     SenderKind senderKind(NodeId from, long bootId) {
         MemberDescriptor record = members.membershipTable().record(from);
         if (record == null) {
@@ -72,10 +70,10 @@ final class DuplicateIdResolver {
      * Makes a process the member, because nobody else answers as that member any more. Returns MEMBER if that has
      * worked.
      *
-     * <p>Of two records, the one with the higher <em>incarnation</em> holds, a number that starts at the process's
-     * wall-clock time. So the new record loses if its clock is behind that of the earlier process. The process then
-     * stays a RIVAL, and is sent the earlier record, to choose a higher incarnation. The message goes to its current
-     * address, because the known one is out of date.
+     * <p>Of two descriptors, the one with the higher incarnation holds, and an incarnation starts at the process's
+     * wall-clock time. So the new descriptor loses if its clock is behind that of the earlier process. The process then
+     * stays a RIVAL, and is sent the earlier descriptor, to choose a higher incarnation. The message goes to its
+     * current address, because the known one is out of date.
      */
     SenderKind takePlace(MemberDescriptor record) {
         members.readmit(record.id());
@@ -90,8 +88,8 @@ final class DuplicateIdResolver {
     /**
      * Notes a message of a process that uses the id of a member, and is not that member as far as this node knows.
      *
-     * @param rival the run id of the process
-     * @param record the record of the process; null if it has not arrived yet
+     * @param rival the boot id of the process
+     * @param record the descriptor of the process; null if it has not arrived yet
      */
     void rivalSpoke(NodeId id, long rival, @Nullable MemberDescriptor record, long nowNanos) {
         Dispute dispute = disputes.get(id);
@@ -115,7 +113,7 @@ final class DuplicateIdResolver {
         } else if (dispute.record != null) {
             acceptRival(dispute.record);
         } else {
-            // The rival answers at the member's address, but its record has not arrived.
+            // The rival answers at the member's address, but its descriptor has not arrived.
             out.sync(from, /* everything= */ false);
         }
         return true;

@@ -9,13 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds and sends the messages of {@link Swim}, the failure detector: a <em>ping</em>, the <em>ack</em> that answers
- * it, a request to ping a silent member on the sender's behalf, and the <em>nack</em> that says that this got no answer
- * either.
- *
- * <p>Each message also carries gossip: some <em>rumours</em>, which are members' records of themselves and accusations
- * that a member is suspect or down, and hashes of this node's ring, bucket properties and member table. A receiver
- * whose hashes differ begins an <em>exchange</em>, in which the two send each other these tables.
+ * Builds and sends the messages of {@link Swim}. Each carries some rumours, and hashes of this node's ring, catalogue
+ * and member table. A receiver whose hashes differ begins a sync.
  */
 final class GossipSender {
     private final Members members;
@@ -45,13 +40,13 @@ final class GossipSender {
         }
     }
 
-    /** Returns everything that this node knows of members, for an exchange. */
+    /** Returns everything that this node knows of members, for a sync. */
     Gossip fullGossip() {
         return gossip(members.membershipTable().allRumours());
     }
 
     /**
-     * Returns this node's own record and, if there is one, the accusation against {@code to}, so that it can refute
+     * Returns this node's own descriptor and, if there is one, the accusation against {@code to}, so that it can refute
      * that.
      */
     Gossip introduction(@Nullable NodeId to) {
@@ -85,7 +80,7 @@ final class GossipSender {
         out.send(to, new Message.Ping(sequence, gossipFor(to)));
     }
 
-    /** Sends a ping with this node's own record, to a node that may not know this one. */
+    /** Sends a ping with this node's own descriptor, to a node that may not know this one. */
     void pingUnknown(NodeId to, long sequence) {
         out.send(to, new Message.Ping(sequence, introduction(to)));
     }

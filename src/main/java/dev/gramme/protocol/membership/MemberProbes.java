@@ -9,9 +9,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Probes members for the failure detector, and reports those that answer nobody as <em>suspects</em>, which are
- * declared down unless they refute that in time. A probe is a ping; if it is not answered in time, k other members are
- * asked to ping the target too (Das et al. 2002, 3.1). {@link RelayedPings} is their side of that.
+ * Probes members for the failure detector, and reports those that answer nobody as suspects. A probe is a ping; if it
+ * is not answered in time, k other members are asked to ping the target too (Das et al. 2002, 3.1).
+ * {@link RelayedPings} is their side of that.
  *
  * <p>A member that was asked to ping a target and gets no answer says so (Lifeguard's nack). If a node does not even
  * get nacks, it has reason to doubt itself.

@@ -15,15 +15,9 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * The members as this node knows them, kept up to date by the rumours of the SWIM gossip protocol. A <em>rumour</em> is
- * either a member's own record (its address, zone and state), or an <em>accusation</em> that a member is suspect or
- * down. Each rumour that brings news changes the table and is passed on. An accusation against another member also
- * starts a suspicion, which marks that member as down if it is not refuted in time. An accusation against this node is
- * refuted at once.
- *
- * <p>An <em>incarnation</em> is a counter that only the member itself raises, to override older rumours about it. To
- * <em>refute</em> an accusation is to announce a higher one. A <em>run id</em> tells apart the processes that have used
- * one node id.
+ * The members as this node knows them, kept up to date by rumours. Each rumour that brings news changes the table and
+ * is passed on. An accusation against another member also starts a suspicion, which marks that member as down if it is
+ * not refuted in time. An accusation against this node is refuted at once.
  */
 final class Members {
     /** After this process was paused for so long, connections may have ended. They get time to be made again. */
@@ -114,7 +108,7 @@ final class Members {
         return membershipTable.status(id) != MemberStatus.DOWN && !isRestarting(id);
     }
 
-    /** Announces {@code next} as this node's record, with a higher incarnation than before. */
+    /** Announces {@code next} as this node's descriptor, with a higher incarnation than before. */
     void updateLocalRecord(MemberDescriptor next) {
         localRecord = next.withIncarnation(localRecord.incarnation() + 1);
         announce();
@@ -162,8 +156,8 @@ final class Members {
     }
 
     /**
-     * Whether a node in another data centre (site) calls a member of this one down. When a cut link returns, it says so
-     * of all of them. That counts only as a suspicion, or local requests would fail until they have refuted it.
+     * Whether a node in another site calls a member of this one down. When a cut link returns, it says so of all of
+     * them. That counts only as a suspicion, or local requests would fail until they have refuted it.
      */
     private boolean isDownVerdictOfOtherSite(Rumour.Accused accused) {
         return accused.down()
@@ -179,7 +173,7 @@ final class Members {
 
     /**
      * Announces an incarnation above that of an earlier run of this node. Otherwise the others would keep the older
-     * record.
+     * descriptor.
      */
     private void supersedePreviousRun(MemberDescriptor record) {
         boolean above = record.incarnation() >= localRecord.incarnation()
@@ -247,7 +241,7 @@ final class Members {
     }
 
     /**
-     * Notes a member that others accuse before its own record has arrived here. Returns false if too many are noted
+     * Notes a member that others accuse before its own descriptor has arrived here. Returns false if too many are noted
      * already.
      */
     private boolean awaitRecord(NodeId id) {

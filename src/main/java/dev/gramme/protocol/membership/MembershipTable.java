@@ -13,13 +13,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node's knowledge of the members, as gossip has brought it in <em>rumours</em>: for each member, the latest
- * record that it gave of itself, and the latest accusation by another that it is suspect or down. Both are maxima under
- * a total order, so the table is a join-semilattice: rumours lead to the same result in any order, however late or
- * often they arrive.
+ * This node's knowledge of the members: for each member, the latest descriptor that it gave of itself, and the latest
+ * accusation by another that it is suspect or down. Both are maxima under a total order, so the table is a
+ * join-semilattice: rumours lead to the same result in any order, however late or often they arrive.
  *
- * <p>The precedence is SWIM's (Das et al. 2002, 4.2). Both carry the member's <em>incarnation</em>, a counter that only
- * the member raises. An accusation holds until the member refutes it by a record with a higher incarnation. Within one
+ * <p>The precedence is SWIM's (Das et al. 2002, 4.2). Both carry the member's incarnation, which only the member
+ * raises. An accusation holds until the member refutes it by a descriptor with a higher incarnation. Within one
  * incarnation, "down" overrides "suspect", and "suspect" overrides "alive".
  */
 final class MembershipTable {
@@ -33,7 +32,7 @@ final class MembershipTable {
     private final SortedMap<NodeId, Rumour.Accused> accusations = new TreeMap<>();
     private long hash;
 
-    /** All records by id; a live, unmodifiable view. */
+    /** All descriptors by id; a live, unmodifiable view. */
     SortedMap<NodeId, MemberDescriptor> records() {
         return Collections.unmodifiableSortedMap(records);
     }
@@ -47,7 +46,7 @@ final class MembershipTable {
         return records.size();
     }
 
-    /** Adds a record. Returns false if it is not newer than the known one. */
+    /** Adds a descriptor. Returns false if it is not newer than the known one. */
     boolean learn(MemberDescriptor record) {
         MemberDescriptor before = records.get(record.id());
         if (before != null && RECORDS.compare(record, before) <= 0) {
@@ -61,7 +60,7 @@ final class MembershipTable {
 
     /**
      * Adds an accusation. Returns false if it is not newer than the known one. An accusation of an unknown member is
-     * kept too, because the member's record may arrive later.
+     * kept too, because the member's descriptor may arrive later.
      */
     boolean learn(Rumour.Accused accused) {
         Rumour.Accused before = accusations.get(accused.member());
@@ -122,8 +121,8 @@ final class MembershipTable {
     }
 
     /**
-     * A hash of the records and of the accusations that hold, whatever order they came in: the sum of the hashes of the
-     * members.
+     * A hash of the descriptors and of the accusations that hold, whatever order they came in: the sum of the hashes of
+     * the members.
      */
     long hash() {
         return hash;

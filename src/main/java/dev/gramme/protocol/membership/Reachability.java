@@ -9,7 +9,7 @@ import java.util.TreeSet;
 /**
  * Tracks which peers this node itself can reach, whatever the other members say about them. It holds the observations
  * of each peer ({@link PeerHealth}), and the set of <em>doubtful</em> peers: those that missed their last ping or could
- * not be sent a message. The failure detector, {@link Swim}, pings these more often. None of this is gossiped.
+ * not be sent a message. {@link Swim} pings these more often. None of this is gossiped.
  */
 final class Reachability {
     private final SortedMap<NodeId, PeerHealth> peers = new TreeMap<>();

@@ -9,8 +9,8 @@ import java.util.TreeMap;
  * Remembers the nodes that this node has dropped from its member table, because they were outside the ring and down for
  * long. Other nodes drop them a little later and still spread rumours about them, which must not bring them back.
  *
- * <p>Each rumour carries the node's <em>incarnation</em>, a counter that only that node raises. So a rumour with a
- * higher one than at the removal shows that the node is really back.
+ * <p>Only the node itself raises its incarnation, so a rumour with a higher one than at the removal shows that the node
+ * is really back.
  */
 final class RemovedMembers {
     /** Beyond this number, the entry with the first id is dropped. At worst its member appears as down once more. */

@@ -1,8 +1,8 @@
 package dev.gramme.protocol.membership;
 
 /**
- * How the sender of a gossip message relates to the members that this node knows. Besides its node id, a sender names
- * its run id, a random number that is new at each start, so two processes with one node id can be told apart.
+ * How the sender of a gossip message relates to the members that this node knows. The boot id tells apart two processes
+ * with one node id.
  */
 public enum SenderKind {
     /** The current process of a known member. */

@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
  * keep a healthy node from being stopped by a wrong or late refusal:
  *
  * <ul>
- *   <li>A refusal names the process that it is for by its run id, a random number that is new at each start. One meant
- *       for an earlier or another process with this id is ignored.
+ *   <li>A refusal names the process that it is for by its boot id. One meant for an earlier or another process with
+ *       this id is ignored.
  *   <li>Only a young process obeys, and only if no member accepts it. If one node is misconfigured, it and the others
  *       all refuse each other, but the others accept one another, so only the misconfigured node stops.
  *   <li>The process waits before it obeys, so that members that accept it have time to say so. It obeys only if it is

@@ -5,9 +5,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The timer for a <em>suspect</em>, a member that has not answered pings. Unless it announces that it is alive before
- * the time is up, it is declared down. The time is long at first, and shorter with each other member that independently
- * suspects the same node, because then the accuser is less likely to be the slow one.
+ * The timer for a suspect. Unless it announces that it is alive before the time is up, it is declared down. The time is
+ * long at first, and shorter with each other member that independently suspects the same node, because then the accuser
+ * is less likely to be the slow one.
  *
  * <p>Each such further accuser is a <em>confirmation</em>. By the Lifeguard paper (Dadgar et al. 2018, IV.B), with C
  * confirmations of the K that are wanted, the time is {@code max - (max - min) log(C+1) / log(K+1)}.

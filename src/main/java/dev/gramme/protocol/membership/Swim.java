@@ -13,21 +13,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One node's part of failure detection and gossip, by the SWIM protocol (Das et al. 2002) with the extensions of
- * Lifeguard (Dadgar et al. 2018). In each period the node <em>probes</em> one member: it pings it, and without an ack
- * asks others to ping it too. If none gets an answer, it <em>accuses</em> the member as suspect, and later as down,
- * unless the member refutes that by raising its <em>incarnation</em>, a counter in the record that it publishes about
- * itself. Records and accusations spread as <em>rumours</em>, piggybacked on all these messages.
+ * Lifeguard (Dadgar et al. 2018).
  *
- * <p>This is the entry point for the control plane, which passes it messages and ticks and reads the members' records.
- * It keeps the timers; {@link MemberProbes} does the pinging, {@link Members} applies rumours, and {@link GossipSender}
- * builds the messages.
+ * <p>This is the entry point for the control plane, which passes it messages and ticks and reads the members'
+ * descriptors. It keeps the timers; {@link MemberProbes} does the pinging, {@link Members} applies rumours, and
+ * {@link GossipSender} builds the messages.
  *
  * <p>Not thread-safe. Randomness comes from a seed, and the time from {@link #advanceTime}, which must be called first
  * in each event.
- *
- * <p>In an <em>exchange</em>, two nodes send each other their own records, or all that they know. A member is
- * <em>doubtful</em> if it missed this node's last ping or could not be sent a message; unlike a suspicion, that is not
- * gossiped. A <em>run id</em> is a random number that tells apart the processes that use one node id.
  */
 public final class Swim {
     /**
@@ -48,7 +41,7 @@ public final class Swim {
 
     /**
      * Messages carry a digest (hash) of the sender's member table. Digests differ while rumours spread, so they are a
-     * reason for a full exchange only if nothing has changed for this long.
+     * reason for a full sync only if nothing has changed for this long.
      */
     private static final long QUIET_NANOS = 1_000_000_000L;
 
@@ -79,7 +72,7 @@ public final class Swim {
     private long nextExchangeNanos;
     private long nextForgetNanos;
 
-    /** @param localRecord this node's record, with an incarnation above those of earlier runs */
+    /** @param localRecord this node's descriptor, with an incarnation above those of earlier runs */
     public Swim(MemberDescriptor localRecord, Timings timings, long seed, MembershipEffects out, long nowNanos) {
         this.timings = timings;
         this.out = out;
@@ -104,7 +97,7 @@ public final class Swim {
         return members;
     }
 
-    /** Sets the hashes of the ring table and the bucket table, which other nodes compare with theirs. */
+    /** Sets the hashes of the ring table and the catalogue, which other nodes compare with theirs. */
     public void setTableHashes(long ring, long buckets) {
         gossipSender.setTableHashes(ring, buckets);
     }
@@ -209,7 +202,7 @@ public final class Swim {
     }
 
     /**
-     * Changes this node's record.
+     * Changes this node's descriptor.
      *
      * @param urgent whether to inform several members at once
      */
@@ -230,7 +223,7 @@ public final class Swim {
         return members.localRecord();
     }
 
-    /** Returns the records of all known members, this node included; a live view. */
+    /** Returns the descriptors of all known members, this node included; a live view. */
     public SortedMap<NodeId, MemberDescriptor> records() {
         return members.membershipTable().records();
     }
@@ -282,23 +275,23 @@ public final class Swim {
         gossipSender.ping(to, sequence);
     }
 
-    /** Returns everything that this node knows of members, for an exchange. */
+    /** Returns everything that this node knows of members, for a sync. */
     public Gossip fullGossip() {
         return gossipSender.fullGossip();
     }
 
-    /** Returns this node's own record and, if there is one, the accusation against {@code to}. */
+    /** Returns this node's own descriptor and, if there is one, the accusation against {@code to}. */
     public Gossip introduction(@Nullable NodeId to) {
         return gossipSender.introduction(to);
     }
 
-    /** Returns what is known about the process with run id {@code bootId} that calls itself {@code from}. */
+    /** Returns what is known about the process with this {@code bootId} that calls itself {@code from}. */
     public SenderKind senderKind(NodeId from, long bootId) {
         return duplicateIdResolver.senderKind(from, bootId);
     }
 
     /**
-     * Handles the record of a process that may be a member.
+     * Handles the descriptor of a process that may be a member.
      *
      * @return what the process is taken for now
      */

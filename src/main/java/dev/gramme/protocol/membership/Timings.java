@@ -4,9 +4,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The timings of failure detection and gossip, in milliseconds. The protocol is SWIM (Das et al. 2002) with the
- * extensions of Lifeguard (Dadgar et al. 2018). In each period a node pings one member, first directly and then through
- * others. A member that does not answer is <em>suspected</em>, and is down unless it refutes that in time. Such news
- * spreads as <em>rumours</em>.
+ * extensions of Lifeguard (Dadgar et al. 2018).
  *
  * @param periodMillis SWIM's protocol period, in which one member is probed
  * @param directMillis if a ping is not answered within this time, other members are asked to ping too
@@ -15,8 +13,8 @@ import java.util.concurrent.TimeUnit;
  * @param suspicionPeriods Lifeguard's alpha: how many periods a suspicion lasts that enough other members confirm,
  *     times the decimal logarithm of the number of members (at least 1)
  * @param suspicionStretch Lifeguard's beta: how many times longer a suspicion lasts that nobody confirms
- * @param exchangeMillis the least time between two exchanges of the whole member table, which a node begins when
- *     another node's hash of that table differs from its own
+ * @param exchangeMillis the least time between two syncs of the whole member table, which a node begins when another
+ *     node's hash of that table differs from its own
  * @param joiningNodeMillis a process that members refuse, for example as misconfigured, stops only if it is younger
  *     than this and no member accepts it
  * @param joinMillis how long a node that has stored no access keys waits to learn them from most members, before it

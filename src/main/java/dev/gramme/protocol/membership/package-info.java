@@ -7,8 +7,7 @@
  *
  * <h2>How a failure is detected</h2>
  *
- * <p>{@link Swim} is one node's part of the protocol. In each {@linkplain
- * Timings#periodMillis period}
+ * <p>{@link Swim} is one node's part of the protocol. In each {@linkplain Timings#periodMillis period}
  *
  * <ol>
  *   <li>the node pings one member, each in turn in a shuffled order ({@code ProbeOrder});
@@ -25,8 +24,9 @@
  *
  * <ul>
  *   <li><b>All nodes reach the same view</b>, whatever the order of messages. The knowledge of a node is a
- *       join-semilattice ({@code MembershipTable}): the latest record that each member has published, and the latest
- *       accusation against it. If digests still differ once no rumour spreads any more, two nodes exchange everything.
+ *       join-semilattice ({@code MembershipTable}): the latest descriptor that each member has published, and the
+ *       latest accusation against it. If digests still differ once no rumour spreads any more, two nodes exchange
+ *       everything.
  *   <li><b>A member is identified by its id</b>, not by its address or process. When a new process uses a member's id,
  *       it replaces the old one at once if that was down or about to restart, and otherwise as soon as nobody answers
  *       at the old address. If the old process does answer, the new one is refused ({@code DuplicateIdResolver}).
@@ -34,15 +34,14 @@
  *   <li><b>A slow node doubts itself first.</b> It does not blame others for the time in which it was paused, and it
  *       waits longer when it hears little ({@code LocalHealth}). A suspicion that no other member confirms lasts
  *       longer. Every message to a suspect tells it that it is suspected.
- *   <li><b>A node treats a member that it cannot reach itself as a suspect</b>, whatever other members say. It does
- *       not spread that observation ({@code PeerHealth}).
+ *   <li><b>A node treats a member that it cannot reach itself as a suspect</b>, whatever other members say. It does not
+ *       spread that observation ({@code PeerHealth}).
  *   <li><b>A planned restart raises no alarm.</b> Nobody probes or suspects a member that has announced one.
  *   <li><b>Old nodes are forgotten.</b> A node outside the ring that has been down for long is removed, and gossip does
  *       not bring it back ({@code RemovedMembers}).
  * </ul>
  *
- * <p>{@link Discovery} finds the cluster by configured members, by their last known addresses and
- * by seeds.
+ * <p>{@link Discovery} finds the cluster by configured members, by their last known addresses and by seeds.
  */
 @NullMarked
 package dev.gramme.protocol.membership;

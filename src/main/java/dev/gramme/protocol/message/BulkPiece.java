@@ -5,11 +5,9 @@ import dev.gramme.model.version.PurgeFence;
 import java.util.List;
 
 /**
- * One piece of a <i>bulk copy</i>, in which a node fetches a large partition from an owner in the store's own encoding,
- * and not key by key. It answers a {@link BulkRequest}. Since wire format 15.
+ * One piece of a bulk copy, in answer to a {@link BulkRequest}. Since wire format 15.
  *
- * <p>A <i>fence</i> is a number that grows with each purge of a partition's tombstones. Data from before a purge could
- * bring deleted values back, so each piece says how recent it is.
+ * <p>Data from before a purge could bring deleted values back, so each piece says how recent it is.
  *
  * @param status {@link ReplicaStatus#INCOMPLETE} if the answering node may have lost part of the partition, or has too
  *     little of it for a bulk copy to pay off

@@ -17,8 +17,8 @@ public record BulkRequest(long id, int partition, long ring, long copy, Bytes po
     public static final long NEW_COPY = 0;
 
     /**
-     * Returns a request that only asks for the owner's <i>fence</i>, the number of its last purge of tombstones. It
-     * claims to hold everything already, so the owner declines it, and even a refusal carries that number.
+     * Returns a request that only asks for the owner's purged fence. It claims to hold everything already, so the owner
+     * declines it, and even a refusal carries that fence.
      */
     public static BulkRequest forFence(long id, int partition, long ring) {
         return new BulkRequest(id, partition, ring, NEW_COPY, Bytes.EMPTY, 0, Long.MAX_VALUE);

@@ -4,9 +4,8 @@ import dev.gramme.model.version.PurgeFence;
 import java.util.List;
 
 /**
- * Answers an {@link IndexRequest}, which carries updates of secondary indexes. An index consists of <i>entries</i>,
- * hidden keys that are present or absent, and of two updates the later one wins. Each event loop of the receiver
- * answers the items in its own partitions, so one request may get several replies.
+ * Answers an {@link IndexRequest}. Each data loop of the receiver answers the items in its own partitions, so one
+ * request may get several replies.
  */
 public record IndexReply(long id, List<Answer> answers) implements Message.KeyReply {
     /**
@@ -14,8 +13,8 @@ public record IndexReply(long id, List<Answer> answers) implements Message.KeyRe
      * @param isDone false if the item must be sent again
      * @param contradictedAt if the receiver holds a later update that says the opposite, its time; otherwise 0. The
      *     sender then checks the indexed value, and repeats its update with a later time if it was right
-     * @param fence the number of the last purge of tombstones in the item's partition. An item from before that purge
-     *     is accepted only when it is sent again with this number
+     * @param fence the purged fence of the item's partition. An item from before that purge is accepted only when it is
+     *     sent again with this fence
      */
     public record Answer(int number, boolean isDone, long contradictedAt, PurgeFence fence) {}
 }

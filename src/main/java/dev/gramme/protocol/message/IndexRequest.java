@@ -10,12 +10,11 @@ import java.util.TreeMap;
 import java.util.function.IntUnaryOperator;
 
 /**
- * Carries updates of secondary indexes. An index consists of <i>entries</i>, hidden keys that each point to one value
- * and usually lie in another partition than it. A node that stores a value sends the changed entries to their owners in
- * these requests, even if it is one of them.
+ * Carries updates of secondary indexes. A node that stores a value sends the changed entries to their owners in these
+ * requests, even if it is one of them.
  *
- * <p>The receiver owns the partitions of all items. It divides its partitions among several event loops, and each loop
- * answers its items with an {@link IndexReply}.
+ * <p>The receiver owns the partitions of all items. Each of its data loops answers its items with an
+ * {@link IndexReply}.
  *
  * @param rings a hash of the sender's current and proposed ring. A node with other rings refuses all items
  */
@@ -26,8 +25,8 @@ public record IndexRequest(long id, long rings, List<Item> items) implements Mes
      * @param number by which the answer names the item
      * @param partition of the entry; if {@code state} is empty, of the entry's value
      * @param state says whether the entry is present, and since when; the receiver merges it into its own
-     * @param fence the number of the last purge of tombstones in this partition, as the receiver has last named it; 0
-     *     if it has not. It shows that the item is no delayed copy from before that purge
+     * @param fence the purged fence of this partition, as the receiver has last named it; 0 if it has not. It shows
+     *     that the item is no delayed copy from before that purge
      */
     public record Item(int number, int partition, Key entry, VersionSet state, PurgeFence fence) {}
 

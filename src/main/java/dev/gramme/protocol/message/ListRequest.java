@@ -7,9 +7,8 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.PurgeFence;
 
 /**
- * Asks an owner of a partition for a page of a listing, or a member for its <i>last dots</i>, the ids of its latest
- * writes. With these, a background delete tells existing versions from later ones. The answer is the {@link ListReply}
- * of the same kind.
+ * Asks an owner of a partition for a page of a listing, or a member for its last dots. With these, a background delete
+ * tells existing versions from later ones. The answer is the {@link ListReply} of the same kind.
  */
 public sealed interface ListRequest extends Message.PartitionRequest {
     /**
@@ -26,7 +25,7 @@ public sealed interface ListRequest extends Message.PartitionRequest {
     /**
      * Asks for keys of one bucket.
      *
-     * @param withStates whether to send the states of records (values with a sort key), and not only their hashes
+     * @param withStates whether to send the states of records, and not only their hashes
      */
     record Keys(long id, int partition, long ring, KeyRange range, int maxKeys, boolean withStates)
             implements ListRequest {
@@ -49,8 +48,7 @@ public sealed interface ListRequest extends Message.PartitionRequest {
     }
 
     /**
-     * Asks for the highest counter of each of the receiver's actors, the identities under which it numbers its writes.
-     * All writes after its answer have higher ones.
+     * Asks for the highest counter of each of the receiver's actors. All writes after its answer have higher ones.
      *
      * @param partition any partition. It only routes the request, and the answer is for the whole node
      */

@@ -7,9 +7,9 @@ import java.util.Optional;
 
 /**
  * The description that a member of the cluster publishes about itself by gossip. Only the member changes it. If a node
- * hears two records of one member, it keeps the one with the higher incarnation.
+ * hears two descriptors of one member, it keeps the one with the higher incarnation.
  *
- * @param bootId the run id: a random number that is new at each start
+ * @param bootId a random number that is new at each start
  * @param incarnation raised with each change, and to refute a rumour that the member has failed. It begins with the
  *     wall clock's milliseconds, so that a restarted node is above its earlier run
  * @param standing whether the member takes requests

@@ -17,26 +17,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * A message from one node to another. Messages travel one way; a reply carries the {@code id} of its request, which the
  * requesting node chose. The nested interfaces group the messages by the part of the receiver that handles them: one of
- * its <i>loops</i>, the event queues among which a node divides its partitions, or its <i>control plane</i>, which
- * keeps track of members, ring, buckets and access keys.
+ * its data loops, or its control plane.
  *
  * <p>A put is {@link CoordinatePut}, if it is forwarded, and then {@link ReplicaPut}; a get is {@link ReplicaGet}.
  * {@link Ping} and the records after it are the gossip protocol. Larger families of messages have files of their own.
  *
- * <p>Several messages share these terms:
- *
- * <ul>
- *   <li>The <i>owners</i> of a key are the N nodes that the ring assigns to its partition. A <i>fallback</i> stands in
- *       for one that is down, and keeps the write as a hint. A <i>strict</i> quorum counts owners only.
- *   <li>A <i>state</i> is all that a replica holds of a key: its siblings and their causal context. A <i>digest</i> is
- *       a hash of a state.
- *   <li>A <i>fence</i> is a number that grows with each purge of a partition's tombstones. A message says under which
- *       fence its data was read or written, and a node refuses data from before its last purge, which could bring a
- *       deleted value back.
- *   <li>A <i>run</i> is one lifetime of a node's process, identified by a random number.
- *   <li>A <i>format</i> is a numbered revision of the wire protocol. A new message or field needs a new one. Each
- *       message has a row in {@code MessageTypes}.
- * </ul>
+ * <p>A message says under which fence its data was read or written, and a node refuses data from before its last purge,
+ * which could bring a deleted value back. A <i>format</i> is a numbered revision of the wire protocol; a new message or
+ * field needs a new one. Each message has a row in {@code MessageTypes}.
  */
 public sealed interface Message
         permits Message.KeyRequest,
@@ -154,7 +142,7 @@ public sealed interface Message
     /** Says that a request is advancing, so repeating it would only add load. The real reply follows. */
     record Progress(long id) implements KeyReply {}
 
-    /** A bundle of writes to one key's records (values with a sort key), which the receiver stores together. */
+    /** A bundle of writes to one key's records, which the receiver stores together. */
     record Requests(List<KeyRequest> all) implements KeyRequest {
         @Override
         public long id() {
@@ -385,7 +373,7 @@ public sealed interface Message
 
     /**
      * Tells another node what the sender knows, so that both end with the same knowledge. The rumours always include
-     * the sender's own record. So this is also the first message to a node that does not know the sender.
+     * the sender's own descriptor. So this is also the first message to a node that does not know the sender.
      *
      * @param cluster the name of the cluster
      * @param partitions Q
@@ -455,11 +443,11 @@ public sealed interface Message
     }
 
     /**
-     * Tells a process that it can't be part of this cluster. Only the process with this run id may obey. So a refusal
+     * Tells a process that it can't be part of this cluster. Only the process with this boot id may obey. So a refusal
      * that arrives late, or is meant for another process with the same id, stops no node. If possible, the transport
      * sends it over the connection on which the refused message arrived.
      *
-     * @param bootId the run id of the refused process, as in its {@link Gossip}
+     * @param bootId the boot id of the refused process, as in its {@link Gossip}
      * @param fatal whether a new process that no member has accepted stops and shows {@code reason}
      */
     record Refusal(NodeId from, long bootId, boolean fatal, String reason) implements Control {}

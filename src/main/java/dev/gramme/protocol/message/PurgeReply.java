@@ -4,10 +4,9 @@ import dev.gramme.model.version.PurgeFence;
 import java.util.List;
 
 /**
- * A reply to the leader of a <i>purge round</i>, which removes old tombstones from one partition in three steps: the
- * owners confirm the keys ({@link PurgeRequest.Ask}), all nodes adopt a new fence ({@link PurgeRequest.Raise}), and the
- * owners drop the keys ({@link PurgeRequest.Commit}). A <i>fence</i> is a number that grows with each purge. Data
- * carries the fence under which it was read or written, so nodes can refuse copies from before a purge.
+ * A reply to the leader of a purge round, which has three steps: the owners confirm the keys
+ * ({@link PurgeRequest.Ask}), all nodes adopt a new fence ({@link PurgeRequest.Raise}), and the owners drop the keys
+ * ({@link PurgeRequest.Commit}).
  */
 public sealed interface PurgeReply extends Message.KeyReply {
     /**

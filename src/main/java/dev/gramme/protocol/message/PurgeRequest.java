@@ -4,13 +4,11 @@ import dev.gramme.model.version.PurgeFence;
 import java.util.List;
 
 /**
- * A request from the leader of a <i>purge round</i>, which removes old tombstones from one partition in three steps.
- * The leader is the partition's first owner.
+ * A request from the leader of a purge round. The leader is the partition's first owner.
  *
  * <p>Once a tombstone is gone, a delayed copy of the deleted value would look like a new write. So each round has a
- * <i>fence</i>, a number higher than all before it. Requests and states carry the fence under which they began, and an
- * owner refuses those below the fence of its last purge, its <i>purged fence</i>. The description of the package
- * {@code tombstone} has the whole protocol.
+ * fence higher than all before it. Requests and states carry the fence under which they began, and an owner refuses
+ * those below its purged fence. The description of the package {@code tombstone} has the whole protocol.
  */
 public sealed interface PurgeRequest extends Message.PartitionRequest {
     /**

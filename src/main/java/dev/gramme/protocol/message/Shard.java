@@ -11,8 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One ordered part of a stream of changes. A key's shard is its partition modulo the number of shards.
  *
- * <p>A shard's events are stored in numbered batches called <i>pages</i>, as keys of a hidden strong bucket. The key
- * with the latest page is the <i>head</i>, and the node that appends pages is the <i>publisher</i>.
+ * <p>Its pages are stored as keys of a hidden strong bucket.
  *
  * @param stream the {@linkplain ChangeStream#id id} of the stream
  */

@@ -4,15 +4,12 @@ import dev.gramme.model.ring.Key;
 import java.util.List;
 
 /**
- * A message about one {@link Shard}, an ordered part of a bucket's change stream. A node sends these messages to itself
- * too.
+ * A message about one {@link Shard}. A node sends these messages to itself too.
  *
- * <p>Each shard has a <i>publisher</i>, the node that appends its events in numbered batches called <i>pages</i>. A
- * node that stores a write keeps a <i>notice</i> of it until the publisher has confirmed it ({@link Changed}). Nodes
- * with waiting readers {@link Watch} the shard.
+ * <p>A node that stores a write keeps a notice of it until the publisher has confirmed it ({@link Changed}). Nodes with
+ * waiting readers {@link Watch} the shard.
  *
- * <p>Notices are kept by a node's <i>loops</i>, the event queues among which it divides its partitions. So
- * {@link Flush} and {@link Pace} go to every loop of the receiver.
+ * <p>Each data loop keeps its own notices, so {@link Flush} and {@link Pace} go to every loop of the receiver.
  */
 public sealed interface ShardMessage extends Message {
     Shard shard();
@@ -45,8 +42,7 @@ public sealed interface ShardMessage extends Message {
     record Flushed(long id, Shard shard, int loop, int loops, boolean isComplete) implements ShardMessage {}
 
     /**
-     * Slows down a bucket's writers, because the publisher of its <i>history</i> is behind. That is the kind of stream
-     * that has every write to a strong bucket, with old and new values.
+     * Slows down a bucket's writers, because the publisher of its history is behind.
      *
      * @param published how many changes its last page had
      * @param millis for how long writers are slowed down, unless another message follows; 0 to end that

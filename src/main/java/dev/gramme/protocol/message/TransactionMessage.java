@@ -10,10 +10,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A message for the recovery of transactions whose coordinator has stopped and left keys locked.
  *
- * <p>A transaction creates a <i>transaction record</i>, a hidden strong key, then locks its keys, commits by writing
- * its outcome into the record, and releases the locks. Each try at that is an <i>attempt</i>. If a lock stays for too
- * long, an owner of the record <i>settles</i> the transaction: it finishes it if it has committed, and otherwise aborts
- * it. These messages only decide which node does so, and when, so it is safe to lose, delay or repeat one.
+ * <p>If a lock stays for too long, an owner of the transaction record <i>settles</i> the transaction: it finishes it if
+ * it has committed, and otherwise aborts it. These messages only decide which node does so, and when, so it is safe to
+ * lose, delay or repeat one.
  */
 public sealed interface TransactionMessage extends Message {
     /**

@@ -5,10 +5,9 @@ import dev.gramme.model.ring.Proposal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member's progress in a <i>transition</i>, the move from the ring in force (the <i>settled</i> one) to a proposed
- * ring. All members go through its phases in step, and copy the partitions that they gain on the way. Each gossips this
- * record, so that the others know when they may enter the next phase. So it contains only what the member has stored
- * durably and what all its event loops already use.
+ * A member's progress in a transition. All members go through its phases in step. Each gossips its progress, so that
+ * the others know when they may enter the next phase. So it contains only what the member has stored durably and what
+ * all its data loops already use.
  *
  * @param settled the version of its settled ring; 0 if it knows none
  * @param proposal identifies the proposed ring to which it is moving; null outside a transition

@@ -4,9 +4,7 @@ import dev.gramme.model.version.Ballot;
 import dev.gramme.model.version.VersionSet;
 
 /**
- * The answer of an owner (a replica) in the Paxos protocol of strong buckets. A {@link VoteRequest} asks it to show its
- * state of a key, to promise that it accepts no lower <i>ballot</i> (the number of a proposal), or to accept a new
- * state. The owner answers only once everything that the vote says is on its disk.
+ * An owner's answer to a {@link VoteRequest}. The owner answers only once everything that the vote says is on its disk.
  *
  * @param status {@link ReplicaStatus#INCOMPLETE} for an owner that may lack part of the partition. It grants a request
  *     only if a ring change is making it a new owner

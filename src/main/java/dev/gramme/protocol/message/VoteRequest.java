@@ -6,10 +6,10 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateDigest;
 
 /**
- * Asks an owner (a replica) of a key in a strong bucket for its {@link Vote}. The protocol is CASPaxos: one owner, the
- * <i>proposer</i>, picks a <i>ballot</i>, a number that orders competing proposals, and sends {@link Prepare}. Once a
- * majority has promised, it computes the key's new state from their answers and sends {@link Accept}. The write is
- * committed when a majority has accepted. A read first tries {@link Look}, which is enough if a majority agrees.
+ * Asks an owner of a strong key for its {@link Vote}. The protocol is CASPaxos: the proposer picks a ballot and sends
+ * {@link Prepare}. Once a majority has promised, it computes the key's new state from their answers and sends
+ * {@link Accept}. The write is committed when a majority has accepted. A read first tries {@link Look}, which is enough
+ * if a majority agrees.
  */
 public sealed interface VoteRequest extends Message.KeyRequest {
     /** The version of the newest ring whose owners the sender counts. */

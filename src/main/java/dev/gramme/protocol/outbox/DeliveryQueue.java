@@ -22,9 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The in-memory queue of the updates that one consumer of the {@link Outbox} has yet to deliver to other nodes, at
- * least once. The outbox is a list on disk of the work that writes have caused, and the consumers of this queue are
- * indexes and change streams. An <em>update</em> says that an <em>entry</em>, for instance that of an index, must get a
- * certain timestamped {@link EntryState}. It passes through the queue as follows:
+ * least once. An <em>update</em> says that an <em>entry</em>, for instance that of an index, must get a certain
+ * timestamped {@link EntryState}. It passes through the queue as follows:
  *
  * <ul>
  *   <li>The consumer adds it through {@link Additions}, mostly to the commit log record of the write that causes it.
@@ -107,7 +106,7 @@ public final class DeliveryQueue implements ScanTarget {
             added.put(update, latest);
         }
 
-        /** Returns the updates for the caller to add to a log record, whose write {@code writeId} identifies. */
+        /** Returns the updates for the caller to add to a log record with this {@code writeId}. */
         public List<Mutation> joinRecord(WriteId writeId, Effects out) {
             if (!mutations.isEmpty()) {
                 out.await(writeId, this);
@@ -115,7 +114,7 @@ public final class DeliveryQueue implements ScanTarget {
             return mutations;
         }
 
-        /** Writes the updates in a record of their own. */
+        /** Writes the updates in a log record of their own. */
         public void persist(Effects out) {
             if (!mutations.isEmpty()) {
                 out.await(out.persist(mutations), this);
@@ -230,7 +229,7 @@ public final class DeliveryQueue implements ScanTarget {
         }
     }
 
-    /** Drops the updates that were delivered, in one record. Call this before the event writes any state. */
+    /** Drops the updates that were delivered, in one log record. Call this before the event writes any state. */
     public void dropDelivered(Effects out) {
         List<Mutation> drops = new ArrayList<>();
         for (PendingUpdate update : delivered) {

@@ -17,13 +17,12 @@ import java.util.stream.Stream;
 
 /**
  * The transactional outbox: a list on disk of the follow-up work that writes cause, such as updating an index. Before a
- * record is appended to the commit log, this class {@linkplain #extend extends} it with <em>entries</em> for the work
- * that its new key states cause. So a crash keeps both or neither. The {@linkplain OutboxConsumer consumers} say which
- * entries a state needs, and do the work. The outbox also scans the disk for the entries that they do not have in
- * memory.
+ * log record is appended, this class {@linkplain #extend extends} it with <em>entries</em> for the work that its new
+ * key states cause. So a crash keeps both or neither. The {@linkplain OutboxConsumer consumers} say which entries a
+ * state needs, and do the work. The outbox also scans the disk for the entries that they do not have in memory.
  *
- * <p>Each of a node's event loops has an outbox for its own partitions. A loop handles one <em>event</em>, such as a
- * message or a timer tick, at a time, and stores that event's writes when it ends. Not thread-safe.
+ * <p>Each data loop has an outbox for its own partitions, and stores the writes of an event when that event ends. Not
+ * thread-safe.
  */
 public final class Outbox {
     private final BiFunction<Integer, Key, VersionSet> states;

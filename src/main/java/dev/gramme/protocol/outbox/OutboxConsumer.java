@@ -10,8 +10,8 @@ import java.util.function.Supplier;
 
 /**
  * A feature that has follow-up work after a write: indexes, change streams, or the search for abandoned locks. It
- * records that work as <em>entries</em> in the {@link Outbox}, a list on disk. The entries go into the same record of
- * the commit log as the key's new state, so a crash keeps both or neither.
+ * records that work as entries in the {@link Outbox}. They go into the same log record as the key's new state, so a
+ * crash keeps both or neither.
  */
 public interface OutboxConsumer {
     /** Whether the state may cause entries. This is asked for every write, so it must be cheap. */

@@ -10,10 +10,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Scans the {@link Outbox}, the list on disk of the follow-up work that writes have caused, such as index updates. It
- * finds the entries that a consumer of that work does not have in memory: after a start, an overflow or a failed
- * delivery. Each of a node's event loops has a scanner for its own partitions. Each consumer has a cursor of its own,
- * which advances by one page in a tick.
+ * Scans the {@link Outbox} of one data loop for the entries that a consumer does not have in memory: after a start, an
+ * overflow or a failed delivery. Each consumer has a cursor of its own, which advances by one page in a tick.
  */
 final class OutboxScanner {
     static final int PAGE = 128;

@@ -7,11 +7,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Port: the outbox on disk. The outbox holds follow-up work that was stored atomically with a write and is not done
- * yet, such as updating an index. Each item is a <em>pending update</em>. It has a key of its own, the <em>entry</em>,
- * such as the index entry to update, and is filed under the partition of the value that caused it.
+ * Port: the outbox on disk. A pending update has a key of its own, the <em>entry</em>, such as the index entry to
+ * update, and is filed under the partition of the value that caused it.
  *
- * <p>Only the event loop that handles a partition calls this for it. The interface only reads: updates are written
+ * <p>Only the data loop that handles a partition calls this for it. The interface only reads: updates are written
  * through the commit log, and show here from the loop's next event on.
  */
 public interface OutboxStore {

@@ -22,9 +22,9 @@ import java.util.Set;
  * backup stay: a state that covers a version of the backup has replaced it.
  *
  * <p>A value that was deleted after the backup would come back if its tombstone has been purged since. So a backup says
- * how old it is by its <i>fence</i>, a number that grows with each purge, and the caller checks that with
- * {@link #firstOutdatedPartition}. No later purge can overtake the accepted states: they are in hints, and a purge
- * waits until every member has delivered its hints for the partition.
+ * how old it is by its fence, and the caller checks that with {@link #firstOutdatedPartition}. No later purge can
+ * overtake the accepted states: they are in hints, and a purge waits until every member has delivered its hints for the
+ * partition.
  */
 public final class BackupRestore {
 

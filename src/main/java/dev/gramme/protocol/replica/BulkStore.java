@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * reads it in pieces from an {@link Outgoing}. The receiver adds them to an {@link Incoming}, checks the whole copy,
  * and then installs it.
  *
- * <p>Only the event loop of the partition calls this interface, and it never waits. The methods of {@link Outgoing} and
+ * <p>Only the data loop of the partition calls this interface, and it never waits. The methods of {@link Outgoing} and
  * {@link Incoming} wait for the disk, and run on other threads. They throw an {@link UnreadableException} if the copy
  * can't continue.
  */

@@ -7,9 +7,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers which writes this replica has created in this run, that is, since the process started. A write is
- * identified by its <i>dot</i>: an <i>actor</i> (an identity of this node) and a counter that only rises. So it is
- * enough to keep each actor's first counter of this run.
+ * Remembers which dots this replica has minted since the process started. Counters only rise, so it is enough to keep
+ * each actor's first counter of this run.
  *
  * <p>A node may learn that its disk was restored to a time before a purge of tombstones. It must then set its data
  * aside, which could bring deleted values back. It may keep the versions with these dots, because they can't stem from

@@ -26,12 +26,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies clients' changes to a document, a JSON value that is a CRDT, in a bucket with the policy {@code merge}.
- * {@link VersionWriter} calls it at the coordinator, and stores the new version that it returns.
- *
- * <p>Each version holds the whole document, and concurrent versions (siblings) can be merged. A <i>dot</i> is the
- * unique id of a write: an <i>actor</i>, which is an identity of this node, and a counter. {@code seen} is the client's
- * causal context, a version vector with possibly further dots beyond it.
+ * Applies clients' changes to a document at the coordinator, and returns the new version for the caller to store. Each
+ * version holds the whole document, and siblings can be merged. {@code seen} is the client's causal context.
  */
 final class DocumentWriter {
     /** This many of the latest documents are kept decoded, because they are likely to be changed again. */

@@ -4,14 +4,12 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
 
 /**
- * Issues (<i>mints</i>) the ids of the writes that this node coordinates. Such an id, a <i>dot</i>, consists of an
- * <i>actor</i>, which takes the place of the node in a vector clock, and a counter. Safe to call from several threads.
- * Every dot comes from a block that was durably reserved before, so no crash can make it come again.
+ * Issues (<i>mints</i>) the dots of the writes that this node coordinates. Safe to call from several threads. Every dot
+ * comes from a block that was durably reserved before, so no crash can make it come again.
  *
  * <p>A vector clock entry covers all earlier dots of its actor. So an actor may write a key only while this node holds
  * all its earlier versions of that key, and is replaced when some are gone. Owned keys are lost only by a fault, but
- * hints are dropped after each delivery. So the writes that this node coordinates as a <i>fallback</i>, for keys that
- * it does not own, have a second actor.
+ * hints are dropped after each delivery. So the writes that this node coordinates as a fallback have a second actor.
  */
 public interface DotSource {
     /** Returns a new dot for a key that this node owns. */

@@ -9,10 +9,9 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Remembers the <i>last dots</i> that nodes have announced as they left the ring. A dot is the id of a write, with a
- * counter that only rises, so a node's last dots separate its past writes from later ones. A background delete of many
- * keys asks all members for theirs, to spare the versions that are written while it runs. Former members can't be
- * asked, so {@link ListResponder} answers for them from here.
+ * Remembers the last dots that nodes have announced as they left the ring. A background delete asks all members for
+ * theirs, to spare the versions that are written while it runs. Former members can't be asked, so {@link ListResponder}
+ * answers for them from here.
  *
  * <p>An entry is needed only for as long as clocks can differ. After that, the timestamps of the node's versions show
  * that they are older than the delete.

@@ -7,9 +7,8 @@ import java.util.Map;
 import java.util.function.BiPredicate;
 
 /**
- * Remembers how recent the hints are that this node has taken since it started. The measure is the <i>fence</i>, a
- * number that grows with each purge of a partition's tombstones. A hint from before a purge could bring a deleted value
- * back.
+ * Remembers the fences of the hints that this node has taken since it started. A hint from before a purge could bring a
+ * deleted value back.
  *
  * <p>The fences matter only if the node learns that it has missed a purge, for example because its disk was restored.
  * It must then drop the hints that may be older than the purge, and can keep those that are known here to be newer. All

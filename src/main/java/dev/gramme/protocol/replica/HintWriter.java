@@ -21,11 +21,8 @@ import org.jspecify.annotations.Nullable;
  * state of a key. If this node owns the key too, the hint is only a <i>pointer</i>: an empty state that means "send
  * that owner my own copy".
  *
- * <p>A <i>fallback</i> is a node that stands in for an owner that is down. A change of the ring can turn a fallback
- * into an owner, or the reverse. So a new hint continues the existing one: a hint with a state keeps having one, and a
- * pointer to data that this node no longer owns becomes a state.
- *
- * <p>A <i>record</i> is one atomic write to the commit log.
+ * <p>A change of the ring can turn a fallback into an owner, or the reverse. So a new hint continues the existing one:
+ * a hint with a state keeps having one, and a pointer to data that this node no longer owns becomes a state.
  */
 final class HintWriter {
     private final NodeId self;
@@ -62,7 +59,7 @@ final class HintWriter {
 
     /**
      * Writes the state that this node has made of a client's write: as its own state if it is an owner, and otherwise
-     * as a hint. The same record has hints for the owners that have no other fallback.
+     * as a hint. The same log record has hints for the owners that have no other fallback.
      *
      * @return the id of the write
      */
@@ -118,7 +115,7 @@ final class HintWriter {
     }
 
     /**
-     * Replaces the hint for {@code owner} with hints for {@code recipients}, in one record. If this node is a
+     * Replaces the hint for {@code owner} with hints for {@code recipients}, in one log record. If this node is a
      * recipient, it merges the state.
      */
     void reassign(int partition, Key key, NodeId owner, VersionSet hint, List<NodeId> recipients, EventContext event) {
@@ -144,9 +141,8 @@ final class HintWriter {
     }
 
     /**
-     * Notes that a hint is about to be stored, and how recent it is: its fence, a number that grows with each purge of
-     * tombstones, is at least {@code fence}. If this node later learns that it has missed a purge of tombstones, it
-     * keeps the hints that are known to be newer.
+     * Notes that a hint is about to be stored, and that its fence is at least {@code fence}. If this node later learns
+     * that it has missed a purge, it keeps the hints that are known to be newer.
      */
     void recordFence(int partition, Key key, PurgeFence fence, PurgeFences purgeFences) {
         if (purgeFences.promisedFence(partition).isNone()) {

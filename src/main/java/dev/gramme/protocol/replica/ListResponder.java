@@ -26,9 +26,8 @@ import java.util.function.Supplier;
  * The replica's side of listings: reads a page of keys or buckets from the store, for a coordinator at this node or
  * another. Hints for others are not listed.
  *
- * <p>It also reports this node's <i>last dots</i>. A dot identifies a write, by an <i>actor</i> (an identity of the
- * coordinating node) and a rising counter. A background delete of many keys collects the last dots of all nodes, to
- * spare the versions that are written while it runs.
+ * <p>It also reports this node's last dots. A background delete collects the last dots of all nodes, to spare the
+ * versions that are written while it runs.
  */
 final class ListResponder {
     private final NodeId self;
@@ -53,8 +52,7 @@ final class ListResponder {
         switch (request) {
             case ListRequest.Keys keys -> {
                 long wallMillis = event.now().wallMillis();
-                // Only pages of records (values with a sort key) carry states, so only they need a fence, which tells
-                // how recent they are compared with the purges of tombstones. Take it before the read, which may
+                // Only pages of records carry states, so only they need a fence. Take it before the read, which may
                 // overlap with a purge.
                 PurgeFence fence = keys.range().hasRecords()
                         ? event.cluster().purgeFences().fence(partition)

@@ -22,8 +22,7 @@ import org.jspecify.annotations.Nullable;
  * Merges many states from another node or a backup into this node's replica, in one log record. The result is the same
  * as if they had arrived one by one.
  *
- * <p>A <i>state</i> is a key's siblings with their causal context, and a <i>digest</i> is its hash.
- * Callers wait for the returned ids before they report the states as stored.
+ * <p>Callers wait for the returned write ids before they report the states as stored.
  */
 public final class PartitionWriter {
     private final PendingStateView stateView;

@@ -21,10 +21,7 @@ import org.jspecify.annotations.Nullable;
  * if this node is not the owner that the sender takes it for, or if the write is older than a tombstone purge.
  *
  * <p>A request with a strict quorum names the version of the ring whose owners it counts. In all others, {@code ring()}
- * is 0 and is not checked. A <i>fence</i> is a number that grows with each purge, and tells how old a state may be.
- *
- * <p>A <i>fallback</i> is a node that stores a write as a hint for an owner ({@code hintFor}). An owner is
- * <i>incomplete</i> if it may have lost part of the partition.
+ * is 0 and is not checked.
  */
 public final class PeerRequestHandler {
     private final NodeId self;

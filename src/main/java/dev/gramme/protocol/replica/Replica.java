@@ -32,9 +32,8 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node's copies of the keys in the partitions of one event loop: the states (siblings and causal context) that it
- * holds as an owner, and the hints that it keeps for other owners. The local coordinator calls it through
- * {@link LocalReplica}, and the coordinators of other nodes through {@link PeerRequestHandler}.
+ * This node's copies of the keys in the partitions of one data loop: the states that it holds as an owner, and the
+ * hints that it keeps for other owners.
  *
  * <p>This class decides whether a write is stored as an owner or as a hint, and which {@linkplain PurgeFences purge
  * fence} a state carries. {@link VersionWriter} creates new versions, {@link StateMerger} merges those of other nodes,
@@ -43,14 +42,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The store reports its damage itself, with file and offset. To a request, a store that can't be read only means
  * that this node can't help. Not thread-safe.
  *
- * <p>A <i>fence</i> is a number that grows with each purge of a partition's tombstones. Each state carries one, which
- * says that it is not older than that purge, and a node refuses states below its minimum, because they could bring
- * deleted values back. Data that this node holds as an owner carries its <i>current</i> fence. Hints carry its
- * <i>promised</i> fence, below which it has told the other nodes that it keeps none, and which may be lower. A state
- * made from several sources carries the lowest of their fences.
- *
- * <p>A <i>fallback</i> is a node
- * that stores a write as a hint because it does not own the key.
+ * <p>A state is not older than the purge that its fence names, and a node refuses states below its minimum, because
+ * they could bring deleted values back. Data that this node holds as an owner carries its current fence. Hints carry
+ * its promised fence, which may be lower. A state made from several sources carries the lowest of their fences.
  */
 public final class Replica implements LocalReplica {
     private static final WriteResult.Refused OUTDATED =
@@ -259,9 +253,8 @@ public final class Replica implements LocalReplica {
     }
 
     /**
-     * Switches to a new <i>actor</i>, the identity under which this node numbers its writes, because versions of the
-     * current one were dropped. If this node has left the ring, it tells the members the ids of its latest writes (its
-     * <i>last dots</i>), which background deletes need.
+     * Switches to a new actor, because versions of the current one were dropped. If this node has left the ring, it
+     * tells the members its last dots, which background deletes need.
      */
     public void renewActor(ClusterState clusterState, Effects out) {
         dots.renewActor();
@@ -303,7 +296,7 @@ public final class Replica implements LocalReplica {
     /**
      * Merges as an owner, and returns what {@link #merge} does.
      *
-     * @param pointer a hint for another owner, to write in the same record; null for none
+     * @param pointer a hint for another owner, to write in the same log record; null for none
      */
     private @Nullable WriteId mergeOwned(
             int partition, Key key, VersionSet state, Mutation.@Nullable SetHint pointer, EventContext event) {
@@ -357,7 +350,7 @@ public final class Replica implements LocalReplica {
     }
 
     /**
-     * Replaces the hint for {@code owner} with hints for {@code recipients}, in one record. If this node is a
+     * Replaces the hint for {@code owner} with hints for {@code recipients}, in one log record. If this node is a
      * recipient, it merges the state.
      *
      * @param hint the hint's state; empty if it points to this node's own state

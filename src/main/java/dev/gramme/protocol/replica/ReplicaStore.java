@@ -15,21 +15,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The storage engine as the protocol sees it: the <i>state</i> (siblings and causal context) of each key of which this
- * node is an owner, that is, one of the N replicas. Calls may wait for the disk. Each partition belongs to one of the
- * node's event loops, and only that loop calls the store for it, but any thread may call {@link #readUncached},
- * {@link #fetch} and the methods that return pages.
+ * The storage engine as the protocol sees it: the state of each key that this node owns. Calls may wait for the disk.
+ * Only a partition's data loop calls the store for it, but any thread may call {@link #readUncached}, {@link #fetch}
+ * and the methods that return pages.
  *
  * <p>The interface only reads. To write, a loop hands a {@code Mutation} to the runtime, which makes it visible here
  * before the loop's next event, and reports with a later {@code Persisted} event that it is durable.
- *
- * <p>A <i>fence</i> is a number that grows with each purge of a partition's tombstones. The store keeps that of its
- * last purge, and the <i>promised</i> one, below which this node has promised to keep no hints.
  */
 public interface ReplicaStore {
     /**
      * @return the key's state; {@link VersionSet#EMPTY} if the store knows nothing of the key
-     * @throws StoreBrokenException if the partition's store can't be read or a record fails its checksum
+     * @throws StoreBrokenException if the partition's store can't be read or a state fails its checksum
      */
     VersionSet read(int partition, Key key);
 
@@ -161,10 +157,10 @@ public interface ReplicaStore {
     }
 
     /**
-     * Returns a page of the keys of {@code partition} in this range, in its order. It holds at most {@code
-     * maxKeys}, and ends earlier if there was much to look at, for example many deleted keys.
+     * Returns a page of the keys of {@code partition} in this range, in its order. It holds at most {@code maxKeys},
+     * and ends earlier if there was much to look at, for example many deleted keys.
      *
-     * @param withStates whether the page has the states of its records (values with a sort key)
+     * @param withStates whether the page has the states of its records
      * @param wallMillis now: values that have expired by then are left out
      * @throws IndexNotReadyException while the store builds the index that this needs
      * @throws StoreBrokenException if the partition's store can't be read

@@ -14,9 +14,8 @@ import dev.gramme.protocol.core.MetricEvent;
  * {@link VersionSet#mergeAndRemember}. This class adds the bucket's conflict policy, and two checks: whether this
  * node's store has lost versions, and whether two copies of one version differ.
  *
- * <p>A <i>state</i> is a key's siblings with their causal context, a version vector. The <i>actor</i> is the identity
- * under which this node numbers its writes in that vector. If the store has lost some of them, the actor's next write
- * would seem to replace versions that it never saw, so the node switches to a new actor.
+ * <p>If the store has lost versions of this node's actor, that actor's next write would seem to replace versions that
+ * it never saw, so the node switches to a new actor.
  */
 final class StateMerger {
     private final DotSource dots;

@@ -11,13 +11,11 @@ import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.MetricEvent;
 
 /**
- * Gives each new version its dot, which identifies it in causal contexts, and its hybrid logical time, by which
- * last-write-wins orders it. {@link VersionWriter} and {@link DocumentWriter} call it at the coordinator of a put.
+ * Gives each new version its dot and its hybrid logical time.
  *
- * <p>A dot consists of an <i>actor</i>, an identity of this node, and a counter. A context covers all dots of an actor
- * up to some counter, so an actor may write a key only while this node holds all its earlier versions of that key.
- * Otherwise the node <i>renews</i> the actor: it switches to a new one. Writes that it keeps only as hints have an
- * actor of their own.
+ * <p>A context covers all dots of an actor up to some counter, so an actor may write a key only while this node holds
+ * all its earlier versions of that key. Otherwise the node <i>renews</i> the actor: it switches to a new one. Writes
+ * that it keeps only as hints have an actor of their own.
  */
 final class VersionMinter {
     /**

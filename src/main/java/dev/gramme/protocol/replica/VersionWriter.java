@@ -33,10 +33,6 @@ import org.jspecify.annotations.Nullable;
  * The coordinator's local step of a put (DeCandia et al. 2007, 4.4 and 4.5): turns the client's value and context into
  * a new version, and writes the key's new state here. The coordinator then sends that state to the other replicas.
  * Changes of documents and renewals of an expiry take the same path.
- *
- * <p>A <i>state</i> is a key's siblings with their causal context. A <i>dot</i> is the unique id of a version, and a
- * context <i>covers</i> the dots that its holder has seen. A <i>fence</i> tells how recent data is, compared with the
- * purges of tombstones.
  */
 final class VersionWriter {
     private final PendingStateView stateView;

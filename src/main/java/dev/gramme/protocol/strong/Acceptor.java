@@ -31,9 +31,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Casts this node's votes on the strong keys of which it is a replica (an <em>owner</em>). It is the acceptor of
- * CASPaxos (Rystsov 2018), whose rules are those of "Paxos Made Simple" (Lamport 2001). A <em>proposer</em>, which is
- * this or another owner, numbers its attempt to change a key with a <em>ballot</em>, and sends these requests:
+ * Casts this node's votes on the strong keys that it owns. It is the acceptor of CASPaxos (Rystsov 2018), whose rules
+ * are those of "Paxos Made Simple" (Lamport 2001). A proposer, which is this or another owner, sends these requests:
  *
  * <ul>
  *   <li>A Prepare asks for the key's state, and for the promise to refuse all lower ballots.
@@ -43,8 +42,7 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>The acceptor keeps nothing in memory: the promised and the accepted ballot are part of the key's stored state
- * ({@link Register}). It abstains if its vote can't be trusted, as when its partition is <em>incomplete</em>: still
- * being copied from other owners, for instance after the loss of a disk.
+ * ({@link Register}). It abstains if its vote can't be trusted, as when its partition is incomplete.
  */
 public final class Acceptor {
     /**
@@ -94,8 +92,8 @@ public final class Acceptor {
     }
 
     /**
-     * This node's identity in ballots, and in the ids of versions (<em>dots</em>). It changes whenever this node may
-     * have forgotten one of its ballots, so that it never uses one twice.
+     * This node's identity in ballots and dots. It changes whenever this node may have forgotten one of its ballots, so
+     * that it never uses one twice.
      */
     public long actor() {
         return dots.actor();
@@ -195,9 +193,9 @@ public final class Acceptor {
     }
 
     /**
-     * Whether the proposer has yet to hear of the bucket's <em>history</em>, a change stream that must have every
-     * change. The proposer records changes for it in the state, along with the stream's id, and later streams have
-     * higher ids. Accepting a state with a lower id would leave a gap in the stream.
+     * Whether the proposer has yet to hear of the bucket's history, which must have every change. The proposer records
+     * changes for it in the state, along with the stream's id, and later streams have higher ids. Accepting a state
+     * with a lower id would leave a gap in the stream.
      */
     private static boolean lacksHistory(VoteRequest request, VersionSet after, ClusterState cluster) {
         return (request instanceof VoteRequest.Accept || request instanceof VoteRequest.AcceptDelta)
@@ -208,8 +206,7 @@ public final class Acceptor {
 
     /**
      * Returns the lowest ballot that this node takes part in. A purge of tombstones drops their keys' promises too, so
-     * all ballots from before the last purge are refused. Each purge is identified by a number, its <em>fence</em>,
-     * which includes its time.
+     * all ballots from before the last purge are refused. The fence of a purge includes its time.
      */
     private static Ballot floor(int partition, ClusterState cluster) {
         long purgedMillis = cluster.purgeFences().minimumMergeFence(partition).millis();

@@ -16,12 +16,10 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Sends the whole state of a strong key to a replica (an <em>owner</em>) that has fallen behind. The node that carries
- * out a write asks the other owners to store the result with an <em>Accept</em>, the second message of Paxos, which is
- * numbered by a rising <em>ballot</em>. For a large state, the Accept carries only a delta, and an owner that does not
- * hold the state before it says so. While the write still waits for a majority, its {@link Round} sends that owner the
- * whole state. Afterwards, this class does. Otherwise an owner that has missed one Accept would miss all later deltas
- * too.
+ * Sends the whole state of a strong key to an owner that has fallen behind. For a large state, an Accept carries only a
+ * delta, and an owner that does not hold the state before it says so. While the write still waits for a majority, its
+ * {@link Round} sends that owner the whole state. Afterwards, this class does. Otherwise an owner that has missed one
+ * Accept would miss all later deltas too.
  *
  * <p>One state at a time is in flight for a key and an owner.
  */

@@ -10,7 +10,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bounds the memory for large values in the {@linkplain Round rounds} of Paxos that one event loop runs on strong keys.
+ * Bounds the memory for large values in the {@linkplain Round rounds} of Paxos that one data loop runs on strong keys.
  * Limiting the size of requests would not do: a lock or a delete is small, but its round holds the key's whole stored
  * state. {@link LocalProposer} reserves memory here before it starts a round, and a key that gets none waits in line.
  */

@@ -29,20 +29,18 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entry point for requests on strong keys, for the partitions of one of the node's event loops. The replicas
- * (<em>owners</em>) of such a key agree on each change by Paxos. One of them, normally the first that is up, acts as
- * the <em>proposer</em>: it applies the commands, and asks the others to accept the result, in a {@link Round}.
+ * The entry point for requests on strong keys, for the partitions of one data loop. A key's proposer is normally its
+ * first owner that is up.
  *
- * <p>This class takes the commands for which this node is the proposer, and runs at most one round for each key at a
- * time. Commands that arrive during a round share the next one. Reads first try to do without a round
+ * <p>This class takes the commands for which this node is the proposer, and runs at most one {@link Round} for each key
+ * at a time. Commands that arrive during a round share the next one. Reads first try to do without a round
  * ({@link StrongRead}). Every command comes as a {@link PutRequest}, even a read.
  *
  * <p>A command that can't proceed is <em>parked</em> here. That happens when:
  *
  * <ul>
- *   <li>a transaction has locked its key, so that it must wait for the <em>release</em> of the lock;
- *   <li>its key holds too many changes that the bucket's change stream has not published yet, so that it must wait
- *       until the node that publishes them removes (<em>trims</em>) them from the key;
+ *   <li>a transaction has locked its key, so that it must wait for the release of the lock;
+ *   <li>its key holds too many unsent changes, so that it must wait for the publisher to trim them;
  *   <li>the rounds of other keys use up the memory for {@link LargeRounds}.
  * </ul>
  *

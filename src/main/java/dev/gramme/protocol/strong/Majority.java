@@ -15,11 +15,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The quorum rule for the keys of one partition in a strong bucket: which votes are enough to decide a read or a write.
- * It takes more than half of the partition's owners, the nodes that the ring assigns to it. Unlike in a sloppy quorum,
- * nodes that stand in for them never count.
+ * It takes more than half of the partition's owners; fallbacks never count.
  *
- * <p>While nodes join or leave, there are two rings: the old, <em>settled</em> one and the proposed one. A decision
- * then needs more than half of the owners in each.
+ * <p>During a transition, a decision needs more than half of the owners in each of the two rings.
  *
  * @param quorums the owners in the settled ring, followed by those in the proposed ring if they differ
  */

@@ -22,10 +22,8 @@ import java.util.Map;
 import java.util.Queue;
 
 /**
- * Throttles the writes to strong buckets whose change streams have fallen behind. It applies to <em>histories</em>, the
- * streams that must publish every single change. A stream is split by partition into <em>shards</em>, and for each
- * shard one node, its <em>publisher</em>, appends the changes in batches (<em>pages</em>). Each of a node's event loops
- * has an instance, for the partitions whose writes it carries out (<em>proposes</em>).
+ * Throttles the writes to strong buckets whose histories have fallen behind. Each data loop has an instance, for the
+ * partitions in which it proposes.
  *
  * <p>The publisher of a shard that is behind sends a {@link ShardMessage.Pace} after each page, with the number of
  * changes that it has published. That fills a token bucket ({@code Gate}) with one permit for every two changes, and

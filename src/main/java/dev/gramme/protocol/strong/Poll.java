@@ -25,11 +25,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One Paxos request to the replicas (<em>owners</em>) of a strong key, and the tally of their votes. This node, the
- * <em>proposer</em>, either asks them for their states and a promise to refuse lower ballots (a Prepare), or asks them
- * to store a new state (an Accept). The <em>ballot</em> is the number that orders the requests of competing proposers.
- * The poll is <em>won</em> when a {@link Majority} has granted it, and <em>lost</em> when too few owners are left that
- * could. The {@link Round} that has created it decides what follows.
+ * One Prepare or Accept from this node to the owners of a strong key, with their votes. The poll is <em>won</em> when a
+ * {@link Majority} has granted it, and <em>lost</em> when too few owners are left that could. The {@link Round} that
+ * has created it decides what follows.
  *
  * <p>An Accept may travel as a delta from an earlier state, its <em>base</em>. An owner that does not hold the base
  * gets the whole state afterwards.
