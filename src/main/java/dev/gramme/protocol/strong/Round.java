@@ -27,29 +27,22 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One round of Paxos on a key of a strong bucket. It applies the commands that wait for the key at this node (the
- * <em>proposer</em>), and gets a majority of the key's replicas (its <em>owners</em>) to store the result. The variant
- * is CASPaxos, which has no log: the owners agree on the key's whole next state.
+ * One round of CASPaxos: applies the commands that wait for a strong key at this node, and gets a majority of the
+ * owners to accept the key's whole next state.
  *
- * <p>Each request to the owners bears a <em>ballot</em>, a number that orders the attempts of competing proposers. An
- * owner that has promised a higher ballot refuses the request, and the proposer is then <em>outbid</em>. A {@link Poll}
- * is one such request with the tally of its votes, and is won when a majority has granted it. This node's own
- * {@link Acceptor} always votes first. A round has these steps:
+ * <p>A {@link Poll} is <em>won</em> when a majority has granted it, and <em>outbid</em> if an owner has promised a
+ * higher ballot. This node's own {@link Acceptor} always votes first. A round has these steps:
  *
  * <ol>
- *   <li>Prepare: ask the owners to promise that they will refuse lower ballots, and to return their states. This is
- *       left out if this node made the last proposal, because the promises for that one still hold.
- *   <li>Accept: carry out the waiting commands on the latest of those states, and ask the owners to accept the result,
- *       the <em>proposal</em>. Of a large state, only a <em>delta</em> is sent: its difference from an earlier state,
- *       the <em>base</em>. An owner that lacks the base says so, and gets the whole state.
+ *   <li>Prepare: ask the owners for their promises and states. This is left out if this node made the last proposal,
+ *       because the promises for that one still hold.
+ *   <li>Accept: carry out the waiting commands on the latest of those states, and ask the owners to accept the result.
+ *       Of a large state, only a delta is sent. An owner that lacks its base says so, and gets the whole state.
  *   <li>Answer the clients. Commands that have come in the meantime get the next round.
  * </ol>
  *
- * <p>If another proposer has a higher ballot, or too few owners can vote, the round pauses and begins again.
- * {@link RoundTimers} decides for how long.
- *
- * <p>{@link LocalProposer} starts the round. From then on it never blocks, and is called back with each vote
- * ({@link #replied}) and timer ({@link #wake}). {@link #advance} chooses the next step.
+ * <p>If it is outbid, or too few owners can vote, the round pauses and begins again. It never blocks: it is called back
+ * with each vote ({@link #replied}) and timer ({@link #wake}), and {@link #advance} chooses the next step.
  */
 final class Round extends Operation {
     private static final int MAX_COMMANDS = 256;
@@ -156,9 +149,8 @@ final class Round extends Operation {
     }
 
     /**
-     * Asks the owners to promise a ballot that is higher than any that this node has seen. A ballot consists of a time,
-     * the proposer's identity (its <em>actor</em>), and a step. The step is 0 for the Prepare, and {@code next()}
-     * raises it for each proposal that relies on these promises.
+     * Asks the owners to promise a ballot that is higher than any that this node has seen. The ballot's step is 0 for
+     * the Prepare, and {@code next()} raises it for each proposal that relies on these promises.
      */
     private void prepare(Majority majority, VersionSet own, EventContext event) {
         long time = Math.max(
@@ -190,8 +182,7 @@ final class Round extends Operation {
                 event.now().wallMillis());
         while (outcomes.size() < Math.min(writes.size(), MAX_COMMANDS) && !machine.isFull()) {
             StrongWrite next = writes.get(outcomes.size());
-            // A key is "crowded" if it holds too many changes that its change stream has not published. If the write
-            // can wait, awaitsTrim hands it back to the LocalProposer until those are removed (trimmed).
+            // If the write can wait, awaitsTrim hands it back to the LocalProposer until the key is trimmed.
             if (machine.isCrowded() && next.awaitsTrim(event)) {
                 writes.remove(outcomes.size());
             } else {
@@ -361,8 +352,7 @@ final class Round extends Operation {
      */
     private void advance(EventContext event) {
         Poll asked = Objects.requireNonNull(poll);
-        // The actor is this node's identity in ballots. It changes when the node may have lost data, such as its own
-        // vote, and then the poll must not be decided.
+        // With another actor, this node may have lost its own vote, and then the poll must not be decided.
         boolean hasOwnVote = asked.ballot().actor() == acceptor.actor();
         // Whether the poll needs a step: it is won or lost, or the silent owners are to be asked again.
         boolean isDue = asked.isWon() || asked.isLost() || timers.isRepeatDue(event);

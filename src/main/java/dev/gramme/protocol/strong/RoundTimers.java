@@ -8,10 +8,7 @@ import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.RetryTimeout;
 
 /**
- * The timers of a {@link Round}, in which this node (the <em>proposer</em>) gets the replicas (<em>owners</em>) of a
- * strong key to agree on its next state by Paxos. Each request to the owners with its votes is a <em>poll</em>. A poll
- * is <em>lost</em> if too few owners can vote, and <em>outbid</em> if they prefer a rival proposer. Timing affects only
- * progress, never safety. There are three timers:
+ * The three timers of a {@link Round}. They affect only progress, never safety.
  *
  * <ul>
  *   <li><b>Repeat:</b> the owners that have not voted are asked again.

@@ -34,21 +34,18 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state machine of a strong key: it computes what commands do to the key, and knows nothing of messages or votes.
- * The node that runs a {@link Round} of Paxos for the key (the <em>proposer</em>) creates one from the latest state,
- * {@linkplain #carryOut carries out} the waiting commands one after the other, and asks the owners to accept the
+ * Computes what commands do to a strong key, and knows nothing of messages or votes. The proposer creates one from the
+ * latest state, {@linkplain #carryOut carries out} the waiting commands in order, and asks the owners to accept the
  * resulting {@link #proposal}. The outcomes are true only once a majority has accepted it, and must not reach clients
  * before.
  *
  * <p>The state of a strong key has four parts:
  *
  * <ul>
- *   <li>its one current version, which may be a tombstone, and whose id is a {@link Dot};
- *   <li>its {@link RecentRequests}, the idempotency keys of the latest writes, so that a retry does not act twice;
- *   <li>the lock of a transaction, if there is one. It keeps other writes out until a <em>release</em> removes it and
- *       writes the transaction's value;
- *   <li>its {@link UnsentChanges}, if the bucket has a change stream with old and new values (a <em>history</em>). Each
- *       change stays in the key until the stream's publisher has published it and sends a <em>trim</em>.
+ *   <li>its one current version, which may be a tombstone;
+ *   <li>its {@link RecentRequests}, so that a retry does not act twice;
+ *   <li>the lock of a transaction, if there is one;
+ *   <li>its {@link UnsentChanges}, if the bucket has a history.
  * </ul>
  */
 public final class StrongKeyMachine {
@@ -66,9 +63,9 @@ public final class StrongKeyMachine {
     private final UnsentChanges unsent;
     private RecentRequests requests;
     /**
-     * The ballot (the number of the Paxos proposal) at which {@link #current} was accepted. If a backup has a higher
-     * one, {@link #restore} knows that the backup's version has not lost against {@code current}. Any other command
-     * sets this to null: its client is about to rely on {@code current}, so a higher ballot alone must no longer win.
+     * The ballot at which {@link #current} was accepted. If a backup has a higher one, {@link #restore} knows that the
+     * backup's version has not lost against {@code current}. Any other command sets this to null: its client is about
+     * to rely on {@code current}, so a higher ballot alone must no longer win.
      */
     private @Nullable Ballot accepted;
 
@@ -261,9 +258,9 @@ public final class StrongKeyMachine {
     }
 
     /**
-     * Restores the record of a finished transaction: the hidden key that keeps its outcome for retries. It replaces a
-     * tombstone of any age, because that only says that one attempt of the transaction was aborted. If the key has a
-     * record without an expiry, an attempt is still running and must end first, so the outcome is {@link #LOCKED}.
+     * Restores an ended transaction record. It replaces a tombstone of any age, because that only says that one attempt
+     * was aborted. If the key has a transaction record without an expiry, an attempt is still running and must end
+     * first, so the outcome is {@link #LOCKED}.
      */
     private PutOutcome restoreTransaction(Version ended) {
         if (!hasValue()) {

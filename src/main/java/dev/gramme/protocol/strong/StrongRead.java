@@ -34,19 +34,14 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A linearizable read of a strong key that writes nothing. It runs at one of the key's replicas (<em>owners</em>),
- * which reads its own state, and sends a digest of it to enough other owners for a majority ({@link VoteRequest.Look}).
- * The digest also covers the Paxos <em>ballots</em>, the numbers of the last proposal that an owner has accepted and of
- * the highest that it has promised to take part in. If a majority holds the same state, and has promised nothing beyond
- * it, that state is decided, and is the answer.
+ * A linearizable read of a strong key that writes nothing. An owner reads its own state, and sends a digest of it,
+ * ballots included, to enough other owners for a majority ({@link VoteRequest.Look}). If a majority holds the same
+ * state, and has promised nothing beyond it, that state is decided, and is the answer.
  *
- * <p>Otherwise a write may be in flight, and the read goes to the <em>proposer</em>, the owner that carries out the
- * key's writes. That runs a full {@link Round} of Paxos for it, as for a write that changes nothing. This is why a read
- * is represented as a {@link PutCommand} from the start.
+ * <p>Otherwise a write may be in flight, and the proposer runs a full {@link Round} for the read, as for a write that
+ * changes nothing. This is why a read is represented as a {@link PutCommand} from the start.
  *
- * <p>If the bucket's change stream has every change, a key also stores its <em>unsent changes</em>, those that the
- * stream has yet to publish. The node that publishes them reads them in the same way, with an {@link Action.Trim} that
- * removes nothing.
+ * <p>A publisher reads a key's unsent changes in the same way, with an {@link Action.Trim} that removes nothing.
  */
 final class StrongRead extends Operation {
     private final PutRequest request;
@@ -61,7 +56,7 @@ final class StrongRead extends Operation {
     private final List<NodeId> waiting = new ArrayList<>(3);
 
     private final List<NodeId> agreeing = new ArrayList<>(3);
-    /** The identity under which this node voted when the read began. It changes if this node may have lost data. */
+    /** This node's actor when the read began. */
     private final long actor;
 
     private final long beganNanos;

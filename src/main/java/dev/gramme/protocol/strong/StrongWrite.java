@@ -13,14 +13,11 @@ import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
 
 /**
- * A command for a key of a strong bucket, from its arrival at the <em>proposer</em> until it is answered. The proposer
- * is the replica that applies the key's commands, and has the other replicas (<em>owners</em>) accept the result in a
- * {@link Round} of Paxos. This class keeps the command's deadline and sends the answer. Despite its name, the command
- * may also be a read, or a transaction's request to lock the key or to <em>release</em> (unlock) it.
+ * A command for a strong key, from its arrival at the proposer until it is answered. This class keeps its deadline and
+ * sends the answer. Despite the name, the command may also be a read, a lock or a release.
  *
  * <p>A command that can't proceed is <em>parked</em>: {@link LocalProposer} keeps it for a later round. That happens if
- * the key is locked, if memory is short, or if the bucket has a <em>history</em> (a change stream with every change)
- * that has fallen behind in publishing the key's changes.
+ * the key is locked, if memory is short, or if the bucket's history has fallen behind in publishing the key's changes.
  */
 final class StrongWrite extends Operation {
     /** The longest wait for a change stream to catch up. It ends a second before {@link #lateNanos}. */
@@ -102,10 +99,7 @@ final class StrongWrite extends Operation {
         retryAt(event.nanosIn(waitMillis()));
     }
 
-    /**
-     * Whether parked commands may go on after this one: it releases a lock, or drops (<em>trims</em>) the changes that
-     * the history has published.
-     */
+    /** Whether parked commands may go on after this one, because it is a release or a trim. */
     boolean freesKey() {
         return command.action() instanceof Action.Release
                 || (command.action() instanceof Action.Trim trim && trim.last() != null);
@@ -148,8 +142,7 @@ final class StrongWrite extends Operation {
     }
 
     PutOutcome carryOut(StrongKeyMachine machine, EventContext event) {
-        // A fence is a number that rises with each purge of tombstones, and a restore carries the one from when it
-        // began. If there has been a purge since, the restore could bring back a value whose tombstone is gone.
+        // After a purge since the restore began, it could bring back a value whose tombstone is gone.
         if (command.action() instanceof Action.Restore restore
                 && restore.fence().isOlderThan(event.cluster().purgeFences().minimumMergeFence(partition))) {
             return new PutOutcome.Failed(Failure.UNAVAILABLE, "tombstones were purged since the restore began");

@@ -3,10 +3,9 @@ package dev.gramme.protocol.strong;
 import dev.gramme.protocol.core.EventContext;
 
 /**
- * Measures how long this node takes to fsync its Paxos votes on strong keys, in one event loop. The node that carries
- * out a write derives its waits from that. If its disk is merely slow, it asks the sender of the write to keep waiting,
- * because turning to another replica would only add work. If the disk has stalled, it stays silent, so that another
- * replica takes over.
+ * Measures how long one data loop's votes take to be fsynced. A proposer derives its waits from that. If its disk is
+ * merely slow, it asks the sender of the write to keep waiting, because turning to another owner would only add work.
+ * If the disk has stalled, it stays silent, so that another owner takes over.
  */
 final class VoteLatency {
     private static final long MAX_NANOS = 2_000 * EventContext.NANOS_PER_MILLI;

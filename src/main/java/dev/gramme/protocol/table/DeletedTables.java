@@ -13,10 +13,8 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Removes the items of deleted DynamoDB tables. Deleting a table only marks its bucket as deleted in the
- * <i>catalogue</i>, the list of bucket properties that all nodes share. {@link TableUpkeep} calls this class regularly
- * on one node. It begins a background delete of all keys for each such bucket, and marks the bucket as emptied when
- * that is over.
+ * Removes the items of deleted DynamoDB tables. Deleting a table only marks its bucket as deleted in the catalogue. One
+ * node then begins a background delete of all its keys, and marks the bucket as emptied when that is over.
  */
 final class DeletedTables {
     /** Leaves room among the background deletes for those of clients. */

@@ -8,12 +8,8 @@ import dev.gramme.model.table.Table;
 import dev.gramme.protocol.codec.Formats;
 
 /**
- * Chooses the quorums for requests on DynamoDB items, by the kind of table and the sites of the cluster. Clients'
- * requests and the {@link ExpiryScan} use the same rules.
- *
- * <p>A table is either <i>strong</i> (linearizable) or <i>always writable</i> (its items merge as CRDTs). A <i>site</i>
- * is a data centre. A strict quorum counts only a key's owners and no fallbacks; a local one is a majority of the
- * owners in this node's site.
+ * Chooses the quorums for requests on DynamoDB items, by the sites of the cluster and by whether the table is strong or
+ * always writable (its items merge as CRDTs).
  */
 public final class ItemRouting {
     private static final RequestOptions STRICT = RequestOptions.DEFAULT.withQuorum(Quorum.STRICT);

@@ -24,7 +24,7 @@ import java.util.function.Supplier;
  *   <li>deleting expired items ({@link ExpiryScan});
  *   <li>removing the items of deleted tables ({@link DeletedTables});
  *   <li>finishing interrupted changes of tables ({@link TableAgreement}). A change is first written to a strong key,
- *       and then to the <i>catalogue</i>, the list of bucket properties that all nodes share by gossip.
+ *       and then to the catalogue.
  * </ul>
  *
  * <p>Every node does the first for its own partitions. One node does the other two for the cluster. Not thread-safe.
@@ -54,10 +54,7 @@ public final class TableUpkeep {
     /** The last bucket that {@link #finishChanges} has compared; empty to begin with the first again. */
     private String comparedUpTo = "";
 
-    /**
-     * @param bootId changes whenever this node restarts
-     * @param deletes its callbacks must never run concurrently with those of {@code client}
-     */
+    /** @param deletes its callbacks must never run concurrently with those of {@code client} */
     public TableUpkeep(
             NodeId self,
             long bootId,

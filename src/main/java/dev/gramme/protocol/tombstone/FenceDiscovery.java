@@ -23,10 +23,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the owners of partitions about their last <i>purge</i> (permanent removal) of tombstones, when this node starts,
- * joins or gains a partition. They answer with their <i>fence</i>, a number that grows with each purge of the
- * partition. Data carries the fence under which it was sent, which tells whether it is <i>older</i> than a purge. This
- * node must not accept older data, which could bring deleted values back.
+ * Asks the owners of partitions for their fences when this node starts, joins or gains a partition, so that it accepts
+ * no outdated data.
  *
  * <p>A node that gains a partition must accept nothing older than the last purge of any owner, and a joining node must
  * keep no such hint. So it asks all settled owners, and reports itself prepared only when all have answered and the
@@ -42,12 +40,8 @@ import org.jspecify.annotations.Nullable;
  * for all owners, and drops them only if an owner has purged something since that promise.
  *
  * <p>A member that starts also asks, but waits for no answer. It would hear of missed purges anyway; the sooner it
- * does, the less data it must set aside. It asks again if it learns of a ring without having seen the change: a node
+ * does, the less data it must quarantine. It asks again if it learns of a ring without having seen the change: a node
  * that founded the cluster and has lost its disk starts with the cluster's first ring, whose owners may know nothing.
- *
- * <p>To <i>promise</i> a fence is to record on the disk that this node keeps no older hint. The <i>settled</i> owners
- * are those before the ring change, and <i>prepared</i> is a phase of the change, which a node reports to the other
- * members.
  */
 final class FenceDiscovery {
     static final int FIRST_RETRY_MILLIS = 50;

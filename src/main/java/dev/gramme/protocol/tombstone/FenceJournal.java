@@ -19,23 +19,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the steps of the purge protocol durable, for the partitions of one event loop. That protocol removes old
- * tombstones permanently, once every node has promised that it keeps no older copy of their keys. This class writes
- * three things to the commit log, and updates {@link PartitionFences} as the writes end:
- *
- * <ul>
- *   <li>a <i>promise</i> that this node keeps no hint older than a fence;
- *   <li>a <i>purge</i>, which removes the confirmed keys at an owner;
- *   <li>a <i>quarantine</i>, which sets a partition's data aside because this node has missed a purge
- *       ({@link #quarantineOutdatedData}).
- * </ul>
- *
- * <p>Each partition has at most one such record in flight. The package description explains the protocol. Not
- * thread-safe.
- *
- * <p>A <i>fence</i> is a number that grows with each purge of a partition. To <i>set aside</i> a partition is to
- * quarantine it: its data leaves the store, and stays on the disk for an operator. A <i>run</i> lasts from a node's
- * start until it stops, and a node <i>gains</i> a partition if a change of the ring is making it an owner.
+ * Makes the steps of the purge protocol durable, for one data loop. It writes promises, purges and quarantines
+ * ({@link #quarantineOutdatedData}) to the commit log, and updates {@link PartitionFences} as the writes end. Each
+ * partition has at most one such log record in flight. Not thread-safe.
  */
 final class FenceJournal {
     enum Kind {

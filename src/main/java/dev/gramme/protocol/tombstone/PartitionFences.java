@@ -9,22 +9,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Holds the numbers that keep deleted values from coming back after their tombstones were <i>purged</i> (removed
- * permanently). Each purge of a partition has a higher <i>fence</i> than the last. Requests and hints carry the fence
- * under which they began, so a node can refuse those from before a purge. The rest of one event loop reads the fences
- * here; {@link PurgeParticipant}, {@link FenceJournal} and {@link FenceDiscovery} move them. A node has three fences
- * for each partition:
- *
- * <ul>
- *   <li>The <i>current</i> fence goes with the requests that it begins.
- *   <li>The <i>promised</i> fence says that it keeps no older hint, and accepts none.
- *   <li>The <i>purged</i> fence is that of its last purge as an owner. It merges no older state.
- * </ul>
+ * The current, promised and purged fence of each partition of one data loop.
  *
  * <p>Promised fences are on the disk. A current fence above the promised one is only in memory, and a restart falls
  * back to the promise. Every node promises a fence before the owners purge. So a node that hears of a purge above its
- * promise has <i>missed</i> it, and <i>sets aside</i> its copy of the partition. The package description explains the
- * protocol.
+ * promise has <i>missed</i> it, and quarantines its copy of the partition.
  */
 public final class PartitionFences implements PurgeFences {
     /** The promises of this node for one partition, and the limits of what it accepts there. */

@@ -11,11 +11,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The progress of purging one partition, that is, of removing its old tombstones permanently. It is kept at the
- * <i>leader</i>, the partition's first owner. It collects purgeable keys page by page, until the partition ends or
- * there are enough for a {@link PurgeRound}, in which all nodes agree to remove them. It then holds that round and its
- * timers, and nothing is read until the round is over. {@link PurgeRounds} keeps one for each partition in progress.
- * Not thread-safe.
+ * The leader's progress in purging one partition. It collects purgeable keys page by page, until the partition ends or
+ * there are enough for a {@link PurgeRound}. It then holds that round and its timers, and nothing is read until the
+ * round is over. Not thread-safe.
  */
 final class PartitionPurge {
     final int partition;
@@ -75,7 +73,7 @@ final class PartitionPurge {
         return !candidates.isEmpty() && (isRead || candidates.size() == PurgeRound.KEYS_PER_ROUND);
     }
 
-    /** @param highestFence the highest number of a purge that the leader has heard of; this round gets a higher one */
+    /** @param highestFence the highest fence that the leader has heard of; this round gets a higher one */
     void startRound(PurgeFence highestFence, PurgeRound.RequestSender sender, EventContext event) {
         ClusterView view = event.cluster().view();
         round = new PurgeRound(

@@ -1,19 +1,17 @@
 package dev.gramme.protocol.tombstone;
 
 /**
- * When old tombstones are <i>purged</i> (removed permanently), and how much a purge may write at once. A background
- * <i>pass</i> reads the data page by page to find them.
+ * When tombstones are purged, and how much a purge may write at once.
  *
- * <p>A node that has missed a purge may hold deleted values, so it <i>sets the partition aside</i> and fetches it
- * again. It does so in one record of the commit log, which also rewrites the node's own recent versions and drops older
- * hints. {@code keptBytes} limits the size of that record.
+ * <p>A node that has missed a purge quarantines the partition in one log record, which also rewrites the node's own
+ * recent versions and drops older hints. {@code keptBytes} limits its size.
  *
  * @param ageMillis tombstones and expired values must be this old, because a client may still retry an earlier write.
  *     Age alone never allows a purge: all members must agree
  * @param passGapMillis between two passes over the data
  * @param pageGapMillis between two pages of a pass
- * @param keptBytes the most bytes of states that stay when a partition is set aside, and the most bytes of hints in
- *     the same record
+ * @param keptBytes the most bytes of states that stay when a partition is quarantined, and the most bytes of hints in
+ *     the same log record
  */
 public record PurgeLimits(long ageMillis, int passGapMillis, int pageGapMillis, long keptBytes) {
     /** As long as {@link dev.gramme.model.version.ReplacedWrites} recognises a retry. */

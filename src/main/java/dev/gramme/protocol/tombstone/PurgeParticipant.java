@@ -19,9 +19,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * This node's side of the purge rounds that any node leads, itself included. A round removes old tombstones
- * permanently, after making sure that no older copy of their keys can return. This class answers the three requests of
- * a {@link PurgeRound}:
+ * This node's side of the purge rounds that any node leads, itself included. It answers three requests:
  *
  * <ol>
  *   <li>{@link PurgeRequest.Ask}: as an owner, it confirms the keys that it holds in the same state and could purge.
@@ -30,13 +28,9 @@ import java.util.TreeMap;
  *   <li>{@link PurgeRequest.Commit}: as an owner, it removes the keys.
  * </ol>
  *
- * <p>Promises and purges are answered only when {@link FenceJournal} has made them durable. Not thread-safe.
- *
- * <p>A <i>fence</i> is a number that grows with each purge of a partition. Once this node has <i>adopted</i> it, new
- * requests carry it; by <i>promising</i> it, the node guarantees that it keeps nothing older except as an owner. The
- * leader repeats its requests, so one that can't be served now may go unanswered. {@code NOT_OWNER} is the general
- * refusal. In a round, a request's {@code ring()} is the hash of the nodes that take part. A node that hears of a purge
- * whose fence it never promised has <i>missed</i> it, and may hold deleted values.
+ * <p>Promises and purges are answered only when they are durable. The leader repeats its requests, so one that can't be
+ * served now may go unanswered. {@code NOT_OWNER} is the general refusal. In a round, a request's {@code ring()} is the
+ * hash of the nodes that take part. Not thread-safe.
  */
 final class PurgeParticipant {
     /** Sends a reply to another node, or to the round that this node leads. */
@@ -77,7 +71,6 @@ final class PurgeParticipant {
         this.sender = sender;
     }
 
-    /** @param bootId changes whenever this node restarts */
     void handle(NodeId from, PurgeRequest request, long bootId, EventContext event) {
         switch (request) {
             case PurgeRequest.Ask ask -> {

@@ -7,12 +7,9 @@ import dev.gramme.protocol.core.EventContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The background scan for tombstones that are old enough to be <i>purged</i>, that is, removed from all owners
- * permanently. A <i>pass</i> reads, page by page, the partitions whose purges this node <i>leads</i> as their first
- * owner. It hands the keys to {@link PurgeRounds}, where all nodes agree on each batch in a <i>round</i>. It pauses
- * between passes, and also between pages unless it is finding keys.
- *
- * <p>Not thread-safe.
+ * The background scan for tombstones that are old enough to be purged. A pass reads, page by page, the partitions whose
+ * purges this node leads, and hands the keys to {@link PurgeRounds}. It pauses between passes, and also between pages
+ * unless it is finding keys. Not thread-safe.
  */
 final class PurgePass {
     /** Pause after a member has said that it does not purge, which only a restart with another setting changes. */

@@ -26,10 +26,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The round is kept in memory only. Each step relies on facts that stay true, so a round may stop anywhere, and each
  * request may be lost, duplicated or repeated.
- *
- * <p>To <i>purge</i> keys is to remove their tombstones permanently, and the <i>leader</i> is the partition's first
- * owner. A <i>fence</i> is a number that grows with each purge. A node that promises it keeps no hint or request from
- * before the round, and owners that have purged refuse data with a lower fence. So no old copy of the keys can return.
  */
 final class PurgeRound {
     /** The most keys in a round; they fit into one message. */
@@ -68,7 +64,7 @@ final class PurgeRound {
     private final SortedSet<NodeId> members;
 
     /**
-     * Each owner's first answer: the keys that it confirms, by their index in {@link #keys}, and its run id. The
+     * Each owner's first answer: the keys that it confirms, by their index in {@link #keys}, and its boot id. The
      * request for a promise repeats that id, so an owner that has restarted since can refuse.
      */
     private final SortedMap<NodeId, PurgeReply.Keys> confirmed = new TreeMap<>();

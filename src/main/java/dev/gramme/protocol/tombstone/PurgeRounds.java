@@ -17,14 +17,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps track of the purge rounds that this node leads, in the partitions whose first owner it is. A <i>round</i>
- * removes a batch of old tombstones permanently: the owners confirm the keys, all nodes promise to keep no older
- * copies, and the owners drop the keys. Each round has a <i>fence</i>, a number above those of the partition's earlier
- * rounds.
- *
- * <p>{@link RecentDeletePurge} and {@link PurgePass} find the keys. They {@link #begin} a partition and {@link #add}
- * pages of keys to it until there are enough for a round. A round waits for other nodes and for the disk, so rounds of
- * several partitions are in progress at the same time. Each event loop of the node has one instance. Not thread-safe.
+ * The purge rounds that one data loop leads. Callers {@link #begin} a partition and {@link #add} pages of keys to it
+ * until there are enough for a round. A round waits for other nodes and for the disk, so rounds of several partitions
+ * are in progress at the same time. Not thread-safe.
  */
 final class PurgeRounds {
     private static final System.Logger LOG = System.getLogger(PurgeRounds.class.getName());

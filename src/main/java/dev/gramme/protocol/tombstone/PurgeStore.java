@@ -10,20 +10,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The purge protocol's access to the rest of the node, for the partitions of one event loop. {@code LocalPurgeStore}
- * implements it. The protocol removes old tombstones permanently, and needs three things:
- *
- * <ul>
- *   <li>To find the keys that may be purged.
- *   <li>To check a <i>promise</i>. Each purge of a partition has a <i>fence</i>, a number above all earlier ones, and
- *       requests and hints carry the fence under which they began. Before a purge, every node promises that it has none
- *       with a lower fence, because they could bring a deleted value back.
- *   <li>To <i>set aside</i> (quarantine) a partition if this node has missed a purge. Its data leaves the store, and is
- *       fetched again from the other owners.
- * </ul>
- *
- * <p>A <i>record</i> here is one atomic entry of the commit log. A <i>run</i> lasts from the node's start until it
- * stops, and an <i>actor</i> is the id under which the node numbers its writes.
+ * The purge protocol's access to the rest of the node, for one data loop: to find the keys that may be purged, to check
+ * that a promise holds, and to quarantine a partition after a missed purge.
  */
 public interface PurgeStore {
     /**

@@ -8,17 +8,16 @@ import dev.gramme.protocol.core.reads.PolledLoad;
 import java.util.List;
 
 /**
- * Purges the tombstones of recently deleted keys without scanning for them. To <i>purge</i> a tombstone is to remove it
- * from all owners permanently, which is allowed once it is {@code limits.ageMillis()} old. That takes a <i>round</i> of
- * messages in which all nodes agree on a batch of keys. The partition's first owner <i>leads</i> its rounds.
+ * Purges the tombstones of recently deleted keys without scanning for them, once they are {@code limits.ageMillis()}
+ * old.
  *
- * <p>Normally a {@link PurgePass} finds old tombstones by reading all data, and then pauses for {@code
- * limits.passGapMillis()}. A pass over much data takes long, which hardly matters if tombstones must wait for a day
- * anyway, but does if the age is short. So if the age is no longer than that pause, this class remembers each delete in
- * a partition that this node leads, and starts a round when the delete is old enough. A key may be forgotten at any
- * point, because a pass finds it later.
+ * <p>Normally a {@link PurgePass} finds old tombstones by reading all data, and then pauses for
+ * {@code limits.passGapMillis()}. A pass over much data takes long, which hardly matters if tombstones must wait for a
+ * day anyway, but does if the age is short. So if the age is no longer than that pause, this class remembers each
+ * delete in a partition that this node leads, and starts a round when the delete is old enough. A key may be forgotten
+ * at any point, because a pass finds it later.
  *
- * <p>Each of the node's event loops has an instance for its own partitions. Not thread-safe.
+ * <p>Each data loop has one instance. Not thread-safe.
  */
 final class RecentDeletePurge {
     /** The most rounds that one tick starts, so that clients' requests on this loop need not wait long. */

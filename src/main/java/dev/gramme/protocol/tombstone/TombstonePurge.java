@@ -19,20 +19,14 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entry point of the protocol that <i>purges</i> old tombstones, that is, removes them permanently. A delayed copy
- * of a deleted value would then look like a new write. So each purge is a <i>round</i>, led by the partition's first
- * owner: the owners confirm the keys, all nodes promise to keep nothing older than the round's <i>fence</i> (a number
- * that grows with each purge), and the owners drop the keys. The package description has the details.
- *
- * <p>Each event loop of the node has one instance for its partitions. It receives ticks, messages and changes of the
- * cluster view, and routes them to its parts:
+ * The entry point of the purge protocol for one data loop. It routes ticks, messages and new views to its parts:
  *
  * <ul>
  *   <li>{@link PurgePass} and {@link RecentDeletePurge} find old tombstones, and {@link PurgeRounds} leads the rounds
  *       that purge them.
  *   <li>{@link PurgeParticipant} answers the leaders of rounds, this node included.
  *   <li>{@link FenceDiscovery} asks other owners for their fences.
- *   <li>{@link FenceJournal} writes to the disk, and sets data aside that may be older than a purge.
+ *   <li>{@link FenceJournal} writes to the disk, and quarantines data that may be outdated.
  * </ul>
  *
  * <p>Not thread-safe.
@@ -58,9 +52,7 @@ public final class TombstonePurge {
     /** The event that is being handled. */
     private @Nullable EventContext current;
 
-    /**
-     * Differs in each run of the process, so that a restart in the middle of a round is noticed; 0 until first used.
-     */
+    /** Reveals a restart in the middle of a round; 0 until first used. */
     private long bootId;
 
     public TombstonePurge(

@@ -19,10 +19,9 @@ import java.util.stream.Collectors;
 
 /**
  * Tracks which transactions some node is working on. Locks that stay for long look abandoned, so other nodes would
- * start a {@link Recovery} to finish or abort their transaction. They would read its <em>record</em>, the hidden key
- * with its state, which may hold megabytes of new values. To spare them that, each node regularly sends all members the
- * list of its long-running <em>attempts</em>, which are single tries of a transaction, each identified by a
- * {@link Dot}. A lock or a record is <em>covered</em> while such a list names it, or this node works on it.
+ * start a {@link Recovery} and read the transaction record, which may hold megabytes of new values. To spare them that,
+ * each node regularly sends all members the list of its long-running attempts. A lock or a transaction record is
+ * <em>covered</em> while such a list names it, or this node works on it.
  *
  * <p>A heartbeat only saves others the work. It is no lease: it grants no right, and safety does not depend on it. It
  * lapses unless it is renewed.
@@ -36,7 +35,7 @@ final class Heartbeats {
     /** Extra time for a sender that the failure detector trusts. Taking over from a busy node only adds load. */
     private static final int BUSY_MILLIS = 4_500;
 
-    /** The last list from one node. {@code bootId} identifies its process then, and changes with a restart. */
+    /** The last list from one node, with its boot id at that time. */
     private record Heard(Map<Bytes, List<Attempt>> byTransaction, long lapseNanos, long bootId) {}
 
     private final NodeId self;

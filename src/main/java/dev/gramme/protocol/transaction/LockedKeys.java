@@ -22,13 +22,8 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * The keys of a transaction, at the node that coordinates it. A transaction locks all its keys in their order, computes
- * the new values from the old ones, and commits by writing them to its <em>record</em>, a hidden strong key. Then it
- * sends each key a <em>release</em>, which removes the lock and writes the value. If it is aborted, it may start over
- * in a new <em>attempt</em>.
- *
- * <p>This class tracks which keys the current attempt has locked, and their values, as {@link Locking} gets them. Once
- * all are locked, it {@linkplain #decide computes} the outcome. It sends no messages itself.
+ * The keys that a coordinator's current attempt has locked, and their values. Once all are locked, this class
+ * {@linkplain #decide computes} the outcome. It sends no messages itself.
  */
 final class LockedKeys {
     private static final int MAX_LOCKS_AT_ONCE = 25;

@@ -19,8 +19,7 @@ import java.util.TreeMap;
 
 /**
  * The growing phase of two-phase locking for one {@link TransactionRun}: locks all keys of an attempt, and then reads
- * the values that were too large to come with their locks. The results go into {@link LockedKeys}. An <em>attempt</em>
- * is one try of the transaction. Other nodes may abort it if it seems abandoned, and then its commit fails.
+ * the values that were too large to come with their locks. The results go into {@link LockedKeys}.
  *
  * <p>A transaction may wait for a key only while it holds no later key, which rules out deadlocks. Locking the keys one
  * by one would be slow, so it asks for several at once, without waiting. Suppose that it asks for A, B and C, and

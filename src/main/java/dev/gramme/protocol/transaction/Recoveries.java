@@ -13,10 +13,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Decides which node cleans up after a transaction whose coordinator has failed. The state of a transaction is in its
- * <em>record</em>, a hidden strong key, so the work falls to that key's replicas (its <em>owners</em>). Each node's
- * {@link Sweep} reports the locks there that have stayed for too long. This class forwards such a report to the owners
- * of the record, and at those it keeps one {@link Recovery} for each transaction, which finishes or aborts it.
+ * Decides which node cleans up after a transaction whose coordinator has failed. It forwards the reports of the
+ * {@link Sweep} to the owners of the transaction record, and at those it keeps one {@link Recovery} for each
+ * transaction.
  *
  * <p>A node that works on a transaction says so in {@link Heartbeats}, and the others then leave it alone. The owners
  * begin one after the other, in the order of the ring, so that mostly only the first does the work.

@@ -18,19 +18,16 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cleans up after one transaction whose coordinator seems to have failed, because its locks have been reported as
- * overdue. The transaction's state is in its <em>record</em>, a hidden strong key. Each lock names the <em>attempt</em>
- * that took it, which is the version that the record had then. The recovery reads the record, and acts on it:
+ * Cleans up after one transaction whose locks have been reported as overdue. It reads the transaction record:
  *
  * <ul>
- *   <li>A <em>decided</em> record means that the transaction has committed, and lists its new values. Each key is sent
- *       a <em>release</em>, which writes its value and unlocks it, and the record is marked as <em>ended</em>.
- *   <li>An <em>open</em> record means that it has not. If a report names that attempt, deleting the record aborts it.
- *   <li>If the record has ended or is missing, only locks are left over.
+ *   <li>If that is decided, it sends the releases, and ends the record.
+ *   <li>If it is open and a report names that attempt, it aborts the attempt by deleting the record.
+ *   <li>If it has ended or is missing, only locks are left over.
  * </ul>
  *
  * <p>In each case it then drops the reported locks. After a failure it backs off and tries again, and keeps its
- * progress from one try to the next. {@link Recoveries} creates and drives it.
+ * progress from one try to the next.
  */
 final class Recovery {
     private static final int FIRST_PAUSE_MILLIS = 500;
@@ -96,8 +93,8 @@ final class Recovery {
     }
 
     /**
-     * Adds an overdue lock. It is ignored if a heartbeat <em>covers</em> it, which means that some node is at work on
-     * it. During a try, this recovery's own heartbeat covers everything, so that check is skipped.
+     * Adds an overdue lock, unless a heartbeat covers it. During a try, this recovery's own heartbeat covers
+     * everything, so that check is skipped.
      *
      * @param turnMillis how long to leave the transaction to the record's owners that come before this node
      */

@@ -31,15 +31,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects transactions whose coordinator has failed. A transaction locks its keys, and keeps its state in its
- * <em>record</em>, a hidden strong key. The record is <em>open</em> while the keys are being locked, <em>decided</em>
- * from the commit until all new values are written, and then <em>ended</em>. Each of a node's event loops has a sweep,
- * which watches the locks and the open or decided records among the states that it stores. It reports those that stay
- * for too long, so that a {@link Recovery} finishes or aborts their transactions.
+ * Detects transactions whose coordinator has failed. It watches the locks and the open or decided transaction records
+ * that one data loop stores, and reports those that stay for too long, for a {@link Recovery}.
  *
- * <p>Each watched key has a marker (a <em>note</em>) in the <em>outbox</em>, the node's list of follow-up work on disk.
- * The note is written and dropped atomically with the key's state. So a node that starts finds them all without
- * scanning its keys. Not thread-safe.
+ * <p>Each watched key has a marker (a <em>note</em>) in the outbox, which is written and dropped atomically with the
+ * key's state. So a node that starts finds them all without scanning its keys. Not thread-safe.
  */
 public final class Sweep implements OutboxConsumer, ScanTarget {
     /** Longer than a transaction takes on a busy cluster, and short enough for a waiting write to meet its deadline. */
@@ -102,8 +98,8 @@ public final class Sweep implements OutboxConsumer, ScanTarget {
 
     /** Returns the lock of a state; null if it has none. An unfinished record counts as a lock on itself. */
     public static @Nullable KeyLock unfinished(Key key, VersionSet state) {
-        // Only ended records have an expiry. A real lock names the version of the open record under which it was taken
-        // (the attempt), and has an id of its own. For a record, the id of its version (its dot) stands for both.
+        // Only ended records have an expiry. A real lock names its attempt and has a dot of its own. For a transaction
+        // record, the dot of its version stands for both.
         Version record = key.bucket().equals(Catalogue.TRANSACTIONS) ? state.latestValue() : null;
         return record == null || record.content().expiresMillis() != 0
                 ? Register.of(state).lock()
@@ -128,7 +124,7 @@ public final class Sweep implements OutboxConsumer, ScanTarget {
                 FieldCodec.writeKey(new ByteWriter(64), key).toBytes());
     }
 
-    /** Only strong keys can hold locks or records. Their states are those with a register, which is Paxos's data. */
+    /** Only strong keys, whose states have a register, can hold locks or transaction records. */
     @Override
     public boolean isInterestedIn(Mutation.SetState set, ClusterState cluster) {
         return set.state().register() != null;

@@ -14,11 +14,10 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * A client's request to read and write several strong keys atomically, with the types of its possible answers. While it
- * runs, its state is kept in its <em>record</em>, a key in a hidden bucket, which afterwards answers retries.
+ * A client's request to read and write several strong keys atomically, with the types of its possible answers.
  *
- * @param name the key of its record, normally derived from the client's idempotency key. Requests with the same name
- *     have one outcome
+ * @param name the key of its transaction record, normally derived from the client's idempotency key. Requests with the
+ *     same name have one outcome
  * @param digest a hash of the request, which tells a retry from another request with the same name
  * @param operations on different keys of strong buckets
  * @param rememberedMillis for how long a retry gets the same outcome

@@ -28,25 +28,12 @@ import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the commands of which a transaction consists, each to one strong key, as a client of this node would. The node
- * that coordinates a transaction ({@link TransactionRun}) uses it, and so does one that cleans up after a failed
- * coordinator ({@link Recovery}).
- *
- * <p>A transaction keeps its state in its <em>record</em>, a strong key in a hidden bucket, and proceeds as follows:
- *
- * <ol>
- *   <li>It creates the record as <em>open</em> ({@link #write}). The dot (the id) of that version identifies this
- *       <em>attempt</em>. Until the next write of the record, any node may {@link #abort} the attempt.
- *   <li>It locks its keys ({@link #send}), and reads their values ({@link #readVersion}). Each lock has a dot too.
- *   <li>It replaces the record by a <em>decided</em> one, which lists the new values. That write is the commit.
- *   <li>It sends each key a {@link #release}, the command that removes the lock and writes the new value.
- *   <li>It {@linkplain #end ends} the record, which then only keeps the outcome for retries of the client.
- * </ol>
+ * Sends the commands of a transaction or of its recovery, each to one strong key, as a client of this node would.
  *
  * <p>Every command travels as a {@link PutCommand} and succeeds with {@code Written}, even a read, because a strong key
- * runs all its commands through the same Paxos code. A result is in the outcome's {@code returnedValue} content. All commands
- * are idempotent, so they are retried a few times after transient failures. Of two callbacks, {@code then} runs after a
- * success, and {@code otherwise} after a failure.
+ * runs all its commands through the same Paxos code. A result is in the outcome's {@code returnedValue} content. All
+ * commands are idempotent, so they are retried a few times after transient failures. Of two callbacks, {@code then}
+ * runs after a success, and {@code otherwise} after a failure.
  */
 final class TransactionClient {
     /**

@@ -17,24 +17,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Coordinates one transaction at the node that the client asked, by two-phase locking. Its durable state is its
- * <em>record</em> ({@link TransactionRecord}), a hidden strong key that is named after the client's idempotency key.
+ * Coordinates one transaction at the node that the client asked, in the five steps of the package description: open,
+ * lock, decide, release and end.
  *
- * <ol>
- *   <li>The run creates the record as <em>open</em>. The id (<em>dot</em>) of that version identifies the
- *       <em>attempt</em>.
- *   <li>{@link Locking} locks the keys and reads their values.
- *   <li>The run computes the new values, and writes them to the record, which is then <em>decided</em>. This
- *       compare-and-set is the commit.
- *   <li>It sends each key a <em>release</em>, which removes the lock and writes the new value.
- *   <li>It answers the client, and marks the record as <em>ended</em>.
- * </ol>
- *
- * <p>If this node seems to have failed, the replicas notice the locks that it has left (the {@link Sweep}), and start a
- * {@link Recovery}. That aborts an open record by deleting it, and finishes a decided one.
- *
- * <p>If the record exists already, the request is a retry. The run then waits for the earlier request and returns its
- * outcome, finishes it if it was decided and left, or starts afresh if it was aborted.
+ * <p>If the {@link TransactionRecord} exists already, the request is a retry. The run then waits for the earlier
+ * request and returns its outcome, finishes it if it was decided and left, or starts afresh if it was aborted.
  *
  * <p>The client's deadline limits the steps before the decision. After that it only limits the answer, and the work
  * goes on.

@@ -30,13 +30,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * The entry point for transactions at one node. A transaction locks its strong keys, commits by one write to a hidden
- * key (its <em>record</em>), and then writes and unlocks the keys. For each request of a client, this class creates a
- * {@link TransactionRun} that does so, once the {@link TransactionQueue} admits it.
- *
- * <p>If a coordinator fails, its locks stay behind. This class passes such overdue locks to the {@link Recoveries},
- * which finish or abort their transactions, unless {@link Heartbeats} show that some node is still at work on them. It
- * also drives the timers of all these. Not thread-safe.
+ * The entry point for transactions at one node. It creates a {@link TransactionRun} for each request, passes overdue
+ * locks to the {@link Recoveries}, and drives their timers and those of the {@link TransactionQueue} and the
+ * {@link Heartbeats}. Not thread-safe.
  */
 public final class Transactions {
     /** The most transactions at a node, whether they wait, run, or finish their work after the answer. */
@@ -98,7 +94,6 @@ public final class Transactions {
 
     private boolean isTickScheduled;
 
-    /** @param bootId identifies this process, and differs after each restart of the node */
     public Transactions(NodeId self, long bootId, LocalClient client, Node node, long heapBytes) {
         this.self = self;
         this.bootId = bootId;
