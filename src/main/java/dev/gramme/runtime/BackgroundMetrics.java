@@ -9,11 +9,8 @@ import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 
 /**
- * Registers the metrics of background work: how fast it may go, what each kind does, and which signals slow it down.
- *
- * <p>Background work, such as repair, runs in small pieces called <em>slices</em>, at a rate that falls when clients'
- * requests get slow (Dynamo 6.5). A <em>signal</em> is a measurement of that foreground work, such as the latency of
- * gets or the length of a queue.
+ * Registers the metrics of background work: how fast it may go, what each kind does, and which signals slow it down
+ * (Dynamo 6.5). A <em>signal</em> measures foreground work, such as the latency of gets or the length of a queue.
  */
 public final class BackgroundMetrics {
     private static final double NANOS_PER_SECOND = 1e9;

@@ -4,10 +4,7 @@ import dev.gramme.runtime.metrics.NodeMetrics;
 import dev.gramme.transport.TransportCounts;
 import java.util.concurrent.atomic.LongAdder;
 
-/**
- * Registers the metrics of the <em>bridge</em>, the connections over which nodes talk to each other. Messages travel in
- * batches called frames.
- */
+/** Registers the metrics of the bridge. A frame is a batch of messages. */
 final class BridgeMetrics {
     private final TransportCounts counts;
     private final NodeMetrics metrics;

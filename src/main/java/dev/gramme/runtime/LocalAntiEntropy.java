@@ -23,13 +23,8 @@ import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@link AntiEntropy} bean, through which operators start and watch three kinds of maintenance. A <em>repair</em>
- * compares each partition with each of its other owners, one <em>exchange</em> per pair. A <em>purge</em> removes old
- * tombstones, and the <em>scrub</em> reads the disk to find corruption.
- *
- * <p>Repairs and purges run in the data loops, among which the partitions are divided, and the scrub runs in the
- * storage. This class only passes requests on, and gathers the progress. The <em>settled</em> ring is the one in force,
- * and a partition is <em>incomplete</em> while this node may lack some of its data.
+ * The {@link AntiEntropy} bean. Repairs and purges run in the data loops, and the scrub runs in the storage. This class
+ * only passes requests on, and gathers the progress.
  */
 final class LocalAntiEntropy implements AntiEntropy {
     private static final Logger LOG = Logger.getLogger("gramme");

@@ -28,13 +28,8 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node's side of {@code gramme backup} and {@code gramme restore}. Data travels in <em>pages</em>, batches of keys
- * with their <em>states</em> (siblings and vector clock). The partitions are divided among <em>loops</em>, each of
- * which handles its requests one at a time. So this class splits a request by loop, and combines the answers.
- *
- * <p>A <em>snapshot</em> freezes the strong keys for {@code --consistent}, in several steps that involve all loops and
- * the transactions. A <em>fence</em> is a number that orders a partition's purges of tombstones. States whose fence is
- * older than a purge are <em>outdated</em> and refused, because they could bring deleted values back.
+ * This node's side of {@code gramme backup} and {@code gramme restore}. It splits a request by data loop, and combines
+ * the answers. The steps of a snapshot for {@code --consistent} involve all data loops and the transactions.
  */
 final class LocalBackups implements Backups {
     /**

@@ -39,13 +39,11 @@ import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects the loops with the rest of the node. A <em>loop</em> feeds events, one at a time, to a state machine without
- * I/O: the control plane for membership and cluster-wide settings, or a data plane for the keys of some partitions. The
- * loops call this class for the effects that reach beyond the loop: to send a message, to save the ring, the buckets or
- * the access keys, to hand a new view to all data loops, or to count an event.
+ * Carries out the effects that reach beyond a loop: sending a message, saving the ring, the buckets or the access keys,
+ * handing a new view to all data loops, and counting an event.
  *
- * <p>It also holds the latest <em>view</em> (the ring, and which members are up), buckets and access keys, which
- * requests read from any thread. All methods may be called from any loop, and none of them blocks.
+ * <p>It also holds the latest view, buckets and access keys, which requests read from any thread. All methods may be
+ * called from any loop, and none of them blocks.
  */
 final class NodeEnvironment implements LoopEnvironment, AutoCloseable {
     private static final Logger LOG = Logger.getLogger("gramme");
@@ -232,7 +230,7 @@ final class NodeEnvironment implements LoopEnvironment, AutoCloseable {
     @Override
     public void publishAccessKeys(AccessKeyTable published) {
         AccessKeyTable before = accessKeys;
-        // An open table, under which clients need no key, is saved only if it replaces one that was not open.
+        // An open table is saved only if it replaces one that was not open.
         boolean isKnown = published.isOpen() && (before == null || before.isOpen());
         accessKeys = published;
         if (published.isOpen()) {

@@ -51,16 +51,12 @@ import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parts of a node and their wiring: the storage, the control loop, the data loops, the bridge to the other nodes,
- * and the timers and background jobs around them. Read the constructor to see which part depends on which.
+ * The parts of a node and their wiring: the storage, the control loop, the data loops, the bridge, and the timers and
+ * background jobs around them. Read the constructor to see which part depends on which.
  *
- * <p>A <em>loop</em> is a queue that feeds events, one at a time, to a state machine called a <em>plane</em>. The
- * control plane handles membership, bucket properties and access keys. Each data plane serves the keys of some
- * partitions. The <em>bridge</em> carries messages between nodes.
- *
- * <p>{@link RunningNode} creates the parts, calls {@link #start} once, and calls {@link #close} after it has drained
- * the node. The order within all three matters. For example, the loops must be connected to the bridge before they
- * start, and must stop before the storage closes.
+ * <p>Call {@link #start} once, and {@link #close} after draining the node. The order within both and within the
+ * constructor matters. For example, the loops must be connected to the bridge before they start, and must stop before
+ * the storage closes.
  */
 final class NodeParts {
     private static final Logger LOG = Logger.getLogger("gramme");

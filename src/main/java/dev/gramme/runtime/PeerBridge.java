@@ -22,10 +22,8 @@ import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries messages between this node's loops, the queues on which it handles requests and gossip, and other nodes. The
- * <em>bridge</em> is the port on which nodes listen for each other, and the {@link PeerTransport} has the connections.
- * Incoming messages go to the {@link MessageRouter}, which picks the loop. A message that this node sends to itself
- * goes there directly, without the network.
+ * Carries messages between this node's loops and other nodes, over the {@link PeerTransport}. Incoming messages go to
+ * the {@link MessageRouter}. A message that this node sends to itself goes there directly, without the network.
  */
 final class PeerBridge implements Bridge, AutoCloseable {
     private static final long OPEN_TIMEOUT_SECONDS = 30;

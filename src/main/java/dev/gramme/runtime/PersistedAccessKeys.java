@@ -9,10 +9,7 @@ import dev.gramme.protocol.codec.AccessKeyCodec;
 import dev.gramme.runtime.settings.StartRefusedException;
 import dev.gramme.storage.NodeStorage;
 
-/**
- * Reads the access keys, the credentials of clients, that this node saved in its data directory before it last stopped.
- * A table of keys is <em>open</em> if the cluster has never had one, and then clients need none.
- */
+/** Reads the access keys that this node saved in its data directory before it last stopped. */
 final class PersistedAccessKeys {
     private PersistedAccessKeys() {}
 
@@ -21,14 +18,13 @@ final class PersistedAccessKeys {
      * it gets the keys from another member, or a new one from {@code gramme key init}.
      *
      * @param mayLack whether the node may have lost an earlier disk, and with it keys that it once knew
-     * @param bootId a random number that identifies this start of the node
      * @throws StartRefusedException if a newer version wrote the keys
      */
     static StoredAccessKeys load(NodeStorage storage, boolean mayLack, long bootId) {
         boolean[] damaged = {false};
         byte[] blob = storage.loadAccessKeys(() -> damaged[0] = true);
         if (blob == null) {
-            // A table is open until it has seen the id (dot) of some key, so a made-up id closes it.
+            // A table is open until it has seen the dot of some key, so a made-up dot secures it.
             AccessKeyTable none = damaged[0] ? AccessKeyTable.OPEN.closed(new Dot(bootId, 1)) : AccessKeyTable.OPEN;
             return new StoredAccessKeys(none, false, mayLack || damaged[0]);
         }

@@ -14,13 +14,7 @@ import java.util.Locale;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
-/**
- * Registers the metrics of the members and the ring, as this node knows them, of gossip, and of the loops.
- *
- * <p>The <em>settled</em> ring is the one in force. A ring change moves to the next one in steps, each with a higher
- * <em>epoch</em>, and transfers partitions to their new owners. The <em>loops</em> are the queues on which this node
- * handles requests, each for some of the partitions.
- */
+/** Registers the metrics of the members and the ring, as this node knows them, of gossip, and of the loops. */
 final class RingMetrics {
     private final NodeId self;
     private final ControlLoop control;

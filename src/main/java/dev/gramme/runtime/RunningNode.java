@@ -33,14 +33,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The life cycle of a node: it starts the {@link NodeParts}, reports their health, and drains them before they stop. It
- * also builds the beans that combine several parts, for {@link NodeBeans}.
+ * also builds the beans that combine several parts.
  *
- * <p>A server has one instance, which {@link GrammeNode} owns. This class does not need CDI, so tests can run several
- * real nodes in one JVM.
- *
- * <p>The main parts are <em>loops</em>, queues that handle one event at a time: the control loop for membership and
- * gossip, and the data loops for the keys. To <em>drain</em> is to finish or hand over the work in flight before
- * stopping.
+ * <p>A server has one instance. This class does not need CDI, so tests can run several real nodes in one JVM.
  */
 final class RunningNode {
 
@@ -231,8 +226,8 @@ final class RunningNode {
     }
 
     /**
-     * Waits for the outbox (the pending updates of indexes and change streams), for requests in flight and for hints
-     * that can be delivered, but not beyond {@code deadlineNanos}. Then closes everything in order.
+     * Waits for the outbox, for requests in flight and for hints that can be delivered, but not beyond
+     * {@code deadlineNanos}. Then closes everything in order.
      */
     void drainAndClose(long deadlineNanos) {
         beginDraining();

@@ -34,10 +34,9 @@ import org.eclipse.microprofile.config.ConfigProvider;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The checked configuration of a node, from which the settings of its parts are derived: those of the storage, of the
- * <em>control plane</em> (membership and gossip), and of the <em>data planes</em> (requests on keys).
+ * The checked configuration of a node, from which the settings of its parts are derived.
  *
- * @param bind the address of the bridge, the port on which this node listens for other nodes
+ * @param bind the address of the bridge
  * @param http the address of the REST API that this node announces to the others, host:port
  * @param announced the settings that are compared with those of the other nodes
  * @param followed where the node reads the wanted number of nodes; null without {@code --follow}
@@ -150,10 +149,7 @@ record ServerSettings(
                 : http;
     }
 
-    /**
-     * The settings of the control plane. Each call draws a new run id, which tells this process from the node's earlier
-     * ones.
-     */
+    /** The settings of the control plane. Each call draws a new boot id. */
     ControlSettings controlSettings() {
         return new ControlSettings(
                 self,

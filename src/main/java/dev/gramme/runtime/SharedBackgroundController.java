@@ -8,13 +8,9 @@ import dev.gramme.protocol.dataplane.background.BackgroundStatistics;
 import dev.gramme.protocol.dataplane.background.LatencySignal;
 
 /**
- * Makes the node's one {@link BackgroundController} thread-safe. That controller decides how fast background work, such
- * as repairs, merges and the scrub, may run without slowing clients down. It is pure and so has no lock, but all loops
- * and storage threads share it. A plain lock is enough, because each call takes less than a microsecond.
- *
- * <p>Each worker gets a <em>budget</em> from {@link #of}. It asks whether the budget is open, does one <em>slice</em>
- * of work of the allowed size, and reports the bytes that it has used. The budgets share the controller's state, and so
- * its lock.
+ * Makes the node's one {@link BackgroundController} thread-safe. It is pure and so has no lock, but all loops and
+ * storage threads share it. A plain lock is enough, because each call takes less than a microsecond. The budgets from
+ * {@link #of} share the controller's state, and so its lock.
  */
 public final class SharedBackgroundController implements BackgroundAdmission {
     private final BackgroundController controller;

@@ -9,10 +9,6 @@ import java.util.function.ToLongFunction;
 
 /**
  * Registers the metrics of storage and scrub. Their values are read when /q/metrics is read, never during a get or put.
- *
- * <p>Storage is a log-structured merge tree. Writes go to the commit log and to memtables, which are flushed as sorted
- * <em>runs</em> to one file for each partition, and merged later. The <em>scrub</em> reads everything in the background
- * to find corruption.
  */
 final class StorageMetrics {
     private static final double MILLIS_PER_SECOND = 1e3;

@@ -15,8 +15,7 @@ import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes this node's <em>topology</em> to the disk, so that a restart finds it again: the ring in force, the next ring
- * during a membership change, and the members' addresses.
+ * Writes this node's topology and the members' addresses to the disk, so that a restart finds them again.
  *
  * <p>The requests come from the control loop, which also answers pings and so must not wait for a slow disk. This class
  * therefore has its own thread. Writes happen in order, and the control loop gets an event after each.

@@ -99,7 +99,7 @@ public final class StrongKeyMachine {
     }
 
     /**
-     * Returns a decision by which a transaction computes what a command does to a key that it has locked. Nothing is
+     * Returns a machine by which a transaction computes what a command does to a key that it has locked. Nothing is
      * proposed, so no votes are counted. Nor does the value expire: the key's proposer has decided that when it granted
      * the lock.
      *

@@ -2,9 +2,9 @@
  * Strong buckets: linearizable keys. Each write replaces exactly the one before it, so conditions hold, and each read
  * returns the latest write. A key is unavailable without a majority of its owners. The Dynamo paper has no such keys.
  *
- * <p>{@code StrongKeyMachine} computes what requests do to a key, and the owners agree on the result as follows: {@code Round}
- * proposes, {@code Acceptor} votes, and {@code StrongRead} reads. {@code LocalProposer} is the entry point for the
- * coordinator. The tests' package {@code strong.model} shows that none of the rules can be left out.
+ * <p>{@code StrongKeyMachine} computes what requests do to a key, and the owners agree on the result as follows: {@code
+ * Round} proposes, {@code Acceptor} votes, and {@code StrongRead} reads. {@code LocalProposer} is the entry point for
+ * the coordinator. The tests' package {@code strong.model} shows that none of the rules can be left out.
  *
  * <p>The script {@code src/test/resources/scripts/strong-write-with-rival.txt} shows two proposers that compete for a
  * key, message by message.
@@ -90,8 +90,8 @@
  * <h2>What is not covered</h2>
  *
  * <ul>
- *   <li>A disk that is rolled back while no member that could tell is reachable (see {@code controlplane.rollback}). The node
- *       has then forgotten votes without knowing it.
+ *   <li>A disk that is rolled back while no member that could tell is reachable (see {@code controlplane.rollback}).
+ *       The node has then forgotten votes without knowing it.
  *   <li>A copy of a write to a busy key that is delayed for longer than the key remembers, where no node can notice it:
  *       in the network, or in a suspended machine whose monotonic clock stands still.
  *   <li>Two owners of a key that lose their data at the same time or during one change of the ring.

@@ -27,9 +27,9 @@ final class FenceJournal {
     enum Kind {
         PROMISE,
         PURGE,
-        /** Drops some hints, before the record that removes the rest. */
+        /** Drops some hints, before the log record that removes the rest. */
         DROP_HINTS,
-        /** Sets aside data that may be older than a missed purge, and promises its fence. */
+        /** Quarantines data that may be older than a missed purge, and promises its fence. */
         QUARANTINE,
         /** A joining node's first promise. */
         FIRST_PROMISE,
@@ -38,14 +38,14 @@ final class FenceJournal {
     }
 
     /**
-     * A record on its way to the disk.
+     * A log record on its way to the disk.
      *
      * @param requester the node that waits for it; null if none does
      * @param id of the requester's request; 0 if there is none
      */
     record PendingWrite(Kind kind, @Nullable NodeId requester, long id, int partition, PurgeFence fence) {}
 
-    /** Is told when a record is durable or has failed, and then calls {@link #writeEnded}. */
+    /** Is told when a log record is durable or has failed, and then calls {@link #writeEnded}. */
     interface Listener {
         void writeEnded(PendingWrite write, boolean durable, EventContext event);
     }
@@ -58,7 +58,7 @@ final class FenceJournal {
      */
     private record Retry(PurgeFence purgedFence, long retryNanos) {}
 
-    /** A partition that could not be set aside is tried again after this time. */
+    /** A partition that could not be quarantined is tried again after this time. */
     private static final int RETRY_MILLIS = 1_000;
 
     private final NodeId self;
@@ -72,7 +72,7 @@ final class FenceJournal {
     private final Map<Integer, PurgeFence> storedPurgedFences = new HashMap<>();
     /** By partition, missed purges that this node can't react to yet. */
     private final SortedMap<Integer, Retry> retries = new TreeMap<>();
-    /** The partition that was set aside, or tried, last. */
+    /** The partition that was quarantined, or tried, last. */
     private int lastPartition = -1;
 
     FenceJournal(NodeId self, PurgeStore purgeStore, PartitionFences fences, Listener listener) {
@@ -115,7 +115,7 @@ final class FenceJournal {
                 (writeId, status, event) -> listener.writeEnded(write, status == ReplicaStatus.OK, event));
     }
 
-    /** Notes that a record is durable or has failed. */
+    /** Notes that a log record is durable or has failed. */
     void writeEnded(PendingWrite write, boolean durable, EventContext event) {
         int p = write.partition;
         pending.remove(p);
@@ -152,15 +152,15 @@ final class FenceJournal {
     }
 
     /**
-     * Reacts to purges that this node has missed: sets older data aside, if the {@link PurgeWitnesses} agree.
+     * Reacts to purges that this node has missed: quarantines older data, if the {@link PurgeWitnesses} agree.
      *
      * <p>Owners purge only what every node has promised. If this node hears of a purge that it has not promised, its
-     * disk was restored to an earlier state or replaced, or it was not a member at that time. So it sets aside what it
+     * disk was restored to an earlier state or replaced, or it was not a member at that time. So it quarantines what it
      * holds of the partition, whether it owns it or not, and the other owners send it again. It also drops hints that
      * may be older.
      *
-     * <p>One record holds all of that, the promise and the purged fence, so it is done completely or not at all. Only
-     * if there are very many hints, most of them are dropped by earlier records; they must go in any case. One
+     * <p>One log record holds all of that, the promise and the purged fence, so it is done completely or not at all.
+     * Only if there are very many hints, most of them are dropped by earlier records; they must go in any case. One
      * partition is handled per event, and the next one only after its record is finished: the log's queue has room for
      * the largest record, not for one of every partition.
      *
@@ -168,10 +168,11 @@ final class FenceJournal {
      * hold them. They bring nothing back. A purge removes only states that all owners confirmed before any node
      * promised. This node's promise came before this run, or the node would remember it, and it makes no other promise
      * until it has reacted. So no purged state contains a version of this run. The context kept with these versions
-     * covers none of the versions that are set aside. All others that it covers were replaced, which no purge changes.
+     * covers none of the versions that are quarantined. All others that it covers were replaced, which no purge
+     * changes.
      *
-     * <p>Versions of other nodes are set aside. Their creators hold them, and so do the nodes that they were replicated
-     * to.
+     * <p>Versions of other nodes are quarantined. Their creators hold them, and so do the nodes that they were
+     * replicated to.
      */
     void quarantineOutdatedData(EventContext event) {
         SortedMap<Integer, PurgeFence> missed = fences.takeMissedPurges();
@@ -201,7 +202,7 @@ final class FenceJournal {
         });
     }
 
-    /** Returns whether the partition is to be set aside. Otherwise it is judged again until the fence is promised. */
+    /** Returns whether the partition is to be quarantined. Otherwise it is judged again until the fence is promised. */
     private boolean isWitnessed(int p, PurgeFence purgedFence, EventContext event) {
         PurgeWitnesses.Verdict verdict = witnesses.judge(p, purgedFence, event);
         if (verdict == PurgeWitnesses.Verdict.QUARANTINE) {
@@ -220,7 +221,7 @@ final class FenceJournal {
         return false;
     }
 
-    /** Whether a record that sets data aside is on its way. It may take up much of the log's queue. */
+    /** Whether a log record that quarantines data is on its way. It may take up much of the log's queue. */
     private boolean isQuarantining() {
         return pending.values().stream()
                 .anyMatch(write -> write.kind == Kind.QUARANTINE || write.kind == Kind.DROP_HINTS);
@@ -268,8 +269,8 @@ final class FenceJournal {
     }
 
     /**
-     * Starts the record that sets the partition aside. Returns false if that must be tried again later: some hints have
-     * to be dropped first, or the store can't be read or marked incomplete.
+     * Starts the log record that quarantines the partition. Returns false if that must be tried again later: some hints
+     * have to be dropped first, or the store can't be read or marked incomplete.
      */
     private boolean quarantine(int p, PurgeFence purgedFence, EventContext event) {
         Topology topology = event.cluster().view().topology();
@@ -318,8 +319,8 @@ final class FenceJournal {
 
     /**
      * Makes the first promise of a joining node, which accepts nothing yet. The fence is one that an owner uses, so no
-     * purge has a higher one. The record also drops or sets aside what the node still holds from an earlier membership.
-     * Once it is durable, the node accepts data that is not older.
+     * purge has a higher one. The log record also drops or quarantines what the node still holds from an earlier
+     * membership. Once it is durable, the node accepts data that is not older.
      *
      * @return whether the node's data was read, which is enough work for one event
      */

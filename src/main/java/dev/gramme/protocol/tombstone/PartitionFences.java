@@ -28,7 +28,7 @@ public final class PartitionFences implements PurgeFences {
         /** The highest promise for a purge that may remove clients' data. Older backups are refused. */
         PurgeFence restore;
 
-        /** The fence below which data is being set aside, by a record that also promises it; 0 if there is none. */
+        /** The fence below which data is being quarantined, by a log record that also promises it; 0 if none. */
         PurgeFence quarantining = PurgeFence.NONE;
         /**
          * While this node is still asking the owners for their fences, the lowest fence of a state that it merges;
@@ -176,13 +176,13 @@ public final class PartitionFences implements PurgeFences {
         state.stored = PurgeFence.max(state.stored, fence);
     }
 
-    /** Notes that data below this fence is being set aside. It may come back until the record is durable. */
+    /** Notes that data below this fence is being quarantined. It may come back until the log record is durable. */
     void quarantining(int partition, PurgeFence fence) {
         states[partition].quarantining = fence;
     }
 
     /**
-     * Notes that the record of {@link #quarantining} is finished.
+     * Notes that the log record of {@link #quarantining} is finished.
      *
      * @param durable if false, nothing has changed
      */

@@ -21,8 +21,8 @@ public record PurgeLimits(long ageMillis, int passGapMillis, int pageGapMillis, 
     public static final long MAX_KEPT_BYTES = 4 << 20;
 
     /**
-     * The record that sets a partition aside has two parts of this size, states and hints. So it takes at most a third
-     * of the log's queue, unless a single state is larger.
+     * The log record that quarantines a partition has two parts of this size, states and hints. So it takes at most a
+     * third of the log's queue, unless a single state is larger.
      */
     private static final int SHARE_OF_QUEUE = 6;
 
@@ -47,8 +47,8 @@ public record PurgeLimits(long ageMillis, int passGapMillis, int pageGapMillis, 
     }
 
     /**
-     * Limits the records to what fits into the queue of a busy log. If the log refused such a record again and again,
-     * outdated data would stay in place.
+     * Limits the records to what fits into the queue of a busy log. If the log refused such a log record again and
+     * again, outdated data would stay in place.
      */
     public PurgeLimits withQueue(long queuedBytes) {
         return new PurgeLimits(

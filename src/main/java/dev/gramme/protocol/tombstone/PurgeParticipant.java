@@ -211,7 +211,7 @@ final class PurgeParticipant {
             return;
         }
         participantHashes.put(partition, commit.ring());
-        // If this node never promised the fence, it has missed a purge. It then sets its data aside instead of purging.
+        // If this node never promised the fence, it has missed a purge. It then quarantines its data instead.
         fences.observe(partition, PurgeFence.NONE, commit.fence());
         if (journal.isWriting(partition) || fences.isUnpromised(partition, commit.fence())) {
             return;
@@ -231,7 +231,7 @@ final class PurgeParticipant {
                 && participantHashes.getOrDefault(partition, 0L) != PurgeRoundNodes.hash(view);
     }
 
-    /** Notes that a record is durable or has failed, and replies to the leader that waits for it. */
+    /** Notes that a log record is durable or has failed, and replies to the leader that waits for it. */
     void writeEnded(FenceJournal.PendingWrite write, boolean durable, EventContext event) {
         journal.writeEnded(write, durable, event);
         if (durable && write.requester() != null) {

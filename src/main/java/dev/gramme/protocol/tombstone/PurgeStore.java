@@ -32,7 +32,7 @@ public interface PurgeStore {
     /**
      * Mutations that drop hints.
      *
-     * @param mutations as many as fit into one record
+     * @param mutations as many as fit into one log record
      * @param complete whether these are all that must go
      */
     record HintDrops(List<Mutation> mutations, boolean complete) {}
@@ -94,7 +94,7 @@ public interface PurgeStore {
     boolean isPurgeable(int partition, KeyDigest key, long wallMillis, long ageMillis);
 
     /**
-     * Prepares this node to set aside what it holds as an owner: marks the partition as incomplete on the disk, before
+     * Prepares this node to quarantine what it holds as an owner: marks the partition as incomplete on the disk, before
      * anything else is written, and gives the node a new actor.
      *
      * @return false if the mark could not be written; then nothing has changed
@@ -108,18 +108,18 @@ public interface PurgeStore {
     boolean hasUnappliedWrites();
 
     /**
-     * Returns what stays when the partition is set aside: for each key the versions that this node created in this run,
-     * as if it had never seen others. The caller writes them after the {@link Mutation.QuarantinePartition}, in the
-     * same record.
+     * Returns what stays when the partition is quarantined: for each key the versions that this node created in this
+     * run, as if it had never seen others. The caller writes them after the {@link Mutation.QuarantinePartition}, in
+     * the same log record.
      *
-     * @return as much as fits into one record, the rest is set aside too; null if the partition's store can't be read
-     *     now
+     * @return as much as fits into one log record, the rest is quarantined too; null if the partition's store can't be
+     *     read now
      */
     @Nullable
     List<Mutation> ownVersionsToKeep(int partition);
 
     /**
-     * Notes that the partition was not set aside after all. Comparisons with other owners since then do not make it
+     * Notes that the partition was not quarantined after all. Comparisons with other owners since then do not make it
      * complete.
      */
     void quarantineFailed(int partition);

@@ -3,11 +3,7 @@ package dev.gramme.protocol.transaction;
 import dev.gramme.model.version.Invariants;
 
 /**
- * The progress of a {@link TransactionRun}, which coordinates one transaction. The transaction's durable state is its
- * <em>record</em>, a hidden strong key. The record is <em>open</em> while the keys are being locked. The commit
- * replaces it by the <em>decision</em>, which lists the new values, and once those are written, it is <em>ended</em>.
- * If the run stalls, the record's replicas (its owners) abort or finish the transaction. Without failures, a run passes
- * through these states:
+ * The progress of a {@link TransactionRun}. Without failures, a run passes through these states:
  *
  * <pre>QUEUED, OPENING, LOCKING, READING, COMMITTING, RELEASING, ENDED</pre>
  */

@@ -32,8 +32,8 @@ public record Transaction(
     private static final int HASH_BYTES = 16;
 
     /**
-     * @param command as for a single key, with its conditions as {@link Preconditions}. Strong keys take all commands in this
-     *     form, even reads
+     * @param command as for a single key, with its conditions as {@link Preconditions}. Strong keys take all commands
+     *     in this form, even reads
      * @param writes false if only the outcome of the command counts, as for a read or a check
      */
     public record Operation(PutCommand command, boolean writes) {

@@ -12,13 +12,10 @@ import org.jspecify.annotations.Nullable;
  * Hands the data of a partition to its owners before this node drops it, if they may lack some of it.
  *
  * <p>After an ordinary change of the ring they have received everything, and there is nothing to do. But that is not
- * certain for a partition that is marked {@linkplain dev.gramme.protocol.core.IncompletePartitions incomplete}, as all
- * are on a new disk. For example, a node that lost its disk founded its cluster again and accepted writes alone. When
- * it hears of the other members, they have none of these writes. So the stored versions of its keys become hints for
- * all owners, a page at a time. The next page follows when the owners that are up have received the last one.
- *
- * <p>Hints carry a <i>fence</i>, the number of a purge of tombstones. Owners refuse those from before their last purge,
- * which could bring deleted values back. A node <i>promises</i> a fence when it has no older hints left.
+ * certain for an incomplete partition, as all are on a new disk. For example, a node that lost its disk founded its
+ * cluster again and accepted writes alone. When it hears of the other members, they have none of these writes. So its
+ * states become hints for all owners, a page at a time. The next page follows when the owners that are up have received
+ * the last one.
  */
 final class HandoffBeforeDrop {
     static final int PAGE_BYTES = 64 << 10;

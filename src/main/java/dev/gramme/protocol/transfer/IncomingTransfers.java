@@ -27,13 +27,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Copies the partitions that this node must {@linkplain Topology#receives receive} when the ring changes, mostly
- * because it becomes their owner: a few at a time, each from its <i>sources</i>, the old owners that hold it. Not
- * thread-safe.
+ * because it becomes their owner, a few at a time. Not thread-safe.
  *
  * <p>Progress is kept in memory only. After a restart the sources offer the data again, and send only the states that
  * are missing. Data that was received for an earlier, abandoned change of the ring is used in the same way.
- *
- * <p>A <i>topology</i> is the current ring together with the <i>proposal</i> for the next one, its {@code target}.
  */
 public final class IncomingTransfers {
 

@@ -25,20 +25,17 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies one partition to this node during a change of the ring, from <em>sources</em>: the old owners, usually just
- * the one that this node replaces. {@link IncomingTransfers} creates it, sends the requests that it {@linkplain #ask
- * makes}, and passes it the replies.
+ * Copies one partition to this node during a transition. The caller sends the requests that it {@linkplain #ask makes},
+ * and passes it the replies.
  *
  * <p>The partition is read from each of its {@linkplain SourceSelection sources} in turn, a page at a time, and the
  * next page is requested when the last one is durable. If this node holds little of the partition, a page has whole
- * states (all stored versions of each key). Otherwise it has digests, and this node then fetches the states that
- * differ. In a large partition, the source sends digests only for the Merkle leaves that differ.
+ * states. Otherwise it has digests, and this node then fetches the states that differ. In a large partition, the source
+ * sends digests only for the Merkle leaves that differ. A bulk copy of the partition's file may precede the pages, to
+ * save work.
  *
- * <p>Each page carries <em>fences</em>, the numbers of purges of tombstones; later purges have higher ones. If either
- * node has missed a purge, it may hold deleted values, and the page is requested again later.
- *
- * <p>A partition is <em>incomplete</em> at a node that may have lost some of it, and each such <em>loss</em> has a
- * number. A <em>bulk copy</em> fetches the partition's file as a whole; it may precede the pages, to save work.
+ * <p>Each page carries fences. If either node has missed a purge, it may hold deleted values, and the page is requested
+ * again later.
  */
 final class PartitionTransfer {
     private enum Step {
@@ -254,7 +251,7 @@ final class PartitionTransfer {
             retrySoon(event);
             return false;
         }
-        // INCOMPLETE means that the source's own partition is incomplete. Its page counts only if all owners are read.
+        // The page of an incomplete source counts only if all owners are read.
         boolean usable = page.status() == ReplicaStatus.OK
                 || (sources.acceptsIncomplete() && page.status() == ReplicaStatus.INCOMPLETE);
         // Such a source has missed a purge, and may hold deleted values. The next request tells it so.
@@ -375,9 +372,8 @@ final class PartitionTransfer {
     }
 
     /**
-     * Whether this node must also copy from the other old owners. Writes to strong keys are decided by a majority vote
-     * of the owners. This node may have voted before it lost its data, and only the owner that proposed the write is
-     * sure to have it too.
+     * Whether this node must also copy from the other old owners. It may have voted on a write to a strong key before
+     * it lost its data, and only the proposer is sure to have that write too.
      */
     private boolean mayHaveLostVotes(EventContext event) {
         return loss != IncompletePartitions.NONE

@@ -13,13 +13,13 @@ import java.util.stream.Stream;
  * assigns to it, usually just the owner whose place this node takes, and turns to other owners if a source keeps
  * refusing.
  *
- * <p>A source refuses if it can't read its store, is {@linkplain IncompletePartitions incomplete} (has lost data, and
- * is fetching it from the other owners), or has missed a purge of tombstones. Waiting may help: a disk may recover, and
- * an incomplete source may soon be complete. But a source with a full disk can't be completed, and may need this very
- * change of the ring. The <i>remaining</i> owners, which are all other old ones that were not removed by force,
- * together have all that the source would receive from them, so this node may take their data instead. It then lacks
- * only writes that no owner holds any more. This needs every remaining owner. If one of them can't read its store while
- * another is incomplete, the first source is asked again in turn, because it may be complete by then.
+ * <p>A source refuses if it can't read its store, is {@linkplain IncompletePartitions incomplete}, or has missed a
+ * purge. Waiting may help: a disk may recover, and an incomplete source may soon be complete. But a source with a full
+ * disk can't be completed, and may need this very change of the ring. The <i>remaining</i> owners, which are all other
+ * old ones that were not removed by force, together have all that the source would receive from them, so this node may
+ * take their data instead. It then lacks only writes that no owner holds any more. This needs every remaining owner. If
+ * one of them can't read its store while another is incomplete, the first source is asked again in turn, because it may
+ * be complete by then.
  */
 final class SourceSelection {
     /** How often in a row a source may refuse before other owners are asked. That takes some 20 seconds. */

@@ -24,12 +24,11 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The sending side of a {@link PartitionTransfer}, which copies a partition during a change of the ring. It answers a
- * new owner's requests for pages of a partition, as background work. Apart from the requests that wait for the
- * throttle, it keeps no state about a transfer.
+ * The sending side of a {@link PartitionTransfer}. It answers a new owner's requests for pages, as background work.
+ * Apart from the requests that wait for the throttle, it keeps no state about a transfer.
  *
- * <p>It answers only a node with the same <i>proposal</i> (the planned next ring) as its own. Coordinators then send
- * that node every write that this one accepts from now on, so it misses nothing that is not in its pages.
+ * <p>It answers only a node with the same proposal as its own. Coordinators then send that node every write that this
+ * one accepts from now on, so it misses nothing that is not in its pages.
  */
 public final class TransferSource {
     /** The most bytes of states in a page, whatever the new owner requests; a page with one state may be larger. */
@@ -43,10 +42,7 @@ public final class TransferSource {
     /** The cost of a page, apart from its entries, in bytes of states. */
     private static final int PAGE_COST_BYTES = 4 << 10;
 
-    /**
-     * Tells how far this node has refilled its <i>incomplete</i> partitions, of which it may have lost data. It does so
-     * by comparing each with all its other owners.
-     */
+    /** Tells how far this node has rebuilt its incomplete partitions. */
     public interface Comparisons {
         /**
          * Whether an incomplete partition has been compared with every other owner that is not <i>excluded</i>, that

@@ -10,9 +10,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The storage through which partitions are copied to new owners, and dropped by former ones. It has the <i>states</i>
- * (all stored versions of a key) that this node holds as an owner or former owner, by partition. A null result means
- * that the partition's store can't be read now.
+ * The storage through which partitions are copied to new owners, and dropped by former ones. It has the states that
+ * this node holds as an owner or former owner. A null result means that the partition's store can't be read now.
  */
 public interface TransferStore extends OwnedStates {
     /** Whether this node holds any data of the partition. */
@@ -39,8 +38,7 @@ public interface TransferStore extends OwnedStates {
      * Stores a hint for every owner of each of these keys. Returns false if a store can't be read; then nothing was
      * done.
      *
-     * @param fence the number of a purge of tombstones that the states are known not to predate. Owners refuse data
-     *     from before their last purge
+     * @param fence a fence that the states are known not to predate
      */
     boolean storeHints(List<Message.KeyState> entries, PurgeFence fence, EventContext event);
 }

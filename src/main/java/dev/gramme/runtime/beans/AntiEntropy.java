@@ -8,12 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Anti-entropy, as in section 4.7 of the Dynamo paper: the background work that keeps this node's replicas in step with
- * the others. This bean shows its progress, and starts it on demand. It covers three kinds of work.
- *
- * <p>A <em>repair</em> consists of exchanges, in each of which two owners compare their Merkle trees of a partition and
- * merge the keys that differ. A <em>purge</em> removes tombstones that no replica needs any more. The <em>scrub</em>
- * reads this node's disk to find corruption.
+ * Shows the progress of anti-entropy (section 4.7 of the Dynamo paper), of purges and of the scrub, and starts repairs
+ * and the scrub on demand.
  */
 public interface AntiEntropy {
     /** The problem of a node with {@link #lostPartitions}, and its remedy. */
@@ -31,10 +27,7 @@ public interface AntiEntropy {
      */
     void repairNow(@Nullable String bucket);
 
-    /**
-     * The number of partitions that this node owns and that are incomplete, which means that it may have lost some of
-     * their data. Its answers about them do not count for reads until it has compared them with every other owner.
-     */
+    /** The number of incomplete partitions that this node owns. */
     int partitionsIncomplete();
 
     /** The {@linkplain dev.gramme.protocol.core.IncompletePartitions lost} partitions that this node owns. */

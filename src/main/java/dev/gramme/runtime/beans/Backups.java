@@ -14,12 +14,9 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node's side of {@code gramme backup} and {@code gramme restore}. Data travels in <em>pages</em>, batches of keys
- * with their <em>states</em> (siblings and vector clock).
- *
- * <p>Old tombstones are <em>purged</em>, after which a restore of an older backup could bring deleted values back. So
- * each purge of a partition has a <em>fence</em>, a number higher than all before it, and each backup file has a fence
- * that tells how old it is compared with the purges.
+ * This node's side of {@code gramme backup} and {@code gramme restore}. Data travels in pages of keys with their
+ * states. Each backup file has a fence, because restoring one that is older than a purge could bring deleted values
+ * back.
  */
 public interface Backups {
     /** Reads a page of a partition. */
@@ -31,10 +28,7 @@ public interface Backups {
      */
     Uni<RestoreOutcome> restore(RestoreOptions options, List<Message.KeyState> keyStates);
 
-    /**
-     * By partition, the fence of the latest purge that this node has agreed to, by promising to keep no older hint.
-     * Partitions without such a promise are left out.
-     */
+    /** The promised fence of each partition that has one. */
     SortedMap<Integer, Long> promisedFences();
 
     /**

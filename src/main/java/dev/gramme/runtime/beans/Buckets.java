@@ -13,7 +13,7 @@ import java.util.SortedMap;
 
 /** The properties of the buckets. A bucket without properties of its own has the defaults. */
 public interface Buckets extends NodeClock {
-    /** N, the number of copies of each key. It is the same in all buckets, but a ring change can alter it. */
+    /** N. It is the same in all buckets, but a ring change can alter it. */
     int replicas();
 
     /** The cluster as this node sees it, from which the quorums of buckets follow. */
@@ -22,10 +22,7 @@ public interface Buckets extends NodeClock {
     /** Q, the number of partitions. It is needed to compute the ring position of a sorted record. */
     int partitions();
 
-    /**
-     * Whether the cluster's zones are separate data centres (<em>sites</em>), so that requests should stay within their
-     * own.
-     */
+    /** Whether the cluster's zones are sites, so that requests should stay within their own. */
     boolean spanSites();
 
     BucketProperties properties(String bucket);

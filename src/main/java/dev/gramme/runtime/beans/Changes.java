@@ -9,11 +9,7 @@ import dev.gramme.protocol.message.Shard;
 import io.smallrye.mutiny.Uni;
 import java.util.List;
 
-/**
- * Reads change streams. A bucket's stream is the feed of its writes. It is divided into <em>shards</em>, each an
- * ordered sequence of batches called <em>pages</em>, and a <em>position</em> is a reader's offset in a shard. A stream
- * ends when it is switched off, and a bucket may get a new one later.
- */
+/** Reads change streams. A stream ends when it is switched off, and its bucket may get a new one later. */
 public interface Changes {
     Uni<ChangesOutcome> read(ChangeStreams.Query query);
 

@@ -8,10 +8,7 @@ import dev.gramme.protocol.controlplane.admin.SiteStatus;
 import io.smallrye.mutiny.Uni;
 import java.util.List;
 
-/**
- * Shows the ring and its members as this node knows them, and changes the ring. A membership change takes several
- * steps, during which the old and the new ring are both in use. That is called a <em>transition</em>.
- */
+/** Shows the ring and its members as this node knows them, and changes the ring. */
 public interface RingAdmin {
     /** The ring in force, the next one during a transition, and which members are up. */
     ClusterView view();
@@ -19,10 +16,7 @@ public interface RingAdmin {
     /** The members with their progress in a transition, and the state of the ring. */
     ClusterSnapshot cluster();
 
-    /**
-     * The sites as this node sees them, in order of name; empty unless the cluster's zones are separate data centres,
-     * which is what makes them sites.
-     */
+    /** The sites as this node sees them, in order of name; empty unless the cluster's zones are sites. */
     List<SiteStatus> sites();
 
     /** Carries out an operator's command on the ring. If the command is refused, the reply says why and what to do. */
