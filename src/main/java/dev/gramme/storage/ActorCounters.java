@@ -17,10 +17,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Mints the dots that identify this node's writes. A <em>dot</em> is an <em>actor</em> (a random id under which a node
- * appears in version vectors) and a counter, and must never be used twice. A node that may have forgotten some of its
- * writes takes a new actor, because its next dot would otherwise seem to supersede them. The node has two actors: one
- * for the keys that it owns, and one for the writes that it takes as a fallback and keeps as hints.
+ * Mints this node's dots, none of which may be used twice. A node that may have forgotten some of its writes takes a
+ * new actor, because its next dot would otherwise seem to supersede them. The node has two actors: one for the keys
+ * that it owns, and one for the writes that it takes as a fallback.
  *
  * <p>An fsync for each dot would be too slow, so the file {@code identity} reserves counters in blocks. When half a
  * block is used, the next one is reserved in the background, so that no write waits for it.

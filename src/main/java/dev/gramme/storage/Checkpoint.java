@@ -19,17 +19,15 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Carries out a checkpoint when the {@link Checkpointer} asks for one: writes the <em>memtables</em> (each partition's
- * pending changes, in memory) to the partition files, and deletes the segments of the commit log that are then
- * unnecessary. A key that was written a hundred times since the last checkpoint is written to its file only once. The
- * file {@code checkpoint} that records the result is called the {@linkplain CheckpointFile mark}.
+ * Carries out a checkpoint. A key that was written a hundred times since the last one is written to its file only once.
  *
  * <ol>
- * <li>The log begins a new segment.
- * <li>The memtables of some partitions, or of all, are written to their files, and each file is fsynced; then the
- *     hints.
- * <li>The file {@code checkpoint} names the valid version of each file, and which segments some file still needs.
- * <li>The older segments are deleted.
+ *   <li>The log begins a new segment.
+ *   <li>The memtables of some partitions, or of all, are written to their files, and each file is fsynced; then the
+ *       hints.
+ *   <li>The {@linkplain CheckpointFile mark} names the valid version of each file, and which segments some file still
+ *       needs.
+ *   <li>The older segments are deleted.
  * </ol>
  *
  * <p>After a crash each file is opened at the version that the mark names, and the log is replayed for it from the
@@ -43,9 +41,8 @@ import java.util.function.Consumer;
  * <p>If a partition's file is unavailable for a long time, its pending changes are written to the log again, so that
  * the old segments can still be deleted.
  *
- * <p>The mark also saves <em>fences</em>, the numbers that order a partition's purges of tombstones, because the log
- * segments that record them are deleted. Files are numbered by partition, and the hint file has the number
- * {@code partitions}.
+ * <p>The mark also saves the fences, because the log segments that record them are deleted. Files are numbered by
+ * partition, and the hint file has the number {@code partitions}.
  */
 final class Checkpoint {
     private static final System.Logger LOG = System.getLogger(Checkpoint.class.getName());
@@ -118,8 +115,7 @@ final class Checkpoint {
                 flusher.begin();
                 nextSegment = log.roll();
             }
-            // The node's promises to keep no hints below a fence. Read after the roll, to include all those in the
-            // segments that this checkpoint deletes.
+            // Read after the roll, to include all promises in the segments that this checkpoint deletes.
             mark.notePromisedFences();
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();

@@ -15,20 +15,18 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The file {@code checkpoint}, called the <em>mark</em>, from which recovery starts. A checkpoint writes it after it
- * has moved pending changes from memory to the data files. It says which segments (files) of the commit log are still
- * needed, and which version of each partition's file is valid. Each of these versions was fsynced before the mark was
- * written. After a power failure a file may hold parts of later versions. A start ignores these, and reads the changes
- * from the log.
+ * The file {@code checkpoint}, called the <em>mark</em>, from which recovery starts. It says which log segments are
+ * still needed, and which version of each partition's file is valid. Each of these versions was fsynced before the mark
+ * was written. After a power failure a file may hold parts of later versions. A start ignores these, and reads the
+ * changes from the log.
  *
- * <p>The mark also keeps <em>fences</em>, the numbers that order a partition's purges of tombstones. The
- * <em>purged</em> fence is that of the last purge. The <em>promised</em> fence is the one below which this node has
- * promised to keep no hint. Fences contain a time, and a backup from before the <em>restore</em> fence is refused,
- * because it could bring deleted values back; <em>internal</em> purges don't raise it, because they remove nothing that
+ * <p>The mark also keeps the fences. They contain a time, and a backup from before the <em>restore fence</em> is
+ * refused, because it could bring deleted values back. Internal purges don't raise it, because they remove nothing that
  * a client wrote.
  *
  * @param needed the log segments that may have something that the files do not
- * @param fileVersions by partition, the version of its file. The number of the hint file follows that of the last partition
+ * @param fileVersions by partition, the version of its file. The number of the hint file follows that of the last
+ *     partition
  * @param namesAllFiles whether files that the mark doesn't name can be ignored. Older releases left out some valid
  *     files
  * @param purgedFences by partition, without those that are 0

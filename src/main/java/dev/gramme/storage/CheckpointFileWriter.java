@@ -9,12 +9,11 @@ import java.io.UncheckedIOException;
 import java.util.SortedMap;
 
 /**
- * Writes the {@link CheckpointFile}: at the end of each checkpoint (which moves pending changes from memory to the data
- * files), and before any change to a file that the mark must record first. Thread-safe.
+ * Writes the mark ({@link CheckpointFile}): at the end of each checkpoint, and before any change to a file that the
+ * mark must record first.
  *
- * <p>The mark is the file that tells recovery the valid version of each file, the log segments to replay, and each
- * partition's <em>fences</em>, which order its purges of tombstones. This object's lock is held while the mark is
- * written; {@link Checkpoint} also takes it, to keep other threads from writing one.
+ * <p>Thread-safe. This object's lock is held while the mark is written; {@link Checkpoint} also takes it, to keep other
+ * threads from writing one.
  */
 final class CheckpointFileWriter {
     private final StorageContext context;
@@ -25,7 +24,7 @@ final class CheckpointFileWriter {
     private volatile boolean hasWritten;
     /** The segments that the files need, as the mark on the disk says. */
     private NeededSegments needed;
-    /** For the next mark: by partition, the fence below which this node has promised to keep no hint. */
+    /** For the next mark, by partition. */
     private SortedMap<Integer, PurgeFence> promisedFences;
 
     /** The same, without the promises for internal purges, which remove nothing that a client wrote. */

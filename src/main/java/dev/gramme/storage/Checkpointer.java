@@ -14,13 +14,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides when a checkpoint is due, and runs it in a thread of its own. When the memtables or the log have grown large
- * enough, it writes the files that changed most. All files are written when clients have become quiet, or after {@link
- * #MAX_AGE_MILLIS}. Between checkpoints the thread compacts the hints.
+ * enough, it writes the files that changed most. All files are written when clients have become quiet, or after
+ * {@link #MAX_AGE_MILLIS}. Between checkpoints the thread compacts the hints.
  *
- * <p>A checkpoint writes the <em>memtables</em> (each partition's pending changes, in memory) to their files, so that
- * old segments of the commit log can be deleted. It ends by writing the <em>mark</em>, the file {@code checkpoint},
- * which says what recovery still needs. Other threads run checkpoints too, at shutdown and to install a transferred
- * file; this object's lock lets only one run at a time.
+ * <p>Other threads run checkpoints too, at shutdown and to install a transferred file; this object's lock lets only one
+ * run at a time.
  */
 public final class Checkpointer implements Runnable {
     private static final System.Logger LOG = System.getLogger(Checkpointer.class.getName());
@@ -43,9 +41,8 @@ public final class Checkpointer implements Runnable {
     private static final int RETRY_MILLIS = 1_000;
 
     /**
-     * A large state may be logged as a <em>delta</em>, its difference from the previous one. That takes little room in
-     * the log, but a replay must rebuild the whole state from it. A checkpoint is requested when these states add up to
-     * this size, which bounds the time of a replay.
+     * A delta takes little room in the log, but a replay must rebuild the whole state from it. A checkpoint is
+     * requested when these states add up to this size, which bounds the time of a replay.
      */
     private static final long MAX_REBUILT_BYTES = 2L << 30;
 

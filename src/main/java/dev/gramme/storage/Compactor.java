@@ -17,10 +17,8 @@ import java.util.stream.IntStream;
 
 /**
  * The thread that maintains the partition files, one at a time: it merges runs, converts old files, and gives space
- * back. Checkpoints go on flushing recent writes from memory meanwhile, also to the same file.
- *
- * <p>Each flush adds a sorted <em>run</em> to a partition's file, and a merge combines several into one. Space is given
- * back by copying the live data to a new file. An <em>old</em> file has the B-tree of an earlier release.
+ * back by copying the live data to a new file. Checkpoints go on flushing meanwhile, also to the same file. An
+ * <em>old</em> file has the B-tree of an earlier release.
  */
 final class Compactor {
     private static final System.Logger LOG = System.getLogger(Compactor.class.getName());

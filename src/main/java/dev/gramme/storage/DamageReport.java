@@ -5,8 +5,8 @@ import java.util.List;
 
 /**
  * Logs damage that was found on the disk, and keeps it for the storage's status. The messages mention two consequences
- * that the callers bring about: the node takes a new <em>actor</em> (its id in version vectors), because it may have
- * forgotten its own writes, and a damaged file is kept in the <em>quarantine</em> directory.
+ * that the callers bring about: the node takes a new actor, because it may have forgotten its own writes, and a damaged
+ * file is quarantined.
  */
 public final class DamageReport {
     private static final System.Logger LOG = System.getLogger(DamageReport.class.getName());

@@ -1,10 +1,9 @@
 package dev.gramme.storage;
 
 /**
- * Metrics of the partition files. Each file consists of sorted <em>runs</em> (SSTables), which are merged in the
- * background. A file is included once it has been opened, and counters begin at the node's start.
+ * Metrics of the partition files. A file is included once it has been opened, and counters begin at the node's start.
  *
- * @param reads from these files and the hint file, apart from those of the background check for damage
+ * @param reads from these files and the hint file, apart from those of the scrub
  * @param readBytes the size of those reads
  * @param runs in all files
  * @param merges how many have finished, including the copies of whole files that free space

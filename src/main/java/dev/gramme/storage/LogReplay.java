@@ -21,21 +21,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Restores the memtables (the changes in memory that the files don't have yet) after a crash, from the mutations that
- * {@link LogRecovery} reads from the commit log. The log consists of numbered <em>segments</em>, and the last
- * checkpoint has noted the first one that each file needs. Mutations from earlier segments are skipped. Both
- * {@code replay} methods return whether they applied anything.
+ * Restores the memtables after a crash, from the mutations that {@link LogRecovery} reads. Mutations before the first
+ * segment that their file needs are skipped. Both {@code replay} methods return whether they applied anything.
  *
- * <p>For a large key of a strong bucket, the log may hold only a <em>delta</em>: the difference from the key's previous
- * state, its <em>base</em>. If the key's state is not that base, the delta can't be applied. That is harmless if the
- * stored state is already as new, because a checkpoint writes the newest states while the log goes on; if the log later
- * has a whole state of the key, or drops the partition; or if the key was deleted and its tombstone purged. Otherwise a
- * write is lost, and {@link #partitionsWithLostBases} reports the partition, so that it is rebuilt from the other
- * owners.
- *
- * <p>Strong keys are replicated by Paxos, whose proposals are numbered by <em>ballots</em> that contain a time. A
- * state's {@link Register} holds the highest ballot that this node has promised and the one that it has accepted. They
- * show which of two states is later.
+ * <p>For a large strong key, the log may hold only a delta, which can't be applied unless the key's state is its base.
+ * That is harmless if the stored state is already as new, because a checkpoint writes the newest states while the log
+ * goes on; if the log later has a whole state of the key, or drops the partition; or if the key was deleted and its
+ * tombstone purged. Otherwise a write is lost, and {@link #partitionsWithLostBases} reports the partition, so that it
+ * is rebuilt. The ballots in the {@link Register} show which of two states is later.
  */
 final class LogReplay implements LogRecovery.Replay {
     private final StateStore states;
@@ -124,7 +117,7 @@ final class LogReplay implements LogRecovery.Replay {
         try {
             return states.read(partition, key);
         } catch (StoreBrokenException alreadyReported) {
-            // A damaged file has now been replaced by its intact records.
+            // A damaged file has now been replaced by its intact states.
         }
         try {
             return states.read(partition, key);
@@ -155,10 +148,9 @@ final class LogReplay implements LogRecovery.Replay {
     }
 
     /**
-     * Whether the key is absent because a purge of tombstones removed it after this ballot. The log may lack the purge,
-     * but the last checkpoint has saved its <em>fence</em>, a number that orders the partition's purges and contains a
-     * time before which all purged tombstones were written; 0 means that there was no purge. If damage removed the key
-     * instead, the partition is marked incomplete already.
+     * Whether the key is absent because a purge removed it after the time in this ballot. The log may lack the purge,
+     * but the last checkpoint has saved its fence, which contains a time before which all purged tombstones were
+     * written. If damage removed the key instead, the partition is marked incomplete already.
      */
     private boolean isPurged(int partition, Key key, Ballot promised) {
         PurgeFence fence = states.purgedFence(partition);

@@ -20,13 +20,8 @@ import java.util.Set;
 
 /**
  * Applies mutations in memory, to the partitions' states and the hints, so that readers see them before they are
- * durable. The caller also appends them to the commit log, as one atomic <em>record</em>, and the log may refuse that,
- * for example on a full disk. After a crash, the mutations in the log are applied here again.
- *
- * <p>A <em>drop</em> discards a whole partition, and a <em>quarantine</em> is a drop that keeps the data for an
- * operator. A <em>purge</em> removes tombstones, and <em>fences</em> are the rising numbers that order a partition's
- * purges. A <em>pending update</em> is an item that the node has yet to deliver, such as a change to a secondary index;
- * it is stored among the hints.
+ * durable. The caller also appends them as one log record, which the log may refuse, for example on a full disk. After
+ * a crash, the mutations in the log are applied here again. Pending updates are stored among the hints.
  */
 final class MutationApplier {
     private final StateStore states;
@@ -75,10 +70,9 @@ final class MutationApplier {
     }
 
     /**
-     * Whether the record may be logged with its <em>deltas</em>, the differences from each key's previous state. Call
-     * this before {@link #apply}. Each delta must begin at the state that the key has now, which a purge, a drop or
-     * damage may have removed since the delta was made. A record that sets a key twice, purges or drops is never
-     * trusted, because it may change that state itself.
+     * Whether the log record may keep its deltas. Call this before {@link #apply}. Each delta must begin at the state
+     * that the key has now, which a purge, a drop or damage may have removed since the delta was made. A log record
+     * that sets a key twice, purges or drops is never trusted, because it may change that state itself.
      */
     boolean hasBases(LogRecord record) {
         Set<Key> earlier = new HashSet<>();
@@ -115,8 +109,8 @@ final class MutationApplier {
     }
 
     /**
-     * Records this node's promise to keep no hint older than a purge of tombstones. Readers see it at once, but a
-     * checkpoint may save it only after the returned callback has learned that it is durable.
+     * Raises the promised fence. Readers see it at once, but a checkpoint may save it only after the returned callback
+     * has learned that it is durable.
      */
     private PersistCallback promise(Mutation.PromiseFence promise, PersistCallback done) {
         // Backups older than the restore fence are refused, because they could bring deleted values back. An internal

@@ -3,10 +3,9 @@ package dev.gramme.storage;
 import java.util.SortedMap;
 
 /**
- * Says where the replay of the commit log begins for each data file. The log consists of numbered <em>segments</em>,
- * and a checkpoint brings only some files up to date with it, so each file has its own first segment that it may lack.
- * Replaying earlier ones would need more memory than the node had used before. It could also overwrite a newer state,
- * one that the log had refused but the file has, with an older one.
+ * Says where the replay of the commit log begins for each data file. A checkpoint brings only some files up to date, so
+ * each has its own first segment. Replaying earlier ones would need more memory than the node had used before. It could
+ * also overwrite a newer state, one that the log had refused but the file has, with an older one.
  *
  * @param first the oldest segment that any file needs
  * @param later by file, the first segment that it needs, if that comes after {@code first}. Files are numbered by

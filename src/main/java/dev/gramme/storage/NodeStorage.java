@@ -28,10 +28,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Everything that a node keeps on its disk. {@link #store}, {@link #merkleTrees}, {@link #hints}, {@link #dots} and
  * {@link #incompletePartitions} are the ports through which the replication core reads it; {@link #persist} writes.
- *
- * <p>A write is applied in memory and appended to the <em>commit log</em>. From time to time a <em>checkpoint</em>
- * writes the changes in memory to the data files, one for each partition and one for the hints, so that the log can be
- * shortened. A partition that may have lost writes is <em>incomplete</em> until it is rebuilt from the other owners.
  */
 public final class NodeStorage implements AutoCloseable {
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
@@ -87,8 +83,7 @@ public final class NodeStorage implements AutoCloseable {
      */
     public void persist(List<Mutation> mutations, PersistCallback done) {
         LogRecord record = LogRecord.of(mutations);
-        // A large state may be logged as a delta, its difference from the previous one. That is safe only if the key
-        // still has the state from which the delta was made, so this is checked before the record is applied.
+        // A delta is safe only if the key still has its base, so this is checked before the log record is applied.
         if (record.hasDeltas()) {
             engine.checkpointer.deltasLogged(record.states().stream()
                     .mapToLong(state -> state.bytes().length)
@@ -135,12 +130,10 @@ public final class NodeStorage implements AutoCloseable {
         return engine.stores.hints();
     }
 
-    /** The updates that this node has yet to deliver, for example to secondary indexes. */
     public OutboxStore outboxStore() {
         return new StoredOutbox(engine.stores.hints());
     }
 
-    /** Hands out the ids (actor and counter) of this node's writes. */
     public DotSource dots() {
         return engine.actorCounters;
     }
@@ -161,7 +154,6 @@ public final class NodeStorage implements AutoCloseable {
         return engine.stores.incomplete();
     }
 
-    /** The background search for damage on the disk. */
     public Scrub scrub() {
         return engine.scrub;
     }

@@ -6,14 +6,13 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * The promised fence of each partition. Before tombstones are purged, every node promises that it keeps no hint that is
- * older than the purge, because such a hint could bring a deleted value back. The <em>fence</em> is the number that
- * orders the purges of a partition: see {@link dev.gramme.protocol.core.Mutation.PromiseFence}.
+ * The promised fence of each partition, which keeps old hints from bringing deleted values back: see
+ * {@link dev.gramme.protocol.core.Mutation.PromiseFence}.
  *
  * <p>A promise says that hints were dropped, and the log has these drops before the promise. A checkpoint saves the
- * promises in a file, the {@link CheckpointFile}, before it deletes that part of the log. The mark may hold a promise
- * only once the log is fsynced that far; otherwise a crash could keep the promise and bring back the hints. The log
- * fsyncs promises whatever durability is configured.
+ * promises in the {@link CheckpointFile} before it deletes that part of the log. That file may hold a promise only once
+ * the log is fsynced that far; otherwise a crash could keep the promise and bring back the hints. The log fsyncs
+ * promises whatever durability is configured.
  */
 public final class PromisedFences {
     /** Includes promises that the log has not fsynced yet. */

@@ -13,11 +13,6 @@ import java.util.stream.IntStream;
 /**
  * The metadata files that a start needs before it can replay the commit log. If one is damaged, the node assumes the
  * worst, and marks all partitions as incomplete.
- *
- * @param incomplete the partitions that may have lost writes, and must be rebuilt from their other owners
- * @param logEnd the number of the log's last segment (file), which shows whether segments were lost
- * @param checkpoint the <em>mark</em> of the last checkpoint: the valid version of each data file, and the log segments
- *     to replay
  */
 record StartFiles(IncompletePartitionsFile incomplete, LogEndMark logEnd, CheckpointFile checkpoint) {
     /**

@@ -17,12 +17,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * The parts of a node's storage. This class wires them together, replays the log when it opens the directory, and shuts
- * them down in order.
- *
- * <p>A write goes to the <em>memtables</em> in memory and to the <em>commit log</em>, which has a thread of its own.
- * Three more threads work in the background. The {@link Checkpointer} writes the memtables to the files, so that the
- * log can be shortened; the {@link Compactor} compacts these files; and the {@link Scrub} searches them for damage. A
- * partition that may have lost writes is marked <em>incomplete</em>, and is rebuilt from the other owners.
+ * them down in order. The commit log, the {@link Checkpointer}, the {@link Compactor} and the {@link Scrub} each have a
+ * thread of their own.
  */
 final class StorageEngine {
     private static final System.Logger LOG = System.getLogger(StorageEngine.class.getName());
@@ -141,9 +137,8 @@ final class StorageEngine {
     }
 
     /**
-     * Reports damage, and takes a new <em>actor</em>, the id under which this node counts its writes in version
-     * vectors. The node may have lost its own writes, and a later write by the same actor would make other replicas
-     * discard them as overwritten.
+     * Reports damage, and takes a new actor. The node may have lost its own writes, and a later write by the same actor
+     * would make other replicas discard them as overwritten.
      */
     private void dataDamaged(String sentence) {
         actorCounters.renewActor();

@@ -47,10 +47,7 @@ public record StorageMemory(long stateCacheBytes, long openFileBytes, long unflu
         return Math.clamp(heapBytes / 32, MIN_SEGMENT_BYTES, MAX_SEGMENT_BYTES);
     }
 
-    /**
-     * The size of the cache for Bloom filters, which take 1.5 bytes for each key in each sorted run (SSTable) of a
-     * file.
-     */
+    /** The size of the cache for Bloom filters, which take 1.5 bytes for each key in each run of a file. */
     public long filterBytes() {
         return openFileBytes * 3 / 4;
     }

@@ -7,9 +7,8 @@ import dev.gramme.model.ring.Key;
  * Encodes and decodes the vector clocks that clients carry from a read to a write as their context (Dynamo 4.4). They
  * are signed, and valid for one key only.
  *
- * <p>Gramme's vector clock is a {@link dev.gramme.model.version.CausalContext}. Each version also has a <em>dot</em>,
- * the id of the one write that made it, so that two concurrent writes through the same coordinator become siblings
- * (Preguiça 2010).
+ * <p>Gramme's vector clock is a {@link dev.gramme.model.version.CausalContext}. Each version also has a dot, so that
+ * two concurrent writes through the same coordinator become siblings (Preguiça 2010).
  */
 public interface VectorClocks {
     String encode(Key key, ClientContext context);

@@ -7,12 +7,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The checks of {@code gramme doctor} for disks: full, nearly full, slow, behind with merges, or being rebuilt. Each
- * method implements one {@link Rule}.
- *
- * <p>A check reads the members' reports from the {@link Evidence}, and adds findings with advice. <em>Merges</em> are
- * the storage's compactions, and a node slows down writes when they fall behind. A node that is new or has lost data
- * <em>rebuilds</em> its partitions from their other owners.
+ * The checks of {@code gramme doctor} for disks: full, nearly full, slow, behind with compactions (which slows down
+ * writes), or being rebuilt. Each method implements one {@link Rule}.
  */
 final class DiskRules {
     private static final double MAX_THROTTLE = 0.25;

@@ -18,10 +18,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * The checks of {@code gramme doctor} for background work that has fallen behind: change streams, backups, replication
  * to other sites, and tombstone purges. Each check implements one {@link Rule}.
- *
- * <p>A check reads the members' reports ({@link Evidence}), and adds a finding with advice if a delay exceeds its
- * limit. A <em>site</em> is a zone that is a separate data centre. A <em>purge</em> removes old tombstones, and needs
- * all members.
  */
 final class LagRules {
     /** Longer than another node needs to take over if the one that appends to a stream has died. */

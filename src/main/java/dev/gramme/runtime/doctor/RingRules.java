@@ -12,10 +12,6 @@ import java.util.stream.Collectors;
 /**
  * The checks of {@code gramme doctor} for the ring: too few members, and changes that are staged, in progress or
  * blocked. Each check implements one {@link Rule}.
- *
- * <p>A check reads the cluster's status from the {@link Evidence}, and adds findings with advice. An operator first
- * <em>stages</em> membership changes, reviews the resulting <em>plan</em>, and then <em>commits</em> it, which starts
- * to move data.
  */
 final class RingRules {
     private RingRules() {}

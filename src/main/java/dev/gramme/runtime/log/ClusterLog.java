@@ -12,12 +12,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.jboss.logging.Logger;
 
-/**
- * Logs each change of the ring, and of another member's state, once. Not thread-safe.
- *
- * <p>The <em>settled</em> ring is the one in force. During a membership change there is also a <em>target</em> ring,
- * which becomes the settled one when the data has moved.
- */
+/** Logs each change of the ring, and of another member's state, once. Not thread-safe. */
 public final class ClusterLog {
     private static final Logger LOG = Logger.getLogger("gramme");
 

@@ -7,8 +7,7 @@ import java.util.concurrent.TimeUnit;
 import org.jboss.logging.Logger;
 
 /**
- * Logs the start and the end of a <em>rebuild</em>, in which a node that is new or has lost data completes its
- * partitions from their other owners. In between it logs why the node is not ready, because orchestrators such as
+ * Logs the start and the end of a rebuild. In between it logs why the node is not ready, because orchestrators such as
  * Kubernetes show the log, but not the answer to a readiness probe. Thread-safe.
  */
 public final class RebuildLog {

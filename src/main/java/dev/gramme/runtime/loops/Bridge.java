@@ -5,10 +5,7 @@ import dev.gramme.protocol.controlplane.ControlEffect;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.transport.PeerTransport;
 
-/**
- * Carries this node's messages to other nodes. It is named after the <em>bridge</em>, the port on which nodes listen
- * for each other. No method blocks, because the callers are the loops that handle requests and gossip.
- */
+/** Carries this node's messages to other nodes. No method blocks, because the callers are loops. */
 public interface Bridge {
     PeerTransport transport();
 

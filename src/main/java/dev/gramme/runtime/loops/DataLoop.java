@@ -39,15 +39,13 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs one {@link DataPlane} on a {@link SerialLoop}. The plane is the state machine, without threads or I/O, that
- * coordinates and stores the keys of some partitions: it takes an event and returns effects. The loop is a queue that
- * runs one task at a time. This class queues the events, and carries out the effects: it sends messages, writes to the
- * commit log, starts disk reads, and answers clients ({@link PendingAnswers}).
+ * Runs one {@link DataPlane} on a {@link SerialLoop}. It queues the events, and carries out the effects: it sends
+ * messages, writes to the commit log, starts disk reads, and answers clients ({@link PendingAnswers}).
  *
- * <p>Any thread may add an event, in one of three ways, which differ in what happens when the queue is full. {@link
- * #ask} is for a client's request, which is then refused as overloaded. {@link #offer} is for a message from another
- * node, which is then dropped. {@link #execute} is for an event that must never be lost, such as the news that a write
- * is durable, and ignores the limit.
+ * <p>Any thread may add an event, in one of three ways, which differ in what happens when the queue is full.
+ * {@link #ask} is for a client's request, which is then refused as overloaded. {@link #offer} is for a message from
+ * another node, which is then dropped. {@link #execute} is for an event that must never be lost, such as the news that
+ * a write is durable, and ignores the limit.
  */
 public final class DataLoop implements AutoCloseable {
     /**
@@ -269,10 +267,7 @@ public final class DataLoop implements AutoCloseable {
         });
     }
 
-    /**
-     * Each step of a ring change raises a number, the <em>epoch</em>. Returns the latest epoch for which this loop has
-     * finished all requests that it began under earlier ones.
-     */
+    /** Returns the latest epoch for which this loop has finished all requests that it began under earlier ones. */
     long caughtUpEpoch() {
         return caughtUpEpoch;
     }
@@ -333,8 +328,8 @@ public final class DataLoop implements AutoCloseable {
     }
 
     /**
-     * Runs the read on a reader thread. Each kind of read (its <em>lane</em>) has a fixed number of permits, and the
-     * read keeps one until the loop has the result, which bounds memory.
+     * Runs the read on a reader thread. It keeps a permit of its lane until the loop has the result, which bounds
+     * memory.
      */
     private void read(DiskRead read) {
         DiskReaders readers = environment.readers();

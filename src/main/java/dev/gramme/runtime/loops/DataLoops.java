@@ -19,9 +19,8 @@ import io.smallrye.mutiny.Uni;
 import java.util.List;
 
 /**
- * All data loops of this node, and the {@link RequestCoordinator} bean. A {@link DataLoop} is a queue that handles the
- * requests for some partitions one at a time. Each partition belongs to one loop, and this class hands each request to
- * the loop of its key's partition. So all work on a key is serial, and needs no locks.
+ * All data loops of this node, and the {@link RequestCoordinator} bean. Each request goes to the loop of its key's
+ * partition, so all work on a key is serial, and needs no locks.
  */
 public final class DataLoops implements RequestCoordinator {
     private final List<DataLoop> loops;
@@ -105,10 +104,7 @@ public final class DataLoops implements RequestCoordinator {
         loops.forEach(loop -> loop.execute(event));
     }
 
-    /**
-     * The number of loops that still have requests from before this <em>epoch</em>, a number that each step of a ring
-     * change raises.
-     */
+    /** The number of loops that still have requests from before this epoch. */
     public long behind(long epoch) {
         return loops.stream().filter(loop -> loop.caughtUpEpoch() < epoch).count();
     }

@@ -12,12 +12,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * The thread pools that read from the disk for all data loops. A data loop handles the requests for some partitions one
- * at a time, so it hands its reads to these pools and serves other keys meanwhile.
+ * The thread pools that read from the disk for all data loops, so that these can serve other keys meanwhile.
  *
- * <p>Each kind of read, or <em>lane</em> (small, large, background and bulk copy), has its own pool and a fixed number
- * of permits, so that none delays another. A read holds its permit until its loop has taken the result, so the permits
- * also bound the memory that results take. The loops themselves bound the number of reads that wait for a permit.
+ * <p>Each lane has its own pool and a fixed number of permits, so that none delays another. A read holds its permit
+ * until its loop has taken the result, so the permits also bound the memory that results take. The loops themselves
+ * bound the number of reads that wait for a permit.
  */
 public final class DiskReaders implements AutoCloseable {
     /** A cloud volume needs about this many reads in flight to reach its throughput. */

@@ -19,10 +19,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The services that the loops need from the node around them. A <em>loop</em> feeds events, one at a time, to a state
- * machine without I/O, called a <em>plane</em>. The control plane decides about membership, bucket properties and
- * access keys, and <em>publishes</em> them here for all other threads. Each data plane serves the keys of some
- * partitions.
+ * The services that the loops need from the node around them. The control plane publishes membership, bucket properties
+ * and access keys here for all other threads.
  *
  * <p>Any loop may call these methods, and none of them blocks.
  */
@@ -48,13 +46,10 @@ public interface LoopEnvironment {
     /** Runs something short on the event loop that carries the messages between nodes. */
     void runOnEventLoop(Runnable work);
 
-    /**
-     * Writes the topology, that is, the ring and any change in progress, to the disk. An
-     * {@link ControlEvent.TopologyPersisted} follows.
-     */
+    /** Writes the topology to the disk. A {@link ControlEvent.TopologyPersisted} follows. */
     void persistTopology(ControlEffect.PersistTopology keep);
 
-    /** Hands a new <em>view</em>, the topology and which members are up, to all data loops. */
+    /** Hands a new view to all data loops. */
     void publishView(ClusterView published);
 
     /** Shows the latest view in the metrics and the log. Call this on the control loop. */
@@ -86,7 +81,7 @@ public interface LoopEnvironment {
     /** Brings {@link #sites} up to date. Call this on the control loop. */
     void updateSites(ClusterSnapshot cluster, long nowNanos);
 
-    /** The status of each zone that is a separate data centre; empty in a cluster within one. */
+    /** The status of each site; empty if the cluster is a single site. */
     List<SiteStatus> sites();
 
     /** Adds to the metric that counts this event. */

@@ -8,9 +8,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns a callback-style request to a <em>loop</em> into an asynchronous result ({@link Uni}). A loop runs the tasks of
- * one state machine one at a time, and may answer on any thread. The caller, usually an HTTP handler, must continue on
- * its own Vert.x context (its event loop), so the answer is passed back there.
+ * Turns a callback-style request to a loop into a {@link Uni}. The loop may answer on any thread, but the caller must
+ * continue on its own Vert.x context, so the answer is passed back there.
  */
 public final class LoopRequest {
     private LoopRequest() {}

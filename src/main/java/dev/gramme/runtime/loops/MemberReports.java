@@ -26,13 +26,11 @@ import java.util.function.Supplier;
 import org.jboss.logging.Logger;
 
 /**
- * Gathers a report from every member, for commands that show the whole cluster, such as {@code gramme top} and {@code
- * gramme doctor}. It sends a request to all members including this node, and waits until each has answered or timed
- * out. It also answers such requests from other nodes. Thread-safe.
+ * Gathers a report from every member. It sends a request to all of them including this node, and waits until each has
+ * answered or timed out. It also answers such requests from other nodes. Thread-safe.
  *
- * <p>There are two kinds of report. The {@link NodeLoad} has messages of its own. Any other report is a <em>topic</em>,
- * which is asked for by name and travels as JSON. Despite its name, {@code Message.ReportMessage} covers the requests and
- * replies of both kinds.
+ * <p>The {@link NodeLoad} has messages of its own. Any other report is a <em>topic</em>, which is asked for by name and
+ * travels as JSON.
  */
 public final class MemberReports implements ClusterLoad, ClusterReports {
     private static final Logger LOG = Logger.getLogger("gramme");

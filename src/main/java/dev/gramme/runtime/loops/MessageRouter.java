@@ -10,13 +10,11 @@ import dev.gramme.protocol.message.ShardMessage;
 import dev.gramme.protocol.message.TransactionMessage;
 
 /**
- * Hands each message from another node to the part of this node that handles it. Each part runs on a <em>loop</em>, a
- * queue that handles one event at a time. The partitions are divided among several data loops, and one control loop
- * handles membership and gossip.
+ * Hands each message from another node to the part of this node that handles it.
  *
  * <p>A request about a key or a partition goes to the data loop of that partition. A reply goes back to the data loop
- * that sent the request, whose number is encoded in the request's id. Transactions, change streams
- * ({@link ShardMessage}) and the members' reports ({@code Message.ReportMessage}) have receivers of their own.
+ * that sent the request, whose number is encoded in the request's id. Membership and gossip go to the control loop.
+ * Transactions, change streams ({@link ShardMessage}) and the members' reports have receivers of their own.
  */
 public final class MessageRouter {
     private final DataLoops loops;

@@ -12,10 +12,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The clients that wait for an answer from one {@link DataLoop}. That loop queues the requests for some partitions, and
- * feeds them as events to its data <em>plane</em>, the state machine that carries out gets and puts. The plane knows a
- * request only by its number; this class maps that number back to the caller. It also keeps the {@link WaitObserver}
- * informed, which finds out what slow requests are waiting for.
+ * The clients that wait for an answer from one {@link DataLoop}. The data plane knows a request only by its number;
+ * this class maps that number back to the caller. It also keeps the {@link WaitObserver} informed.
  *
  * <p>Not thread-safe: only tasks of the loop use it.
  */

@@ -12,8 +12,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
- * Runs the tasks of one of the node's state machines, a <em>plane</em>, one after the other, so that the plane needs no
- * locks. It also runs a <em>tick</em>, which lets the plane handle its timeouts, whenever one is due.
+ * Runs the tasks of one plane one after the other, so that the plane needs no locks. It also runs a <em>tick</em>,
+ * which lets the plane handle its timeouts, whenever one is due.
  *
  * <p>The loop has no fixed thread. At any time at most one thread <em>owns</em> it and runs its tasks: either a Vert.x
  * event loop, which must never block, or the loop's worker thread. An event loop that adds a task to an idle loop runs

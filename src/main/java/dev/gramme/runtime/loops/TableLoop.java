@@ -23,13 +23,12 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates, updates and deletes the tables of the DynamoDB API ({@link TableAgreement}), and runs their periodic
- * maintenance ({@link TableUpkeep}). Both are state machines without threads or I/O. They run on the
- * {@link LoopClient}, a serial executor, of the {@link BulkDeleteLoop}, because the maintenance starts bulk deletes.
+ * Creates, updates and deletes tables ({@link TableAgreement}), and runs their periodic maintenance
+ * ({@link TableUpkeep}). Both run on the {@link LoopClient} of the {@link BulkDeleteLoop}, because the maintenance
+ * starts bulk deletes.
  *
- * <p>A table is stored in a bucket, so changing a table means changing that bucket's properties. Nodes agree on the
- * change by compare-and-set on a strong key. Then it goes into the <em>catalogue</em> of all buckets' properties, which
- * the {@link ControlLoop} holds and gossips.
+ * <p>Changing a table means changing its bucket's properties. Nodes agree on the change by compare-and-set on a strong
+ * key, and then it goes into the catalogue.
  */
 public final class TableLoop {
     private static final int RETRY_MILLIS = 100;

@@ -20,12 +20,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@link TransactionCoordinator} bean. The protocol is in {@link Transactions}, a state machine without threads or
- * I/O. This class gives it the clock and the network, and runs all calls to it one at a time on a {@link LoopClient}.
- *
- * <p>A transaction locks its keys, commits by writing its outcome to a hidden key, and then writes each value as it
- * releases the lock. If its coordinator dies, locks stay behind. The keys' owners search for them (the <em>sweep</em>)
- * and report them here as <em>overdue</em>, so that the transaction is finished or aborted.
+ * The {@link TransactionCoordinator} bean. It gives {@link Transactions} the clock and the network, and runs all calls
+ * to it one at a time on a {@link LoopClient}. The sweep reports abandoned locks here as overdue, so that their
+ * transaction is finished or aborted.
  */
 public final class TransactionLoop implements TransactionCoordinator {
     private final LoopEnvironment environment;

@@ -11,11 +11,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out why requests are slow, for the slow log of {@code gramme top}: it charges each part of a request's time to
- * a replica, the disk, a lock or the queue. Not thread-safe.
- *
- * <p>It watches one <em>loop</em>, a queue of events that a state machine, the data <em>plane</em>, handles one at a
- * time. A <em>tick</em> is the event by which the plane handles its timeouts.
+ * Finds out why the requests of one data loop are slow, for the slow log: it charges each part of a request's time to a
+ * replica, the disk, a lock or the queue. Not thread-safe.
  *
  * <p>The event that answers a request shows what it has waited for last: a replica's reply, or the disk. That costs the
  * plane nothing, but is not enough. If an owner is silent and a fallback answers in its place, the fallback would be

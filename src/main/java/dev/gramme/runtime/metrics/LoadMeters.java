@@ -15,9 +15,8 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Builds this node's {@link NodeLoad}, the summary of request latencies, hints, repairs and disk space that it sends
- * when a member asks for it. The figures are read back from the Micrometer registry, so they agree with {@code
- * /q/metrics}.
+ * Builds this node's {@link NodeLoad}. The figures are read back from the Micrometer registry, so they agree with
+ * {@code /q/metrics}.
  */
 @Singleton
 public final class LoadMeters {
@@ -54,7 +53,7 @@ public final class LoadMeters {
                 number("gramme.hints"),
                 number("gramme.hints.bytes"),
                 number("gramme.repair.left"),
-                // The partitions that may have lost data, and are being rebuilt.
+                // The incomplete partitions.
                 number("gramme.partitions.lacking"),
                 number("gramme.background.bytes.per.second"),
                 number("gramme.background.bytes"),

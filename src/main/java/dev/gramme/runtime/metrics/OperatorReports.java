@@ -8,8 +8,7 @@ import java.util.HexFormat;
 import org.jboss.logging.Logger;
 
 /**
- * Collects the results of background work for operators, as statistics or in the log: anti-entropy <em>exchanges</em>,
- * in which two owners compare a partition, <em>purge rounds</em>, which try to remove a partition's old tombstones, and
+ * Collects the results of background work for operators, as statistics or in the log: exchanges, purge rounds, and
  * corruption that was found. Thread-safe.
  */
 public final class OperatorReports {

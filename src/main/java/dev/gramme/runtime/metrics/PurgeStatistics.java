@@ -7,12 +7,11 @@ import java.util.TreeMap;
 import java.util.function.IntPredicate;
 
 /**
- * Adds up the tombstone purges that this node has led since it started, and remembers the partitions in which they
- * fail. Thread-safe.
+ * Adds up the purges that this node has led since it started, and remembers the partitions in which they fail.
+ * Thread-safe.
  *
- * <p>A purge removes old tombstones of one partition from all its replicas. One owner leads each attempt, which is
- * called a <em>round</em>. A round needs the agreement of all members, so while one is down the rounds are given up,
- * and the partition is <em>held up</em>.
+ * <p>A purge round needs all members, so while one is down the rounds are given up, and the partition is <em>held
+ * up</em>.
  */
 public final class PurgeStatistics {
     private final SortedMap<Integer, PurgeReport> last = new TreeMap<>();

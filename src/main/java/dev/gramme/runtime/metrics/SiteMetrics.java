@@ -7,8 +7,8 @@ import java.util.Set;
 import java.util.function.ToDoubleFunction;
 
 /**
- * Holds the latest status of each site, and shows it in gauges. A <em>site</em> is a zone (a failure domain) that is a
- * separate data centre, so sites are named by their zones. A cluster within one data centre has none of these gauges.
+ * Holds the latest status of each site, and shows it in gauges. Sites are named by their zones. A cluster that is a
+ * single site has none of these gauges.
  */
 public final class SiteMetrics {
     private static final double NANOS_PER_SECOND = 1e9;

@@ -33,8 +33,8 @@ import java.util.stream.Collectors;
  */
 public final class NewKeyFile {
     /**
-     * Encodes the flag {@code areMembersLost}, for which a table has no field. A table keeps the ids (<em>dots</em>) of
-     * all keys that it has ever seen, and the flag is set if this id, which belongs to no key, is among them.
+     * Encodes the flag {@code areMembersLost}, for which a table has no field. A table keeps the dots of all keys that
+     * it has ever seen, and the flag is set if this dot, which belongs to no key, is among them.
      */
     private static final Dot MEMBERS_LOST = new Dot(0, 1);
 

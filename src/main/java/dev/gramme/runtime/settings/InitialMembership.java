@@ -18,15 +18,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * This node and the other members, as the flags describe them. It is used until the node has a ring on its disk or
- * hears from another member. A node's <em>bridge</em> is the port on which it listens for other nodes, and a member's
- * {@code claim()} is its entry in the ring: id, zone and weight.
+ * hears from another member.
  *
- * @param zone the failure domain of this node
  * @param weight the capacity of this node relative to the others, which decides its share of the partitions
  * @param bridge the address at which the other nodes reach this node's bridge, host:port
  * @param firstRing the first ring of a new cluster; null if this node joins an existing one
  * @param bridges the addresses of the other listed members' bridges, host:port; unmodifiable
- * @param seeds addresses at which to look for the cluster; a host name may stand for many nodes
+ * @param seeds a host name among them may stand for many nodes
  */
 public record InitialMembership(
         String zone,

@@ -12,8 +12,7 @@ import java.util.stream.Stream;
 
 /**
  * Parses the flags that name other nodes: members ({@code n1=host:7800,n2=host:7800/zone-b,n3=host:7800/zone-c/200}),
- * zones, and seeds ({@code host:7800,name:7800}). A zone is a failure domain, a weight is a node's relative capacity,
- * and each address is that of a node's <em>bridge</em>, the port on which it listens for other nodes.
+ * zones, and seeds ({@code host:7800,name:7800}). Each address is that of a node's bridge.
  */
 public final class MemberSyntax {
     static final int MAX_MEMBERS = 1_000;

@@ -18,9 +18,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * This node's part of {@code gramme top}. Each of the loops that serve requests counts its own operations in a
- * {@link LoopTraffic}. Once a second this class collects those counts into a sliding window, from which {@link #report}
- * derives the rates of the busiest keys and buckets. It also owns the {@link SlowLog}. Thread-safe.
+ * This node's part of {@code gramme top}. Once a second it collects each data loop's {@link LoopTraffic} into a sliding
+ * window, from which {@link #report} derives the rates of the busiest keys and buckets. It also owns the
+ * {@link SlowLog}. Thread-safe.
  */
 public final class NodeTraffic {
     /** More than the cluster shows, because a key may be hot in sum without being the hottest at any node. */

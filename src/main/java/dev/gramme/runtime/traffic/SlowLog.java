@@ -16,9 +16,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the latest slow requests of this node's clients in a ring buffer, for {@code gramme top}. Each entry has its
- * <em>waits</em>: how long the request waited for replicas, the disk, locks or a queue. Thread-safe without a lock,
- * which would be contended when all requests are slow.
+ * Keeps the latest slow requests of this node's clients, with their waits, in a ring buffer. Thread-safe without a
+ * lock, which would be contended when all requests are slow.
  */
 final class SlowLog {
     static final int ENTRIES = 50;
