@@ -4,7 +4,7 @@ package dev.gramme.storage;
  * How much of the heap a node's storage may use. The defaults are shares of the largest possible heap. So a node in a
  * small container slows down a bulk load, or refuses some of it, while a larger node uses its extra memory.
  *
- * @param stateCacheBytes of cached states, for all event loops together
+ * @param stateCacheBytes of cached states, for all data loops together
  * @param openFileBytes of the Bloom filters and the page offsets of open partition files. The files have no cache for
  *     the pages themselves, but rely on the operating system's: a large cache in the heap lengthens the collector's
  *     pauses
@@ -40,8 +40,8 @@ public record StorageMemory(long stateCacheBytes, long openFileBytes, long unflu
     }
 
     /**
-     * The size of a segment (file) of the commit log. The log pauses when four segments' worth of states wait in
-     * memory, which is less than {@link #unflushedBytes}.
+     * The size of a segment of the commit log. The log pauses when four segments' worth of states wait in memory, which
+     * is less than {@link #unflushedBytes}.
      */
     public static long segmentBytes(long heapBytes) {
         return Math.clamp(heapBytes / 32, MIN_SEGMENT_BYTES, MAX_SEGMENT_BYTES);

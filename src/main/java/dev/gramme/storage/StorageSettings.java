@@ -7,15 +7,14 @@ import java.nio.file.Path;
  * The configuration of a node's storage. The first start writes the cluster's name, the node's id and Q into the
  * directory. They can never change after that.
  *
- * <p>A write goes to the <em>memtables</em> in memory and to the commit log, whose files are called <em>segments</em>.
- * A <em>checkpoint</em> later moves these pending changes to the data files. The {@code must...} methods are the steps
- * of backpressure. As pending changes grow, a checkpoint begins at 2.5 segments' worth, it stops giving way to clients
- * at 3.25, and the log pauses at 4. Writes are refused when the memtables exceed their share of the heap.
+ * <p>The {@code must...} methods are the steps of backpressure. As pending changes grow, a checkpoint begins at 2.5
+ * segments' worth, it stops giving way to clients at 3.25, and the log pauses at 4. Writes are refused when the
+ * memtables exceed their share of the heap.
  *
  * @param partitions Q
  * @param replicas N of the first ring. It counts only until a ring is saved
  * @param intervalMillis with {@link Durability#INTERVAL}, the log is fsynced at least this often
- * @param loops how many event loops use the storage. Loop {@code i} owns the partitions {@code p} with {@code p % loops
+ * @param loops how many data loops use the storage. Loop {@code i} owns the partitions {@code p} with {@code p % loops
  *     == i}
  * @param segmentBytes the size of a log segment. A few segments' worth of states wait in memory, and in the log, before
  *     a checkpoint writes them

@@ -3,14 +3,13 @@ package dev.gramme.storage;
 import java.util.List;
 
 /**
- * The state of a node's storage, for metrics and health checks. Writes go to memory and to the commit log, and
- * <em>checkpoints</em> move them to the data files. A <em>run</em> is the time from the node's start until it stops.
+ * The state of a node's storage, for metrics and health checks.
  *
  * @param writable whether new writes can become durable
  * @param full whether the disk is full, or nearly so. The storage becomes writable again when there is room
  * @param logFailure why the log accepts nothing more, so that the node must stop; empty while it works
  * @param keepsActors whether the last run shut down cleanly and this is its directory, so that this run keeps the last
- *     run's actors, the ids under which the node counts its writes in version vectors
+ *     run's actors
  * @param logForces fsyncs of the log in this run
  * @param logBytes in all files of the log
  * @param writtenBytes to the log, the partition files and the hints in this run, in whole blocks

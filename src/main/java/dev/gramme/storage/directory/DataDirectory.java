@@ -24,20 +24,16 @@ import org.jspecify.annotations.Nullable;
  * birth time, which no program can set. {@link #open} compares them and deletes {@code closed}.
  *
  * <ul>
- * <li>The inode and the change time match: the node continues with its actors.
- * <li>There is no mark of a clean shutdown: the node was killed. It gets new actors.
- * <li>Only the change time differs: somebody changed the owner or the permissions of the files. The node gets new
- *     actors.
- * <li>It is another file: the directory was copied, or restored from a backup, and other nodes may hold newer writes.
- *     The node gets new actors, and all its partitions are incomplete.
+ *   <li>The inode and the change time match: the node continues with its actors.
+ *   <li>There is no mark of a clean shutdown: the node was killed. It gets new actors.
+ *   <li>Only the change time differs: somebody changed the owner or the permissions of the files. The node gets new
+ *       actors.
+ *   <li>It is another file: the directory was copied, or restored from a backup, and other nodes may hold newer writes.
+ *       The node gets new actors, and all its partitions are incomplete.
  * </ul>
  *
  * <p>A restored image of the whole disk does match. Only the other members can reveal that: see
  * {@link dev.gramme.protocol.controlplane.rollback}.
- *
- * <p>An <em>actor</em> is the name under which this node numbers its writes in version vectors; a node that may have
- * forgotten some of them needs a new one. An <em>incomplete</em> partition may lack acknowledged writes, and is rebuilt
- * from its other owners.
  */
 public final class DataDirectory implements AutoCloseable {
     /** The name of the file by which an operator gives a node an access key. */

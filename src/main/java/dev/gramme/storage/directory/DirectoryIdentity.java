@@ -37,8 +37,7 @@ public record DirectoryIdentity(
     private static final int FORMAT_WITH_LOG_SECRET = 9;
 
     /**
-     * The node's two <em>actors</em>, the random ids under which it counts its writes in version vectors. Counters are
-     * reserved in blocks, so that the file need not be written for each one.
+     * The node's two actors. Counters are reserved in blocks, so that the file need not be written for each one.
      *
      * @param owner numbers the writes of keys that this node owns
      * @param ownerReserved that actor may have used counters up to this one

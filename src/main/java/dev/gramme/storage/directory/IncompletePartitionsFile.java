@@ -15,14 +15,12 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the file {@code lacking}, which lists the <em>incomplete</em> partitions: those of which this node may have
- * lost acknowledged writes. In a new directory that is all of them. A partition stays incomplete until it is
- * <em>rebuilt</em> by comparing it with its other owners. Each loss gets a new number, so that a rebuild that began
- * before a second loss can't mark the partition complete. These numbers are not saved.
+ * Keeps the file {@code lacking}, which lists the incomplete partitions. In a new directory that is all of them. Each
+ * loss gets a new number, so that a rebuild that began before a second loss can't mark the partition complete. These
+ * numbers are not saved.
  *
  * <p>A partition is in the file before a reader can notice that something is missing. When it is complete again, the
- * next checkpoint (which writes the data in memory to the disk) takes it out of the file; a crash before that makes it
- * incomplete once more.
+ * next checkpoint takes it out of the file; a crash before that makes it incomplete once more.
  */
 public final class IncompletePartitionsFile implements IncompletePartitions {
     private static final System.Logger LOG = System.getLogger(IncompletePartitionsFile.class.getName());
@@ -49,10 +47,7 @@ public final class IncompletePartitionsFile implements IncompletePartitions {
     /** Partitions that the file on the disk lists for certain. Marking them incomplete again needs no write. */
     private final BitSet certainlyListed = new BitSet();
 
-    /**
-     * A rebuild counts only if it used this version (<em>epoch</em>) of the ring's topology or a later one, because
-     * earlier ones may name other owners.
-     */
+    /** A rebuild counts only if it used this epoch or a later one, because earlier ones may name other owners. */
     private volatile long firstRebuildEpoch;
 
     private long lastLoss;

@@ -5,9 +5,9 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Makes the <em>salt</em>, a number that each frame (one write) of the commit log bears. After a torn write, recovery
- * searches the log's bytes for the next frame, and these include clients' values. Clients can't guess the salt, so a
- * value that looks like a frame is never taken for one.
+ * Makes the <em>salt</em>, a number that each frame of the commit log bears. After a torn write, recovery searches the
+ * log's bytes for the next frame, and these include clients' values. Clients can't guess the salt, so a value that
+ * looks like a frame is never taken for one.
  *
  * @param store a random number that identifies the data directory. Log files of format 5 bear it in place of a salt. It
  *     is no secret: earlier versions logged it
@@ -15,8 +15,8 @@ import java.nio.charset.StandardCharsets;
  */
 public record LogSalt(long store, String secret) {
     /**
-     * The salt of one segment (file) of the log. Each has its own, so that a copy of one segment, stored as a value in
-     * a later one, is not taken for frames either.
+     * The salt of one segment of the log. Each has its own, so that a copy of one segment, stored as a value in a later
+     * one, is not taken for frames either.
      */
     public long ofSegment(long number) {
         byte[] text = secret.getBytes(StandardCharsets.US_ASCII);

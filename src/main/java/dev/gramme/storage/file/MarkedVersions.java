@@ -5,10 +5,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps commits from overwriting what a start after a crash needs. Each commit to a partition's file or the hint file
- * (both H2 MVStores) makes a new version of it. The <em>mark</em>, the file {@code checkpoint}, names one version of
- * each file. A start goes back to that version, and replays what came later from the commit log. It ignores a file that
- * the mark does not name, because the log has all of it. So a power failure may interrupt any commit, as long as the
- * commit overwrites no page of the marked version.
+ * (both H2 MVStores) makes a new version of it. The checkpoint's mark names one version of each file. A start goes back
+ * to that version, and replays what came later from the commit log. It ignores a file that the mark does not name,
+ * because the log has all of it. So a power failure may interrupt any commit, as long as the commit overwrites no page
+ * of the marked version.
  *
  * <p>Files are numbered by partition, and the hint file has the number Q. Thread-safe.
  */

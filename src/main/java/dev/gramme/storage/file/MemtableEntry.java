@@ -10,10 +10,9 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key's state (its siblings and causal context), or its removal, as the bytes that memtables and caches hold. A
- * <em>header</em> with the state's digest (a hash, 8 bytes) and its {@link #visibility} (1 byte) precedes the encoded
- * state, so that Merkle trees and listings need not decode it. A removal, unlike a tombstone, says that this node has
- * no state for the key any more.
+ * A key's state, or its removal, as the bytes that memtables and caches hold. A <em>header</em> with the state's digest
+ * (8 bytes) and its {@link #visibility} (1 byte) precedes the encoded state, so that Merkle trees and listings need not
+ * decode it. A removal, unlike a tombstone, says that this node has no state for the key any more.
  *
  * @param bytes all of that, or at least the first {@link #HEADER_BYTES} if nobody asks for the state
  */

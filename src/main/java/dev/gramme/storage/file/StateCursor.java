@@ -7,22 +7,22 @@ import org.h2.mvstore.Cursor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Walks over the records (keys with their encoded states) in the B-tree of a {@link StateFile}, such as the hints, in
- * the order of their keys. It may or may not see records that are put ahead of it meanwhile.
+ * Walks over the states in the B-tree of a {@link StateFile}, such as the hints, in the order of their keys. It may or
+ * may not see states that are put ahead of it meanwhile.
  */
 public final class StateCursor {
     private final Path file;
     private final Cursor<byte[], byte[]> records;
     private final BiFunction<byte[], byte[], VersionSet> decoder;
 
-    /** @param decoder takes a key and its record */
+    /** @param decoder takes a key and its stored state */
     StateCursor(Path file, Cursor<byte[], byte[]> records, BiFunction<byte[], byte[], VersionSet> decoder) {
         this.decoder = decoder;
         this.file = file;
         this.records = records;
     }
 
-    /** The next record's key; null at the end. */
+    /** The next key; null at the end. */
     public byte @Nullable [] next() {
         try {
             return records.hasNext() ? records.next() : null;

@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  * One H2 MVStore file, which is opened at a known version and written only by explicit commits. One thread writes, and
  * many may read meanwhile.
  *
- * <p>It has two uses. The hints, and partitions from before version 15 of the data directory's format, are
- * <em>records</em> (checksummed states) in its own B-tree ({@link #read}, {@link #put}). Newer partitions leave that
- * B-tree empty, and keep their sorted runs (SSTables) in further maps of the same file ({@link #pagedMap}).
+ * <p>It has two uses. The hints, and partitions from before version 15 of the data directory's format, are checksummed
+ * states in its own B-tree ({@link #read}, {@link #put}). Newer partitions leave that B-tree empty, and keep their
+ * sorted runs in further maps of the same file ({@link #pagedMap}).
  *
  * <p>Each commit makes a new <em>version</em> and leaves obsolete pages behind. To free their space, the file is
  * replaced by a <em>copy</em> of its live data, whose version numbers continue those of the original.
@@ -32,7 +32,7 @@ public final class StateFile {
     static final int LARGE_BYTES = 4 << 10;
 
     /**
-     * A page that takes more memory is split if it has several entries. Changing a record rewrites a page of the file,
+     * A page that takes more memory is split if it has several entries. Changing a state rewrites a page of the file,
      * so pages are small; with still smaller ones scans would slow down, and puts would cost hardly fewer bytes.
      */
     static final int PAGE_BYTES = 1 << 10;
@@ -80,10 +80,11 @@ public final class StateFile {
      * Opens the file at a version, without what was written later. If the file does not have that version, opens the
      * newest that there is: a copy may have taken the file's place since, or the file is damaged. Nobody knows then
      * whether that was fsynced.
+     *
      * @param name by which H2 opens {@code file}
      * @param version {@link FileVersion#UNKNOWN} to open the newest one, or to create the file
      * @param cacheMegabytes for pages; 0 for no cache
-     * @param map the name of the map that holds the records
+     * @param map the name of the map that holds the states
      * @throws StoreBrokenException if it can't be opened
      */
     public static StateFile open(
@@ -232,7 +233,7 @@ public final class StateFile {
         return record == null ? null : decode(key, record);
     }
 
-    /** Decodes a record in the {@link StateFormat}. */
+    /** Decodes a state in the {@link StateFormat}. */
     public VersionSet decode(byte[] key, byte[] record) {
         return records.decode(key, record);
     }

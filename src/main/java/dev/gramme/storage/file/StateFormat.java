@@ -15,15 +15,14 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes a <em>record</em>: the stored form of one key's state in the hint file, or in a partition's file from an
- * earlier release. Its bytes are: format (1 byte), kind (1), CRC32C over key, digest and state (4), the state's
- * {@linkplain dev.gramme.protocol.codec.StateDigest digest} (8), and then the state itself. A large state is stored
- * apart, and the record ends with its id (8) instead. A record that ends after the digest is a header: such a
- * partition's file has one for each key with a sort key, whose state is in another map.
+ * Encodes one key's state in the hint file, or in a partition's file from an earlier release. Its bytes are: format (1
+ * byte), kind (1), CRC32C over key, digest and state (4), the state's {@linkplain dev.gramme.protocol.codec.StateDigest
+ * digest} (8), and then the state itself. A large state is stored apart, and the encoding ends with its id (8) instead.
+ * An encoding that ends after the digest is a header: such a partition's file has one for each key with a sort key,
+ * whose state is in another map.
  *
- * <p>The lowest bit of the kind tells whether the state is stored apart. The others are the state's {@link Visibility}
- * (whether the key has a value, is deleted, or may be either), counted from 1; they are 0 in records from before
- * directory format 11.
+ * <p>The lowest bit of the kind tells whether the state is stored apart. The others are the state's {@link Visibility},
+ * counted from 1; they are 0 before directory format 11.
  *
  * <p>A change of how digests are computed needs a new {@link #FORMAT}, because digests are stored.
  */
@@ -61,7 +60,7 @@ public final class StateFormat {
         return out.raw(rest, 0, rest.length).toBytes().array();
     }
 
-    /** The id under which the record's state is stored; null if the record holds the state itself. */
+    /** The id under which the state is stored; null if these bytes hold the state itself. */
     static byte @Nullable [] largeStateId(byte[] record) {
         return record.length == HEADER_BYTES + ID_BYTES && (record[KIND_AT] & LARGE) != 0
                 ? Arrays.copyOfRange(record, HEADER_BYTES, record.length)
@@ -69,9 +68,9 @@ public final class StateFormat {
     }
 
     /**
-     * The visibility of the record's state; null if the record does not tell.
+     * The visibility of the state; null if its header does not tell.
      *
-     * @throws StoreBrokenException if these bytes are no record
+     * @throws StoreBrokenException if these bytes are no stored state
      */
     public static @Nullable Visibility visibility(Path file, byte[] key, byte[] record) {
         checkFormat(file, key, record);
@@ -80,9 +79,9 @@ public final class StateFormat {
     }
 
     /**
-     * The digest in the record.
+     * The digest in the header.
      *
-     * @throws StoreBrokenException if these bytes are no record
+     * @throws StoreBrokenException if these bytes are no stored state
      */
     public static long digest(Path file, byte[] key, byte[] record) {
         checkFormat(file, key, record);
@@ -96,11 +95,11 @@ public final class StateFormat {
     }
 
     /**
-     * Reads the record's state.
+     * Reads the state.
      *
      * @param file for the error message
      * @param large the state that is stored under {@link #largeStateId}; null if there is no such id
-     * @throws StoreBrokenException if the record is not the one that was written for {@code key}
+     * @throws StoreBrokenException if the state is not the one that was written for {@code key}
      */
     static VersionSet decode(Path file, byte[] key, byte[] record, byte @Nullable [] large) {
         checkFormat(file, key, record);
@@ -123,7 +122,7 @@ public final class StateFormat {
         }
     }
 
-    /** Over the key, the digest in the record's header, and the state. */
+    /** Over the key, the digest in the header, and the state. */
     private static int crc(byte[] key, byte[] record, byte[] state, int offset) {
         CRC32C crc = new CRC32C();
         crc.update(key);

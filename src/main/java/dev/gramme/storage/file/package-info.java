@@ -1,17 +1,17 @@
 /**
- * Files of checksummed records in H2's MVStore, for the hints and for the partitions of earlier releases. The package
+ * Files of checksummed states in H2's MVStore, for the hints and for the partitions of earlier releases. The package
  * {@code run} keeps its maps in such a file too.
  *
- * <p><b>Checks.</b> MVStore has no page checksums, so each record has a CRC32C over its key, digest and state
+ * <p><b>Checks.</b> MVStore has no page checksums, so each state has a CRC32C that also covers its key and digest
  * ({@link StateFormat}), and each page has one over its keys and one over its values ({@link ByteArrayType}).
  *
  * <p><b>Versions.</b> Each commit adds a version to the file. After a power failure MVStore may open one that was only
- * partly written, and it opens a truncated file at an older version without an error. So {@link StateFile.FileVersion} says
- * which version to open and where it lies, and {@link MarkedVersions} protects it.
+ * partly written, and it opens a truncated file at an older version without an error. So {@link StateFile.FileVersion}
+ * says which version to open and where it lies, and {@link MarkedVersions} protects it.
  *
  * <p><b>Memory.</b> A node has one file for each partition, often 256, so an open file must keep next to nothing. Large
- * states are stored apart from their records, all files share one write buffer
- * ({@link WriteBuffers}), and pages are cached only where the heap is large.
+ * states are stored apart from their headers, all files share one write buffer ({@link WriteBuffers}), and pages are
+ * cached only where the heap is large.
  *
  * <p><b>Failures.</b> {@link UnavailableFiles} lists the files that are temporarily unavailable but not known to be
  * damaged.

@@ -26,19 +26,17 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file of hints, the writes that this node keeps for owners that missed them. A <em>checkpoint</em> moves recent
- * hints here from memory, and creates the file when it is first needed. A damaged file is <em>quarantined</em>: moved
- * aside, and replaced by an empty one. That loses no write: a hint is a second copy, and read repair and anti-entropy
- * bring it to the owner too.
+ * The file of hints. A checkpoint moves recent hints here from memory, and creates the file when it is first needed. A
+ * damaged file is quarantined, and replaced by an empty one. That loses no write: a hint is a second copy, and read
+ * repair and anti-entropy bring it to the owner too.
  *
- * <p>The file is an MVStore, and each commit makes a new version of it, described by an <em>extent</em>. A checkpoint
- * saves the valid extent in its <em>mark</em>, and a start after a crash opens that version. Any thread may read; this
- * object's lock guards opening, writing and closing.
+ * <p>A checkpoint saves the file's valid version in its mark, and a start after a crash opens that version. Any thread
+ * may read; this object's lock guards opening, writing and closing.
  */
 public final class HintFile {
     private static final int CACHE_MEGABYTES = 4;
 
-    /** The map that holds the records. */
+    /** The map that holds the states. */
     public static final String RECORDS = "records";
 
     private final StorageContext context;

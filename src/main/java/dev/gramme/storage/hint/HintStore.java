@@ -29,15 +29,14 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The hints of this node: writes that it keeps for owners that missed them, until hinted handoff delivers them (Dynamo,
- * section 4.6). Recent changes are in memory, and a checkpoint moves them to the {@link HintFile}.
+ * The hints of this node (Dynamo, section 4.6). Recent changes are in memory, and a checkpoint moves them to the
+ * {@link HintFile}.
  *
  * <p>The store counts the hints of each owner in each partition, so that nothing searches the file where there are
  * none. A count may therefore be too high, but never too low. It is too high after hints were lost with a damaged file,
  * until the next search finds fewer.
  *
- * <p>The <em>outbox</em> of updates that this node has yet to deliver, for example to secondary indexes
- * ({@link StoredOutbox}), is stored here too, as hints for the owner {@code NodeId.NOBODY}.
+ * <p>The outbox ({@link StoredOutbox}) is stored here too, as hints for the owner {@code NodeId.NOBODY}.
  */
 public final class HintStore implements Hints {
     private static final Bytes LEAST_NAME = Bytes.EMPTY;
@@ -341,8 +340,7 @@ public final class HintStore implements Hints {
         if (recent.isEmpty()) {
             return true;
         }
-        // Each put gets a higher stamp. Only entries up to this one leave memory afterwards. Later ones may have missed
-        // the write.
+        // Only entries up to this sequence number leave memory afterwards. Later ones may have missed the write.
         long sequenceNumber = recent.sequenceNumber();
         file.write(recent.entries(PackedMap.WHOLE));
         for (PackedMap.Entry entry : recent.entries(/* maxBytes= */ 0)) {

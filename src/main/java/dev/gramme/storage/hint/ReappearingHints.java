@@ -12,10 +12,9 @@ import java.util.concurrent.atomic.AtomicIntegerArray;
  * there, because the old hint could resurrect a deleted value.
  *
  * <p>A hint that is dropped or replaced is gone for readers at once, even if the commit log refuses the change, for
- * example on a full disk. But the disk then still has the old hint, until a checkpoint (which writes the hints in
- * memory to their file) that began later has ended.
+ * example on a full disk. But the disk then still has the old hint, until a checkpoint that began later has ended.
  *
- * <p>The event loop that serves the partition adds changes. The log's thread, or that loop, reports their outcomes.
+ * <p>The partition's data loop adds changes. The log's thread, or that loop, reports their outcomes.
  */
 public final class ReappearingHints {
     /** By partition, changes of hints whose outcome is still open. */

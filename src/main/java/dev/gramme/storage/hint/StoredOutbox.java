@@ -9,8 +9,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores the <em>outbox</em>: the updates that this node has yet to deliver because of a write, such as a change to an
- * entry of a secondary index. Like hints, they are states that wait for delivery, so they are stored as hints for
+ * Stores the outbox. Like hints, pending updates are states that wait for delivery, so they are stored as hints for
  * {@code NodeId.NOBODY}, an owner that no node can be.
  *
  * <p>{@code entry} is the key that an update changes. {@code partition} is that of the value whose write caused the

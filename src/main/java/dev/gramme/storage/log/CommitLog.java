@@ -19,25 +19,24 @@ import org.jspecify.annotations.Nullable;
  * written as one frame with one fsync, and then all callbacks are called (Helland et al. 1987, "Group Commit Timers").
  * The next group gathers during the fsync, and for the rest of the {@link CommitInterval}.
  *
- * <p>The queue holds at most {@code maxQueuedMutations}, and {@code queuedBytes}. While the memtables (the changes that
- * the data files don't have yet) take too much memory, the thread pauses, so acknowledgements slow down until the queue
- * is full.
+ * <p>The queue holds at most {@code maxQueuedMutations}, and {@code queuedBytes}. While the memtables take too much
+ * memory, the thread pauses, so acknowledgements slow down until the queue is full.
  *
- * <p>Any thread may {@link #append} a <em>record</em>, a list of mutations that become durable together. Callbacks run
- * on the log's thread, and must not wait. A large state may be logged as a <em>delta</em> from the key's previous
- * state, its <em>base</em>. A delta is useless if the log refused its base, so the key's next state is then logged
- * whole ({@link RefusedBases}).
+ * <p>Any thread may {@link #append} a log record. Callbacks run on the log's thread, and must not wait. A delta is
+ * useless if the log refused its base, so the key's next state is then logged whole ({@link RefusedBases}).
  */
 public final class CommitLog implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(CommitLog.class.getName());
     private static final int MAX_GROUP_BYTES = 4 << 20;
     private static final int PROBE_MILLIS = 250;
 
-    /** Records up to this size may exceed the queue's limit by an eighth, so that large ones can't keep them out. */
+    /**
+     * Log records up to this size may exceed the queue's limit by an eighth, so that large ones can't keep them out.
+     */
     private static final int SMALL_BYTES = 16 << 10;
 
     /**
-     * An encoded record. It does not refer to its mutations, or their values would take memory twice.
+     * An encoded log record. It does not refer to its mutations, or their values would take memory twice.
      *
      * @param freesSpace whether a checkpoint that carries out the mutations frees space on the disk
      * @param bases the keys whose new states may become the base of a delta
@@ -73,7 +72,7 @@ public final class CommitLog implements AutoCloseable {
     private List<Entry> queue = new ArrayList<>();
     private int queuedMutations;
     private long queuedBytes;
-    /** Whether a record was refused since the log's thread last took a group. */
+    /** Whether a log record was refused since the log's thread last took a group. */
     private volatile boolean hasOverflowed;
 
     private boolean rollRequested;
@@ -104,7 +103,7 @@ public final class CommitLog implements AutoCloseable {
     }
 
     /**
-     * Queues mutations for one record. While the log is full, a record that only drops partitions still goes into the
+     * Queues mutations for one log record. While the log is full, one that only drops partitions still goes into the
      * space that the log leaves free, because the next checkpoint then deletes their files.
      *
      * @return false if the queue is full. Then {@code done} is never called
@@ -169,7 +168,7 @@ public final class CommitLog implements AutoCloseable {
     }
 
     /**
-     * Begins a new segment (file) of the log, and waits for that.
+     * Begins a new segment of the log, and waits for that.
      *
      * <p>If the current segment has no frames yet, it counts as the new one.
      *

@@ -3,10 +3,9 @@ package dev.gramme.storage.log;
 import java.nio.ByteBuffer;
 
 /**
- * Assembles the next <em>frame</em> of the commit log: a header and a group of mutations, which are written at once.
- * Call {@link #begin}, {@link #add}, and then one of the {@code seal} methods. The buffer leaves room in front for the
- * header of a <em>segment</em> (a file of the log), so that a new segment's first write includes it. It grows with the
- * frame.
+ * Assembles the next frame of the commit log. Call {@link #begin}, {@link #add}, and then one of the {@code seal}
+ * methods. The buffer leaves room in front for the header of a segment, so that a new segment's first write includes
+ * it. It grows with the frame.
  */
 final class FrameBuffer {
     private ByteBuffer buffer = ByteBuffer.allocateDirect(1 << 18);

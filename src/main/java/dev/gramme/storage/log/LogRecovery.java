@@ -18,20 +18,18 @@ import java.util.stream.Stream;
 /**
  * Replays the log after a start, and tells an unfinished write from damage.
  *
- * <p>Each frame (one write of the commit log), and the {@linkplain LogFormat fsync mark} that is written behind the
- * last one after an fsync, says how far the log was fsynced when it was written. Frames that share an fsync can't vouch
- * for each other, so recovery searches everything behind a broken frame for proof that it was fsynced:
+ * <p>Each frame and the {@linkplain LogFormat fsync mark} that is written behind the last one after an fsync say how
+ * far the log was fsynced when they were written. Frames that share an fsync can't vouch for each other, so recovery
+ * searches everything behind a broken frame for proof that it was fsynced:
  *
  * <ul>
- * <li>The broken frame had been fsynced: the log is damaged. This is reported, and the rest is replayed. That is safe,
- *     because each mutation carries a whole state, or a <em>delta</em>: a difference that applies only to the state
- *     whose digest it names.
- * <li>Nothing says so: it is an unfinished write, and is cut off with all that follows.
+ *   <li>The broken frame had been fsynced: the log is damaged. This is reported, and the rest is replayed. That is
+ *       safe, because each mutation carries a whole state, or a delta that applies only to the state whose digest it
+ *       names.
+ *   <li>Nothing says so: it is an unfinished write, and is cut off with all that follows.
  * </ul>
  *
- * <p>The log consists of numbered files, the <em>segments</em>. Each has a header and then <em>frames</em>: groups of
- * mutations, numbered consecutively across segments. The <em>end mark</em> is a separate file with the number of the
- * last segment, which shows whether whole segments were lost.
+ * <p>Frames are numbered consecutively across segments. The end mark shows whether whole segments were lost.
  */
 public final class LogRecovery {
     /** More frames than a log can have. It bounds the search for a whole frame behind a broken one. */
@@ -91,7 +89,7 @@ public final class LogRecovery {
     private long nextFrame;
     /** The segment that is being read. */
     private long segment;
-    /** Recognizes the frames of that segment, by their format and by the salt, a number unique to the segment. */
+    /** Recognizes the frames of that segment, by their format and salt. */
     private LogFormat.Frames frames = new LogFormat.Frames(LogFormat.FRAME_HEADER_BYTES, 0);
 
     /** Up to this offset, a later frame says that the segment was fsynced. */

@@ -14,11 +14,9 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * Commits <em>frames</em> (groups of mutations that are written at once) to the commit log, and knows whether the log
- * can take more. The log is a series of numbered files, the <em>segments</em>. {@link CommitLog} calls it for each
- * group of mutations, and {@link OpenSegment} does the writing. This class also lists the finished segments until a
- * checkpoint has written their changes to the data files and takes them. Only the log's thread uses it, except for the
- * methods that say otherwise.
+ * Commits frames to the commit log, and knows whether the log can take more. {@link OpenSegment} does the writing. This
+ * class also lists the finished segments until a checkpoint has written their changes to the data files and takes them.
+ * Only the log's thread uses it, except for the methods that say otherwise.
  *
  * <p>If there is no room for a frame, the writer cuts off what was written of it, and the log is <em>full</em> until a
  * probe finds room again. The same happens if the system refuses to create a new segment. After any other failure, and

@@ -21,11 +21,8 @@ import org.jspecify.annotations.Nullable;
  * Encodes mutations for the commit log: one byte for the kind, the partition, and then what the kind needs. The
  * encoding has no version of its own; the header of each log file has one.
  *
- * <p>A change of a key has the key, the owner if it is a hint, and the state or a <em>delta</em>, its difference from
- * the previous state. A <em>pending update</em> is an item that the node has yet to deliver, such as a change to a
- * secondary index. A <em>purge</em> removes tombstones, and has its <em>fence</em> (the number that orders a
- * partition's purges) and each key with its digest. A <em>promise</em> has the fence below which the node keeps no
- * hints; it is <em>internal</em> if the purge removes nothing that a client wrote. A <em>barrier</em> changes nothing.
+ * <p>A change of a key has the key, the owner if it is a hint, and the state or a delta. A purge has its fence, and
+ * each key with its digest. A promise has its fence.
  */
 public final class MutationCodec {
     private static final int SET_STATE = 1;
@@ -49,7 +46,7 @@ public final class MutationCodec {
 
     private MutationCodec() {}
 
-    /** Appends the mutations of one record to {@code out}. */
+    /** Appends the mutations of one log record to {@code out}. */
     public static void write(ByteWriter out, LogRecord record) {
         Iterator<MemtableEntry> states = record.states().iterator();
         for (Mutation mutation : record.mutations()) {

@@ -10,12 +10,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Creates the file of the commit log's next segment ahead of time, so that clients' writes don't wait for that. The log
- * appends <em>frames</em>, each a group of mutations, and normally fsyncs once per frame. The first frame of an
- * unprepared file takes four fsyncs: the file, its directory, and two to replace the end mark. This class does that
- * work in advance.
+ * normally fsyncs once per frame. The first frame of an unprepared file takes four fsyncs: the file, its directory, and
+ * two to replace the end mark. This class does that work in advance.
  *
- * <p>The <em>end mark</em> ({@link LogEndMark}) is a small file with the number of the last segment, by which recovery
- * notices that segments were lost. It must never name a file that a crash can take away, or recovery would report
+ * <p>The end mark ({@link LogEndMark}) must never name a file that a crash can take away, or recovery would report
  * damage. So it is raised after the new file is durable, and lowered before the file is deleted. Recovery itself
  * deletes a prepared segment that got no frames.
  *

@@ -21,10 +21,6 @@ import org.jspecify.annotations.Nullable;
  * Recovery tells these zeros from a torn write.
  *
  * <p>Only the log's thread changes it. Any thread may read the segment's number and the byte counts.
- *
- * <p>A <em>frame</em> is one group of mutations, written at once. Two different marks appear here. The <em>fsync
- * mark</em> follows the last frame, and tells recovery which frames were durable. The <em>end mark</em> is a separate
- * file with the number of the last segment, by which recovery notices that segments were lost.
  */
 final class OpenSegment {
     /** How many zeros are written behind a frame that makes the file grow. */

@@ -6,9 +6,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The keys whose next state must be logged whole. A large state can be logged as a delta from the one before it, its
- * <em>base</em>. But if the log has refused the base, for example because the disk was full, a crash may lose it
- * although readers see it, and the delta would be useless. Thread-safe.
+ * The keys whose next state must be logged whole. If the log has refused the base of a delta, for example because the
+ * disk was full, a crash may lose it although readers see it, and the delta would be useless. Thread-safe.
  */
 final class RefusedBases {
     private static final int MAX_KEYS = 16_384;

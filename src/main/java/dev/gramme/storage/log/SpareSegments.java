@@ -17,8 +17,7 @@ import org.jspecify.annotations.Nullable;
  * is fast if the file doesn't have to grow. A new file has to be filled with zeros for that, and so each byte is
  * written twice. PostgreSQL recycles the segments of its log for the same reason.
  *
- * <p>The old <em>frames</em> (the log's writes) stay in the file. Recovery ignores them, because each frame bears a
- * number that is unique to its segment, the salt.
+ * <p>The old frames stay in the file. Recovery ignores them, because each segment has its own salt.
  *
  * <p>All methods may be called from any thread.
  */

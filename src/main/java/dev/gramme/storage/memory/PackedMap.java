@@ -11,13 +11,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A sorted map from byte strings to byte strings that has no Java object for an entry, so that the garbage collector
- * has little to trace. Its memory comes from {@link Cells}, a pool that hands out byte strings as <em>chains</em> of
- * small cells, each chain identified by an int. Keys are in unsigned order. Thread-safe. The cells are freed only by
- * {@link #remove} and {@link #clear}.
+ * has little to trace. Its memory comes from {@link Cells}. Keys are in unsigned order. Thread-safe. The cells are
+ * freed only by {@link #remove} and {@link #clear}.
  *
- * <p>It is a treap (Seidel and Aragon, 1996). Each entry is one chain: the two children, the lengths, the
- * <em>stamp</em> (the sequence number of its last put), the key and the value. Its priority is a hash of the chain's
- * number, so no choice of keys can unbalance the tree.
+ * <p>It is a treap (Seidel and Aragon, 1996). Each entry is one chain: the two children, the lengths, the sequence
+ * number of its last put, the key and the value. Its priority is a hash of the chain's number, so no choice of keys can
+ * unbalance the tree.
  */
 public final class PackedMap {
     /** For a limit on the bytes of a value: no limit. */
@@ -59,7 +58,7 @@ public final class PackedMap {
         return bytes == 0;
     }
 
-    /** Each {@link #put} gives its entry the next stamp. This is the last one. */
+    /** Each {@link #put} gives its entry the next sequence number. This is the last one. */
     public synchronized long sequenceNumber() {
         return lastSequenceNumber;
     }
@@ -70,7 +69,7 @@ public final class PackedMap {
         return node == NONE ? null : value(node, maxBytes);
     }
 
-    /** As {@link #get}, but null if the key was put after that stamp. */
+    /** As {@link #get}, but null if the key was put after that sequence number. */
     public synchronized byte @Nullable [] getUpTo(long sequenceNumber, byte[] key, int maxBytes) {
         int node = find(key);
         return node == NONE || sequenceNumber(node) > sequenceNumber ? null : value(node, maxBytes);
@@ -105,7 +104,7 @@ public final class PackedMap {
         remove(key, Long.MAX_VALUE);
     }
 
-    /** Removes the key unless it was put again after that stamp. Returns whether it was removed. */
+    /** Removes the key unless it was put again after that sequence number. Returns whether it was removed. */
     public synchronized boolean remove(byte[] key, long sequenceNumber) {
         int node = find(key);
         if (node == NONE || sequenceNumber(node) > sequenceNumber) {

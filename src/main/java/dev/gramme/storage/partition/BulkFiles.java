@@ -27,10 +27,7 @@ public final class BulkFiles implements BulkStore {
     private final PartitionFiles files;
     private final Set<Integer> installing = ConcurrentHashMap.newKeySet();
 
-    /**
-     * By partition, its generation before the last checkpoint (a write of all pending changes to the files) that
-     * {@link #clearLog} ran.
-     */
+    /** By partition, its generation before the last checkpoint that {@link #clearLog} ran. */
     private int[] checkpointedGenerations;
 
     private volatile BooleanSupplier checkpoint = () -> false;

@@ -24,18 +24,17 @@ import org.jspecify.annotations.Nullable;
  * partition, and then renames it over the partition's own file. After a crash, the next start deletes an unfinished
  * one.
  *
- * <p>The partition's <em>loop</em>, which handles its events one at a time, decides to install the file, and another
- * thread does it. Writes go on meanwhile: they collect in the <em>memtable</em>, and <em>flushes</em> move them to the
- * node's own file, with which the received one has to catch up. The installation fails if the partition is dropped,
- * loses data or has tombstones purged in between, because the received file could bring removed keys back.
+ * <p>The partition's data loop decides to install the file, and another thread does it. Writes go on meanwhile: they
+ * collect in the memtable, and flushes move them to the node's own file, with which the received one has to catch up.
+ * The installation fails if the partition is dropped, loses data or has tombstones purged in between, because the
+ * received file could bring removed keys back.
  */
 final class IncomingFile implements BulkStore.Incoming {
     private static final System.Logger LOG = System.getLogger(IncomingFile.class.getName());
 
     /**
      * These must stay the same between the loop's decision and the installation. The generation changes when the
-     * partition is dropped or loses data, and the purged fence (the number of its last purge) when tombstones are
-     * purged.
+     * partition is dropped or loses data, and the purged fence when tombstones are purged.
      */
     private record Conditions(int generation, PurgeFence purgedFence) {}
 

@@ -24,13 +24,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads one page of a listing, in the order of names. It merges three sorted sources: a copy of the names in the
- * memtable, which has the partition's recent writes ({@link RecentNames}); the file's index of keys without a sort key;
- * and the file's records. If several have the same name, the memtable wins. The page ends no later than the copy does,
- * because the memtable may have changes beyond it.
- *
- * <p>A <em>record</em> here is a key with a sort key. A name's <em>visibility</em> is {@code VISIBLE} if it has a
- * value, {@code HIDDEN} if it is deleted, and {@code UNCERTAIN} if its siblings are partly deleted or may have expired,
- * so that its state must be read to decide whether to list it.
+ * memtable ({@link RecentNames}); the file's index of keys without a sort key; and the file's records. If several have
+ * the same name, the memtable wins. The page ends no later than the copy does, because the memtable may have changes
+ * beyond it.
  */
 final class KeyPageScan implements LayeredRead<KeyPage> {
     /** A page ends when it has looked at this much. */

@@ -22,14 +22,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Facts about the partition files that need no open file: which exist, how large they are, which version of each
- * counts, how often each has lost records, and whether their names are durable. Thread-safe.
+ * counts, how often each has lost states, and whether their names are durable. Thread-safe.
  *
- * <p>An <em>extent</em> identifies one committed version of a file. The one that <em>counts</em> is the last that was
- * fsynced, at which the file is opened.
+ * <p>The version that <em>counts</em> is the last that was fsynced, at which the file is opened.
  *
- * <p>A partition's events are handled by one <em>loop</em>, which caches its states and its Merkle tree. Two counters
- * tell the loop what other threads have done to the file: {@link #losses} and {@link #revision}. A partition that has
- * lost <em>records</em> (stored keys) is marked <em>incomplete</em>, so that it is rebuilt from the other owners.
+ * <p>A partition's data loop caches its states and its Merkle tree. Two counters tell the loop what other threads have
+ * done to the file: {@link #losses} and {@link #revision}. A partition that has lost states is marked incomplete.
  */
 public final class KnownFiles {
     private final StorageContext context;
@@ -93,7 +91,7 @@ public final class KnownFiles {
     }
 
     /**
-     * Estimates how many bytes the partition's records take. While its file was never opened, this is the file's size.
+     * Estimates how many bytes the partition's states take. While its file was never opened, this is the file's size.
      */
     long bytes(int partition) {
         return bytes.get(partition);
@@ -113,7 +111,7 @@ public final class KnownFiles {
         return fileBytes.get(partition);
     }
 
-    /** Whether a third of the partition's records or more were deleted. Overwritten ones do not count. */
+    /** Whether a third of the partition's states or more were deleted. Overwritten ones do not count. */
     boolean hasShrunk(int partition) {
         return 3 * bytes(partition) < 2 * mostBytes.get(partition);
     }
@@ -170,9 +168,9 @@ public final class KnownFiles {
     }
 
     /**
-     * Runs {@code hideRecords}, after which readers find fewer records. The partition is durably marked incomplete
+     * Runs {@code hideRecords}, after which readers find fewer states. The partition is durably marked incomplete
      * before that, and once more after it. The second mark voids comparisons with other owners that began in between,
-     * because their Merkle tree still had the lost records.
+     * because their Merkle tree still had the lost states.
      *
      * @throws StoreBrokenException if the mark can't be written
      */

@@ -8,12 +8,11 @@ import dev.gramme.storage.partition.PartitionMemtable.Layer;
 import java.util.function.Function;
 
 /**
- * Reads a partition's two sources together: the <em>memtable</em> with its recent writes, and its file. A
- * <em>flush</em> may move states from the first to the second at any moment, and the order of reading makes sure that
- * none is missed. It uses no cache, so any thread may call it.
+ * Reads a partition's memtable and file together. A flush may move states from the first to the second at any moment,
+ * and the order of reading makes sure that none is missed. It uses no cache, so any thread may call it.
  *
- * <p>Readers see the memtable's top {@link Layer}. After the partition was dropped, that layer <em>hides the file</em>
- * until the file is removed. The file's <em>revision</em> changes with each flush.
+ * <p>Readers see the memtable's top {@link Layer}. After the partition was dropped, that layer hides the file until the
+ * file is removed. The file's revision changes with each flush.
  */
 final class LayeredReader {
     private final PartitionFiles files;

@@ -4,8 +4,7 @@ import dev.gramme.storage.StorageSettings;
 import java.util.Arrays;
 
 /**
- * The {@link StateCache} of each event loop. The partitions are divided among the loops, each of which handles its
- * events one at a time. A cache has no lock, so only a partition's own loop may ask for it.
+ * One {@link StateCache} per data loop. Caches have no lock, so only that loop may use it.
  *
  * <p>Other threads can take states away from readers: they may find a file damaged, or undo the drop of a partition
  * because the commit log refused it. They can't touch the cache, so they only count such events, and the loop compares

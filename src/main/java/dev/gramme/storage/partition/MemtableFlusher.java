@@ -15,20 +15,17 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.BiPredicate;
 
 /**
- * Writes memtables (each partition's recent changes, in memory) to the partition files, and removes the files of
- * partitions that were dropped, by deleting them or moving them to the quarantine directory. It works for a
- * <em>checkpoint</em>, which then saves the files' versions in its <em>mark</em>, so that old segments of the commit
- * log can be deleted.
+ * Writes memtables to the partition files, and removes the files of partitions that were dropped, by deleting them or
+ * quarantining them.
  *
- * <p>One rule of order matters here. A partition's <em>purged fence</em> records its last purge of tombstones, and
- * makes the node refuse older data. No file may forget a purged key before the {@link
- * dev.gramme.storage.CheckpointFile} on the disk has that fence. Otherwise a power failure could leave a file without
- * the tombstone and no trace of the purge, because the log may not have been fsynced that far. A fence without its
- * purge does no harm.
+ * <p>One rule of order matters here. No file may forget a purged key before the
+ * {@link dev.gramme.storage.CheckpointFile} on the disk has the purged fence. Otherwise a power failure could leave a
+ * file without the tombstone and no trace of the purge, because the log may not have been fsynced that far. A fence
+ * without its purge does no harm.
  *
- * <p>A <em>drop</em> discards a whole partition. It puts a new top {@link Layer} on the memtable, which <em>hides the
- * file</em> from readers. The layer is <em>ready</em> if the drop was durable before the current checkpoint began. Only
- * then may the file be removed, because a drop that the log refuses is undone.
+ * <p>A drop puts a new top {@link Layer} on the memtable, which hides the file from readers. The layer is
+ * <em>ready</em> if the drop was durable before the current checkpoint began. Only then may the file be removed,
+ * because a drop that the log refuses is undone.
  */
 public final class MemtableFlusher {
     private final PartitionFiles files;
