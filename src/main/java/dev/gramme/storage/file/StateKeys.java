@@ -10,8 +10,8 @@ import java.util.Arrays;
 
 /**
  * Encodes keys as the bytes under which memtables and partition files store their states, and hint ids as those under
- * which the hint file stores hints. A key begins with the first 8 bytes of its token (its position on the ring). The
- * rest depends on whether it has a <i>sort key</i>, which names one of many ordered values beneath a key:
+ * which the hint file stores hints. A key begins with the first 8 bytes of its token. The rest depends on whether it
+ * has a sort key:
  *
  * <pre>
  * without a sort key:  token  "orders"      0  name
@@ -22,9 +22,6 @@ import java.util.Arrays;
  * and 256 is Q, the number of partitions, in decimal digits. Q is stored because the token of such a key depends on it.
  * Below, "bucket" and "name" mean all that stands before and after the first zero that follows the token, except in
  * {@link #bucket} and {@link #bucketEnd}, which stop at the slash.
- *
- * <p>"Record" has two meanings. In this class's name it is any entry of a file, and other storage classes call the
- * encoded key itself a {@code record}. In {@code RECORD_MARK} it is a value with a sort key.
  *
  * <p>Neither a bucket nor a node id has a zero byte, so a zero ends each. As zero is the lowest byte, a bucket sorts
  * before longer ones that begin with it. So the partition files hold keys in the order of {@link Key#compareTo}, token
