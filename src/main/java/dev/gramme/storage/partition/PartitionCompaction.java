@@ -33,16 +33,14 @@ import org.h2.mvstore.MVStoreException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses and runs the compactions of partition files, on the merge thread. A <em>merge</em> combines sorted runs
- * (SSTables) within a file. A <em>copy</em> writes a new file to replace the old one, which gives space back to the
- * file system, converts an old format, or rebuilds the key index, by which listings find names. Meanwhile readers go on
- * using the file, and <em>flushes</em> add recent writes to it as new runs.
+ * Chooses and runs the compactions of partition files, on the merge thread. A merge combines sorted runs within a file.
+ * A copy writes a new file to replace the old one, which gives space back to the file system, converts an old format,
+ * or rebuilds the key index. Meanwhile readers go on using the file, and flushes add runs to it.
  *
  * <p>A copy catches up with those flushes, and is fsynced before it takes the old file's name. So a crash leaves one
  * file or the other, and both hold what the last checkpoint wrote. The log has everything since.
  *
- * <p>A file's <em>shape</em> sums up its runs; its <em>due</em> runs are those that the next merge would take. A
- * <em>rebuild</em> is a copy that derives the key index from the states again, which also converts an old format.
+ * <p>A <em>rebuild</em> is a copy that derives the key index from the states again, which also converts an old format.
  */
 public final class PartitionCompaction {
     /** A merge of all runs would double a file. From this size on, it writes a new file instead. */
@@ -131,10 +129,7 @@ public final class PartitionCompaction {
                 .boxed();
     }
 
-    /**
-     * Scans that skip many removal markers (entries that hide removed keys) can make a merge due, without the commit
-     * that would update the shape.
-     */
+    /** Scans that skip many removal markers can make a merge due, without the commit that would update the shape. */
     private void refreshShapes() {
         for (int partition = 0; partition < open.partitions(); partition++) {
             RunFile file = open.get(partition);

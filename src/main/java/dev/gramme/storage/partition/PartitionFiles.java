@@ -25,17 +25,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives access to the files of all partitions, each an H2 MVStore with that partition's keys. {@link #query} opens a
- * file when it is first needed, at the version that the last checkpoint recorded, and has it replaced if it proves
- * damaged.
+ * Gives access to the files of all partitions. {@link #query} opens a file when it is first needed, at the version that
+ * the last checkpoint recorded, and has it replaced if it proves damaged.
  *
- * <p>The other work on the files is divided among its parts: {@link PartitionWriter} commits changes, {@link
- * PartitionCompaction} merges and copies, {@link PartitionQuarantine} deals with damage, and {@link KnownFiles} answers
- * questions that need no open file.
+ * <p>The other work on the files is divided among its parts: {@link PartitionWriter} commits changes,
+ * {@link PartitionCompaction} merges and copies, {@link PartitionQuarantine} deals with damage, and {@link KnownFiles}
+ * answers questions that need no open file.
  *
- * <p>An <em>extent</em> identifies one committed version of a file. A file is <em>damaged</em> if its bytes are
- * still wrong after it was reopened. After any other failure, such as an I/O error or a lack of file descriptors, it is
- * only <em>unavailable</em>, and is kept.
+ * <p>A file is <em>damaged</em> if its bytes are still wrong after it was reopened. After any other failure, such as an
+ * I/O error or a lack of file descriptors, it is only <em>unavailable</em>, and is kept.
  */
 public final class PartitionFiles {
     /** How many times a query starts again because another thread has closed its file. */
@@ -130,8 +128,8 @@ public final class PartitionFiles {
      * Runs a query on the partition's file. If the query fails, opens the file again and repeats it.
      *
      * @return null if there is no file
-     * @throws StoreBrokenException once if the file is damaged: the next query finds a new one, with the intact
-     *     records. If the file is unavailable, each time until it can be used
+     * @throws StoreBrokenException once if the file is damaged: the next query finds a new one, with the intact states.
+     *     If the file is unavailable, each time until it can be used
      */
     public <T> @Nullable T query(int partition, Function<Snapshot, @Nullable T> query) {
         return unreadable.unlessPaused(partition, () -> queryWithRetries(partition, query));

@@ -14,21 +14,19 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The changes of one partition that its file does not hold yet: new states, removals of purged keys, the <em>purged
- * fence</em> (a rising number that identifies the last purge of tombstones), and <em>drops</em>. A drop discards the
- * whole partition, for example because the node no longer owns it.
+ * The changes of one partition that its file does not hold yet: new states, removals of purged keys, the purged fence,
+ * and <em>drops</em>. A drop discards the whole partition, for example because the node no longer owns it.
  *
  * <p>A drop puts a new, empty {@link Layer} on top. Readers see only the top layer, and through it the file, unless the
- * layer hides the file. Once the drop is durable, the layers below are forgotten, and the first checkpoint (which
- * writes memtables to their files) that begins after that deletes the file. A drop that the commit log refuses (the
- * disk is full, or the log is broken) is undone: otherwise readers would miss data that a crash brings back.
+ * layer hides the file. Once the drop is durable, the layers below are forgotten, and the first checkpoint that begins
+ * after that deletes the file. A drop that the commit log refuses (the disk is full, or the log is broken) is undone:
+ * otherwise readers would miss data that a crash brings back.
  *
- * <p>The event loop that serves the partition sets states and drops. The log's thread resolves drops. The checkpoint's
- * thread removes what it has written.
+ * <p>The partition's data loop sets states and drops. The log's thread resolves drops. The checkpoint's thread removes
+ * what it has written.
  *
  * <p>A <em>quarantine</em> is a drop that keeps the data for an operator: its lower layers stay until the checkpoint
- * has written them to the file and moved that aside. A <em>stamp</em> is the sequence number that a layer gives to each
- * change.
+ * has written them to the file and moved that aside.
  */
 public final class PartitionMemtable {
     /** The progress of a drop: from PENDING either to REFUSED, or to DURABLE and then READY. */
@@ -51,7 +49,7 @@ public final class PartitionMemtable {
 
         /** The layer that was on top before; null once it is forgotten. */
         private @Nullable Layer below;
-        /** The states up to this stamp belong to the same log record. If the drop is undone, so are they. */
+        /** The states up to this sequence number belong to the same log record. If the drop is undone, so are they. */
         private long sameRecord;
 
         private Drop(Layer below, boolean quarantines, PurgeFence purgedFence) {
@@ -164,7 +162,7 @@ public final class PartitionMemtable {
         top.highestPurgedFence.accumulateAndGet(purgedFence, PurgeFence::max);
     }
 
-    /** Removes the states of {@code layer} that were set up to that stamp. */
+    /** Removes the states of {@code layer} that were set up to that sequence number. */
     void remove(Layer layer, long sequenceNumber) {
         for (PackedMap.Entry entry : layer.states.byToken().entries(/* maxBytes= */ 0)) {
             synchronized (this) {

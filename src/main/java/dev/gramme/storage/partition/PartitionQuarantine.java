@@ -15,10 +15,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles partition files that are damaged or outdated. They are not deleted, but moved to the <em>quarantine</em>, a
- * directory where an operator can inspect them. A damaged file is replaced by a copy of its intact records (keys with
- * their states). Before readers can notice the loss, the partition is marked <em>incomplete</em>, so that it is rebuilt
- * from the other owners.
+ * Moves damaged or outdated partition files to the quarantine, where an operator can inspect them. A damaged file is
+ * replaced by a copy of its intact states. Before readers can notice the loss, the partition is marked incomplete, so
+ * that it is rebuilt from the other owners.
  */
 public final class PartitionQuarantine {
     private static final System.Logger LOG = System.getLogger(PartitionQuarantine.class.getName());
@@ -57,7 +56,7 @@ public final class PartitionQuarantine {
      * @param file as it was open; null if it could not be opened
      * @return false if {@code file} was not the partition's any more: then another thread had closed it, which explains
      *     the failure
-     * @throws StoreBrokenException if the intact records can't be copied now, or the file can't be moved. Then it stays
+     * @throws StoreBrokenException if the intact states can't be copied now, or the file can't be moved. Then it stays
      */
     boolean replaceDamaged(int partition, @Nullable RunFile file, StoreBrokenException broken) {
         synchronized (open.lock(partition)) {
@@ -96,7 +95,7 @@ public final class PartitionQuarantine {
         known.recordLoss(partition, () -> open.close(partition));
         Path path = context.partitionFile(partition);
         Path copy = StoreCopy.of(path.resolveSibling(path.getFileName() + ".whole"));
-        // The version of the copy with the intact records. If it stays null, the partition is left without a file.
+        // The version of the copy with the intact states. If it stays null, the partition is left without a file.
         StateFile.FileVersion whole = null;
         if (validVersion != null) {
             // The damaged file keeps its name meanwhile, and checkpoints note it as before. So a start after a crash

@@ -18,8 +18,8 @@ import java.util.function.IntFunction;
  * Changes the partition files, and deletes them. Each change is committed and fsynced as a whole, or the file is closed
  * without it.
  *
- * <p>The <em>mark</em> is the file {@code checkpoint}. It names the version of each file that a start after a crash
- * opens, and the commit log has what came later.
+ * <p>The checkpoint's mark names the version of each file that a start after a crash opens, and the commit log has what
+ * came later.
  */
 public final class PartitionWriter {
     private static final int MARK_ATTEMPTS = 20;
@@ -47,10 +47,9 @@ public final class PartitionWriter {
     }
 
     /**
-     * Writes the changes as a new sorted run (an SSTable) to the partition's file, and fsyncs it.
+     * Writes the changes as a new sorted run to the partition's file, and fsyncs it.
      *
-     * @param changes receives the file's {@linkplain KnownFiles#revision revision}, a counter of the changes to its
-     *     states
+     * @param changes receives the file's {@linkplain KnownFiles#revision revision}
      * @throws RuntimeException from MVStore, if that fails. Then none of the changes counts as stored, and the next
      *     call opens the file again
      */

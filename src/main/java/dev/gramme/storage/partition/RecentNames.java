@@ -12,13 +12,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The memtable's share of one page of a listing: a copy of its first entries in the wanted range of names. {@link
- * KeyPageScan} takes this copy before it reads the file, so a checkpoint that moves entries from the memtable to the
- * file meanwhile can't hide them.
+ * The memtable's share of one page of a listing: a copy of its first entries in the wanted range of names.
+ * {@link KeyPageScan} takes this copy before it reads the file, so a checkpoint that moves entries from the memtable to
+ * the file meanwhile can't hide them.
  *
- * <p>The <em>memtable</em> holds a partition's writes that its file does not have yet. It lists <em>records</em> (keys
- * with a sort key) apart from other keys, and the copy merges both. An entry's header has its <em>visibility</em>:
- * {@code HIDDEN} if the key has no value, and {@code UNCERTAIN} if only the whole state can tell.
+ * <p>The memtable lists records apart from other keys, and the copy merges both.
  */
 final class RecentNames {
     /** About as many as a page can look at. */

@@ -18,17 +18,15 @@ import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A partition's recent writes in memory, until a <em>flush</em> writes them to its file: states and removals, sorted
- * both by token and by name. It is one layer of a {@link PartitionMemtable}, which begins a new layer when the
- * partition is dropped. The memtable's lock guards changes; any thread may read.
+ * One layer of a {@link PartitionMemtable}: states and removals, sorted both by token and by name. The memtable's lock
+ * guards changes; any thread may read.
  *
  * <p>A flush must know the state that each change replaces, to update the Merkle leaves and the sizes of buckets. To
  * save it that read, the entry by name notes which state the file had when the key entered the layer. The note is valid
- * as long as the file stays at the same {@linkplain KnownFiles#revision revision}, a counter of the changes to its
- * states.
+ * as long as the file stays at the same {@linkplain KnownFiles#revision revision}.
  *
- * <p>A parameter {@code record} is a key encoded by {@link StateKeys}. A <em>stamp</em> is the sequence number that
- * {@link #byToken} gives to each put.
+ * <p>A parameter {@code record} is a key encoded by {@link StateKeys}. {@link #byToken} gives each put a sequence
+ * number.
  */
 final class RecentStates {
     /** A note has the revision (4 bytes), and the digest (8), visibility (1) and size (2) of the replaced state. */
@@ -117,7 +115,7 @@ final class RecentStates {
                 : null;
     }
 
-    /** Removes a key unless it was set again after that stamp of {@link #byToken}. */
+    /** Removes a key unless it was set again after that sequence number of {@link #byToken}. */
     void remove(byte[] record, long sequenceNumber) {
         if (byToken.remove(record, sequenceNumber)) {
             namesOf(record).remove(IndexKeys.ofRecord(record));
@@ -149,7 +147,7 @@ final class RecentStates {
         }
     }
 
-    /** The layer's states up to a stamp. */
+    /** The layer's states up to a sequence number. */
     final class Frozen {
         private final long sequenceNumber = byToken.sequenceNumber();
         private final boolean isEmpty = byToken.isEmpty();

@@ -17,20 +17,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
 
 /**
- * Appends the pending changes of a partition (its <em>memtable</em>) to the commit log again. A segment of the log can
- * be deleted only when the files have all its changes. So while the partition's file is unavailable, the log would
- * otherwise keep growing until the disk is full.
+ * Appends a partition's memtable to the commit log again. A segment of the log can be deleted only when the files have
+ * all its changes. So while the partition's file is unavailable, the log would otherwise keep growing until the disk is
+ * full.
  *
- * <p>A <em>record</em> here is a list of mutations that the log writes atomically. Each ends with a <em>purge</em>, the
- * mutation that removes keys permanently, which carries the number of the partition's last purge, its <em>purged
- * fence</em>.
+ * <p>Each log record is atomic, and ends with a purge that carries the partition's purged fence.
  *
  * <p>A replay must end with the newest state of each key. So the memtable is locked while a record is made and queued:
  * the record has the newest states, and each later change follows it in the log. If the node crashes before the old
  * segments are deleted, they are replayed first, and that does no harm.
  */
 final class RepeatedChanges {
-    /** Of changes in one record. Writes of clients may come between two records. */
+    /** Of changes in one log record. Writes of clients may come between two records. */
     static final int RECORD_BYTES = 256 << 10;
 
     private RepeatedChanges() {}

@@ -19,8 +19,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps states that were read or written, encoded, up to a number of bytes. Each of the event loops among which the
- * partitions are divided has one, and no other thread uses it.
+ * Keeps states that were read or written, encoded, up to a number of bytes. Each data loop has one, and no other thread
+ * uses it.
  *
  * <p>Recently used states also stay decoded, but only weakly reachable. So a hot key is decoded once between two
  * garbage collections, and no collection has to copy it.

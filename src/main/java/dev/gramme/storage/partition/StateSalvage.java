@@ -17,18 +17,15 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies the intact records (keys with their states) of a partition's damaged file to a new one. The other owners may
- * have damage in the same partition, or there may be none, so one damaged page must not cost all the others. Each
- * record has a checksum and a digest, so nothing wrong is copied. The partition still counts as incomplete, and fetches
- * the rest from the other owners as after any loss.
+ * Copies the intact states of a partition's damaged file to a new one. The other owners may have damage in the same
+ * partition, or there may be none, so one damaged page must not cost all the others. Each state has a checksum and a
+ * digest, so nothing wrong is copied. The partition still counts as incomplete, and fetches the rest from the other
+ * owners as after any loss.
  */
 final class StateSalvage {
     private static final System.Logger LOG = System.getLogger(StateSalvage.class.getName());
 
-    /**
-     * The event loop that serves the partition may wait meanwhile, and a loop that is stuck for 30 s fails the liveness
-     * probe.
-     */
+    /** The partition's data loop may wait meanwhile, and a loop that is stuck for 30 s fails the liveness probe. */
     static final long MAX_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final StorageContext context;

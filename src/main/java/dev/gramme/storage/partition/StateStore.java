@@ -29,15 +29,13 @@ import org.jspecify.annotations.Nullable;
  * Reads the states of the keys that this node owns. This is the {@link ReplicaStore} that the replication protocol
  * uses; changes go through its {@link StateUpdater}.
  *
- * <p>Each partition is served by one event <em>loop</em>. A read of one key looks in that loop's cache, then in the
- * partition's <em>memtable</em>, which has the changes that no checkpoint has written to the file yet, and last in the
- * partition's file. Only the partition's loop may make such a read, because the cache has no lock. Scans, listings and
- * the disk reads of other threads bypass the cache, and go through the {@link LayeredReader}.
+ * <p>A read of one key looks in the data loop's cache, then in the memtable, and last in the partition's file. Only the
+ * partition's loop may make such a read, because the cache has no lock. Scans, listings and the disk reads of other
+ * threads bypass the cache, and go through the {@link LayeredReader}.
  *
  * <p>A memtable <em>hides the file</em> from the moment when its partition is dropped until a checkpoint has removed
- * the file. A digest of 0 means that the key has no state. <em>Fences</em> are the numbers that order a partition's
- * purges of tombstones: the <em>purged</em> fence is that of the last purge, and this node keeps no hint older than the
- * <em>promised</em> one. A partition's <em>generation</em> rises whenever it is dropped or loses data.
+ * the file. A digest of 0 means that the key has no state. A partition's <em>generation</em> rises whenever it is
+ * dropped or loses data.
  */
 public final class StateStore implements ReplicaStore {
 

@@ -16,14 +16,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The write side of the {@link StateStore}: sets and purges keys, and drops whole partitions. Each change goes to the
- * memtable (the changes that the partition's file lacks), the Merkle tree and the cache together, so readers see it at
- * once. Nothing here makes a change durable; the caller also appends it to the commit log.
+ * memtable, the Merkle tree and the cache together, so readers see it at once. Nothing here makes a change durable; the
+ * caller also appends it to the commit log.
  *
- * <p>The changes of one partition must come one after the other, from the event loop that serves it or from the replay
- * of the log. Only {@link #resolve} is also called by the log's thread.
- *
- * <p>A <em>purge</em> removes tombstones permanently. It raises the partition's <em>purged fence</em>, the number by
- * which the node refuses older data that could bring the keys back.
+ * <p>The changes of one partition must come one after the other, from its data loop or from the replay of the log. Only
+ * {@link #resolve} is also called by the log's thread.
  */
 public final class StateUpdater {
     private static final System.Logger LOG = System.getLogger(StateStore.class.getName());

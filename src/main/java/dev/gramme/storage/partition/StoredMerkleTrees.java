@@ -20,18 +20,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The Merkle trees for anti-entropy, one for each partition. A tree covers what readers see: it starts from the leaves
- * stored in the partition's file, and applies the recent writes in the <em>memtable</em>. A leaf is the sum of one hash
- * for each key, made from its token and its state's digest, so a write just subtracts one hash and adds another.
+ * stored in the partition's file, and applies the memtable. A leaf is the sum of one hash for each key, made from its
+ * token and its state's digest, so a write just subtracts one hash and adds another.
  *
  * <p>A tree is loaded when it is first needed. From then on it follows each write, by the digests before and after.
- * Checkpoints, which flush memtables to the files, change nothing that readers see, and so no tree. A tree is thrown
- * away when the partition's file loses records, when dropping the partition is undone because the commit log refused
- * it, or when other trees need its room: at most {@link #MAX_LOADED} are loaded, of 35 KB each, so 18 MB.
+ * Checkpoints change nothing that readers see, and so no tree. A tree is thrown away when the partition's file loses
+ * states, when dropping the partition is undone because the commit log refused it, or when other trees need its room:
+ * at most {@link #MAX_LOADED} are loaded, of 35 KB each, so 18 MB.
  *
- * <p>Only the event loop that serves a partition uses its tree; that is loop {@code partition % loops}.
+ * <p>Only a partition's data loop uses its tree; that is loop {@code partition % loops}.
  *
- * <p>A digest of 0 stands for an absent key. A memtable <em>hides the file</em> after its partition was dropped, and a
- * file's <em>revision</em> changes with each flush.
+ * <p>A digest of 0 stands for an absent key.
  */
 public final class StoredMerkleTrees implements MerkleTrees {
     public static final int MAX_LOADED = 512;
@@ -40,7 +39,7 @@ public final class StoredMerkleTrees implements MerkleTrees {
     private static final int TREES_PER_ARRAY = 8;
 
     /**
-     * @param losses of the partition's file when the tree was loaded. If there are more by now, the tree covers records
+     * @param losses of the partition's file when the tree was loaded. If there are more by now, the tree covers states
      *     that are gone
      * @param undoneDrops of the partition at that time, for the same reason
      */

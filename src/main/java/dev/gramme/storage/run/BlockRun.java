@@ -11,13 +11,11 @@ import org.h2.mvstore.RootReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A sorted run of a partition's file, the counterpart of an SSTable in other LSM trees. It is an MVStore map of its
- * own, whose values are called <em>pages</em>: the compressed {@linkplain Block blocks} of entries, each under the
- * lowest key of its range, then the Bloom filters, and last the {@link RunSummary}. {@link RunWriter} writes it once,
- * and it never changes.
+ * A sorted run of a partition's file. It is an MVStore map of its own, whose values are called <em>pages</em>: the
+ * compressed {@linkplain Block blocks} of entries, each under the lowest key of its range, then the Bloom filters, and
+ * last the {@link RunSummary}. {@link RunWriter} writes it once, and it never changes.
  *
- * <p>The first byte of an entry's key names its {@link Section}, such as the states or an index. No block spans two
- * sections, and each block names the start of the next, so a missing block makes a read fail.
+ * <p>No block spans two sections, and each block names the start of the next, so a missing block makes a read fail.
  */
 final class BlockRun implements Run {
     static final String MAP_PREFIX = "run-";

@@ -15,9 +15,8 @@ import java.util.List;
  * format, to salvage a damaged file, or to receive the partition from another node. Closing an unfinished one deletes
  * it. Not thread-safe.
  *
- * <p>A file consists of immutable sorted <em>runs</em>, and of large values outside them. The original stays in use, so
- * flushes of recent writes add runs to it meanwhile. A copy is typically filled by {@link #merge}, follows those
- * flushes by {@link #catchUp}, and ends with {@link #finish}.
+ * <p>The original stays in use, so flushes add runs to it meanwhile. A copy is typically filled by {@link #merge},
+ * follows those flushes by {@link #catchUp}, and ends with {@link #finish}.
  */
 public final class FileCopy implements AutoCloseable {
     private static final int BATCH_BYTES = 2 << 20;

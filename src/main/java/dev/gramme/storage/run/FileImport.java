@@ -18,10 +18,9 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds a partition's file on a new owner, from the pieces that another node's {@link FileExport} sends. The file
- * consists of MVStore maps: one for large values, and one for each sorted run (SSTable). A piece alternates the place
- * of a page (map and key) with the page's contents, which are stored unchanged. The last piece ends with the
- * <em>manifest</em>, which makes the runs valid.
+ * Builds a partition's file on a new owner, from the pieces that another node's {@link FileExport} sends. A piece
+ * alternates the place of a page (map and key) with the page's contents, which are stored unchanged. The last piece
+ * ends with the manifest, which makes the runs valid.
  *
  * <p>After the last piece, {@link #check} reads every state, and removes those that this node must not keep. Not
  * thread-safe.

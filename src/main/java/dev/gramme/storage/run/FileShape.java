@@ -1,11 +1,10 @@
 package dev.gramme.storage.run;
 
 /**
- * The figures by which a partition's file is chosen for maintenance: a <em>merge</em>, which combines several of its
- * sorted runs (SSTables) into one, or a <em>copy</em> of its live data to a new file, which frees space.
+ * The figures by which a partition's file is chosen for a merge or a copy.
  *
  * @param neededBytes the estimated size of a copy
- * @param valueBytes the part of that which large values take, which are stored outside the runs
+ * @param valueBytes the part of that which large values take
  * @param runs how many the file has
  * @param dueRuns how many runs the next merge takes; 0 if none is due
  * @param dueDepth how many of those runs cover the same token, on average

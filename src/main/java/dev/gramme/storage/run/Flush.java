@@ -22,19 +22,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the changes of a memtable (a partition's recent writes, in memory) to the partition's file as its newest
- * <em>run</em>, an immutable sorted table. It goes through them once for each {@link Section} of the run, so the index
- * of names, the deadlines (when keys may be purged or expire) and the Merkle leaves are committed together with the
- * states. Large values are stored outside the run. It holds only one state and a bounded number of pages in memory at a
- * time.
+ * Writes the changes of a memtable to the partition's file as its newest run. It goes through them once for each
+ * {@link Section} of the run, so the key index, the deadlines and the Merkle leaves are committed together with the
+ * states. It holds only one state and a bounded number of pages in memory at a time.
  *
- * <p>A run stores the Merkle leaves and the sizes of buckets as differences from what the file already has ({@link
- * Sums}). So a change that is flushed again after a replay of the log adds nothing to them.
+ * <p>A run stores the Merkle leaves and the sizes of buckets as differences from what the file already has
+ * ({@link Sums}). So a change that is flushed again after a replay of the log adds nothing to them.
  *
- * <p>A parameter {@code record} is a key encoded by {@link StateKeys}, and a <em>header</em> is the digest and
- * visibility of a state: {@code VISIBLE} if all siblings are values, {@code HIDDEN} if none is, and {@code UNCERTAIN}
- * if they are mixed or can expire. A <em>removal marker</em> hides a key's entry in older runs. A digest of 0 means
- * that there is no state. The methods that make a section's entry return null if the run needs none.
+ * <p>A parameter {@code record} is a key encoded by {@link StateKeys}. A digest of 0 means that there is no state. The
+ * methods that make a section's entry return null if the run needs none.
  */
 final class Flush {
     private static final int WHOLE = Integer.MAX_VALUE;

@@ -11,10 +11,9 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the states that can be salvaged from a partition's damaged file. The file consists of immutable sorted
- * <em>runs</em>, in which the newest entry of a key wins. This class walks over all runs in token order, and skips
- * their unreadable parts. It leaves out each key that such a part of a newer run may have, because the older state may
- * have been overwritten or deleted there.
+ * Finds the states that can be salvaged from a partition's damaged file. It walks over all runs in token order, and
+ * skips their unreadable parts. It leaves out each key that such a part of a newer run may have, because the older
+ * state may have been overwritten or deleted there.
  *
  * <p>The leaves of the partition's Merkle tree serve only as positions here: each is an equal range of tokens.
  */

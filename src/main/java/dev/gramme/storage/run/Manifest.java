@@ -7,9 +7,8 @@ import dev.gramme.storage.file.StateFile;
 import java.util.List;
 
 /**
- * The table of contents of a partition's file. The file holds immutable sorted <em>runs</em> (SSTables), and <em>large
- * values</em>, which are stored outside the runs under ascending ids. Both are written in several commits, and become
- * valid only when the manifest includes them. Anything else is left from an interrupted write.
+ * The table of contents of a partition's file. Runs and large values, which have ascending ids, are written in several
+ * commits, and become valid only when the manifest includes them. Anything else is left from an interrupted write.
  *
  * @param runs the newest first
  * @param liveWeight the uncompressed size ({@link RunEntry#weight}) of the states that readers see. Each run knows that

@@ -6,12 +6,10 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Merges several sorted runs of a partition's file into one, as a compaction does with SSTables. Only the newest entry
- * of each key remains, or the total in sections that hold sums. Large values are stored outside the runs, and stay
- * where they are.
+ * Merges several sorted runs of a partition's file into one. Only the newest entry of each key remains, or the total in
+ * sections that hold sums. Large values stay where they are.
  *
- * <p>Lists of runs begin with the newest. The file's <em>manifest</em> is its list of valid runs, and a <em>removal
- * marker</em> is an entry that hides a removed key in older runs.
+ * <p>Lists of runs begin with the newest.
  */
 final class Merge {
     private Merge() {}

@@ -21,16 +21,14 @@ import org.h2.mvstore.MVMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a partition's file from before version 15 of the data directory's format. Current files consist of immutable
- * sorted runs, like SSTables, each divided into {@linkplain Section sections}. An old file has B-trees instead. This
- * class presents them as the file's oldest {@link Run}, so new runs can be written on top until a {@link FileCopy}
- * converts the file. Nothing writes to the B-trees.
+ * Reads a partition's file from before version 15 of the data directory's format. Such a file has B-trees instead of
+ * sorted runs. This class presents them as the file's oldest {@link Run}, so new runs can be written on top until a
+ * {@link FileCopy} converts the file. Nothing writes to the B-trees.
  *
  * <p>Three sections have a B-tree each: {@code STATES} (all keys, by token), {@code RECORDS} (the states of keys with a
  * sort key, by name) and, from format 11 on, {@code NAMES} (the other keys, by name). The Merkle leaves have maps of
- * their own. The remaining sections are made up while they are read: the buckets' sizes from samples, and the
- * <em>deadlines</em> (when keys may be purged or expire) from each key's <em>visibility</em>, which says whether it has
- * a value, is deleted, or may be either. There is no Bloom filter.
+ * their own. The remaining sections are made up while they are read: the buckets' sizes from samples, and the deadlines
+ * from each key's visibility. There is no Bloom filter.
  */
 final class OldTree implements Run {
     static final String STATES = "states";

@@ -7,14 +7,11 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * One key-value pair of a sorted run. A partition's file consists of such runs, which are immutable like SSTables; of
- * entries with the same key, the one in the newest run counts. A run is divided into {@linkplain Section sections},
- * which hold the keys' states (siblings and causal context) and several indexes over them, so one stored key has
- * entries in several sections.
+ * One key-value pair of a sorted run. One stored key has entries in several {@linkplain Section sections}.
  *
  * <p>A value that stands for a state begins with a <em>header</em> of 9 bytes, as a {@link MemtableEntry} does: the
- * state's digest (a hash) and its {@link #visibility}. The encoded state follows, except in an entry that
- * {@linkplain #isHeader is only a header}.
+ * state's digest and its {@link #visibility}. The encoded state follows, except in an entry that {@linkplain #isHeader
+ * is only a header}.
  *
  * @param key one byte for the {@link Section}, and then the key within that section
  * @param kind how to read the value

@@ -17,10 +17,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file of one partition: an LSM tree inside an H2 MVStore. It holds immutable sorted <em>runs</em>, like SSTables,
- * and a {@link Manifest} that lists the valid ones. A <em>flush</em> adds a run with recent changes, and a
- * <em>merge</em> replaces several runs by one. A <em>removal marker</em> is an entry that hides a removed key in older
- * runs. Large values are stored outside the runs.
+ * The file of one partition: an LSM tree inside an H2 MVStore. It holds sorted runs, large values, and a
+ * {@link Manifest} that lists the valid ones.
  *
  * <p>Readers use {@linkplain #snapshot snapshots}. One flush and one merge may write at the same time, if the
  * {@link Guard} lets them commit in turn. After a failure of either, the file must be {@linkplain #abandon abandoned}.

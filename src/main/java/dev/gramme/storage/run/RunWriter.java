@@ -10,11 +10,10 @@ import java.util.function.BiFunction;
 import java.util.stream.LongStream;
 
 /**
- * Writes one new sorted run (an SSTable) into a partition's file, for a {@link Flush} of recent writes or a
- * {@link Merge} of older runs. It takes entries in the order of their keys, packs them into compressed blocks, and
- * builds Bloom filters over the tokens on the way. A key's first byte names its {@link Section}, such as the states or
- * an index, and each section begins a new block. Readers see the run only when {@link #finish} has committed a
- * <em>manifest</em>, the file's list of valid runs, that names it. Not thread-safe.
+ * Writes one new sorted run into a partition's file, for a {@link Flush} or a {@link Merge}. It takes entries in the
+ * order of their keys, packs them into compressed blocks, and builds Bloom filters over the tokens on the way. Each
+ * {@link Section} begins a new block. Readers see the run only when {@link #finish} has committed a manifest that names
+ * it. Not thread-safe.
  */
 final class RunWriter {
     /** A block ends when it has this size before compression. A larger entry gets a block of its own. */

@@ -4,14 +4,12 @@ import dev.gramme.storage.file.IndexKeys;
 import dev.gramme.storage.file.StateKeys;
 
 /**
- * The parts of a sorted run, in their order. A partition's file consists of such runs, which are immutable like
- * SSTables. Each holds the <em>states</em> (siblings and causal context) of some keys, and indexes and sums derived
- * from them. The first byte of an entry's key is the ordinal of its section, so the order is part of the file format.
+ * The parts of a sorted run, in their order. A run holds the states of some keys, and indexes and sums derived from
+ * them. The first byte of an entry's key is the ordinal of its section, so the order is part of the file format.
  *
  * <p>The rest of an entry's key usually names a stored key in one of two encodings. <em>By token</em>
  * ({@code StateKeys}) is the order of the ring, which anti-entropy and transfers need. <em>By name</em>
- * ({@code IndexKeys}) is the order of bucket, key and sort key, which listings need. A key's <em>visibility</em> says
- * whether it has a value, is deleted, or may be either.
+ * ({@code IndexKeys}) is the order of bucket, key and sort key, which listings need.
  */
 public enum Section {
     /** By token: the state of each key. For a key with a sort key, only the state's digest and visibility. */

@@ -26,10 +26,8 @@ import org.jspecify.annotations.Nullable;
  * until it is closed. Any number of threads may read it at once, without a lock. Reads throw a
  * {@link StoreBrokenException} at damage.
  *
- * <p>The file is a stack of immutable sorted <em>runs</em>, in which the newest entry of a key wins, and a <em>removal
- * marker</em> hides older ones. Each run has {@linkplain Section sections}. {@code STATES} has the keys' states in
- * token order. For a <em>sorted record</em>, a key with a sort key, it has only a <em>header</em> with the state's
- * digest, and the state is in {@code RECORDS}, in the order of names.
+ * <p>For a sorted record, the section {@code STATES} has only a header with the state's digest, and the state is in
+ * {@code RECORDS}, in the order of names.
  *
  * <p>A parameter {@code record} is any stored key, as {@link StateKeys} encodes it. A parameter {@code key} or
  * {@code from} is the key of a run's entry, which begins with its section.

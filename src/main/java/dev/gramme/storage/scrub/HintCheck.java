@@ -17,10 +17,9 @@ import java.nio.file.Path;
 import java.util.Arrays;
 
 /**
- * The part of the scrub (the background search for damage on the disk) that reads the file of hints. It checks that
- * each hint has a well-formed key, and a state that matches its checksum and digest. Each call reads one <em>slice</em>
- * of about 2 MiB, through a second, read-only opening of the file, while nothing may write to it. If it reads wrong
- * bytes twice in a row, the file is damaged, and is moved to the quarantine directory.
+ * Scrubs the hint file. It checks that each hint has a well-formed key, and a state that matches its checksum and
+ * digest. Each call reads one slice of about 2 MiB, through a second, read-only opening of the file, while nothing may
+ * write to it. If it reads wrong bytes twice in a row, the file is damaged, and is quarantined.
  */
 final class HintCheck implements ScrubTask {
     private final HintFile hints;

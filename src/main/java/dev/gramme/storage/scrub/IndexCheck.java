@@ -19,19 +19,18 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of the scrub (the background search for damage on the disk) that checks the key index of one partition's
- * file. The file has every key twice: in token order, in the section {@code STATES}, and in the order of bucket and
- * name, for listings. That second order is the <em>index</em>: the section {@code RECORDS} for keys with a sort key,
- * whose states lie there, and {@code NAMES} for the others.
+ * Scrubs the key index of one partition's file. The file has every key twice: in token order, in the section
+ * {@code STATES}, and in the order of bucket and name, for listings. That second order is the index: the section
+ * {@code RECORDS} for keys with a sort key, whose states lie there, and {@code NAMES} for the others.
  *
- * <p>{@link PartitionCheck} reads the file in <em>slices</em> of a few megabytes. It passes each entry in token order
- * to {@link #checkState}, and then calls {@link #read} for the later sections. Those of deadlines and bucket sizes are
+ * <p>{@link PartitionCheck} reads the file in slices of a few megabytes. It passes each entry in token order to
+ * {@link #checkState}, and then calls {@link #read} for the later sections. Those of deadlines and bucket sizes are
  * only read, which verifies their checksums. A state that does not match its digest is damage, and throws. A wrong
  * index is only reported, because it can be rebuilt from the states.
  *
  * <p>Neighbours by name are far apart by token, so looking up every key in the other order would read the file many
  * times over. Only the first few keys of each slice are looked up. Both orders must have the key, and agree on its
- * <em>visibility</em>: whether it has a value, is deleted, or may be either.
+ * visibility.
  */
 final class IndexCheck {
     private final Path path;

@@ -16,12 +16,11 @@ import java.util.List;
 import java.util.function.BiConsumer;
 
 /**
- * The part of the scrub (the background search for damage on the disk) that reads the commit log, one <em>segment</em>
- * (file) in each call. A segment is a header followed by consecutively numbered, checksummed <em>frames</em>.
+ * Scrubs the commit log, one segment in each call.
  *
  * <p>While the node runs, a damaged segment loses nothing, because its mutations are also in memory or in the data
  * files. So {@code onDamage} requests a checkpoint, which writes them all to those files, and then moves the segment to
- * the quarantine directory.
+ * the quarantine.
  */
 final class LogCheck implements ScrubTask {
     private final Iterator<LogRecovery.Segment> segments;

@@ -23,15 +23,14 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of the scrub (the background search for damage on the disk) that checks one partition's file. It first reads
- * the <em>records</em>, the keys with their states, in token order. It checks that the file is not truncated, the
- * checksums, each state against its digest, and each stored leaf of the Merkle tree against the sum of its records'
- * hashes. Then {@link IndexCheck} reads the rest, above all the index by name. A damaged file is moved to the
- * quarantine directory and replaced by its intact records; a wrong index is only rebuilt.
+ * Scrubs one partition's file. It first reads the states in token order. It checks that the file is not truncated, the
+ * checksums, each state against its digest, and each stored leaf of the Merkle tree against the sum of its states'
+ * hashes. Then {@link IndexCheck} reads the rest, above all the key index. A damaged file is quarantined and replaced
+ * by its intact states; a wrong index is only rebuilt.
  *
- * <p>Each call of {@link #next} reads one <em>slice</em> of whole leaves, about {@link #SLICE_BYTES}. For each slice
- * the file is opened a second time, so that it is really read from the disk. That reads up to half a megabyte, which
- * does not count for the slice. Nothing may commit to the file meanwhile, so a slice is short.
+ * <p>Each call of {@link #next} reads one slice of whole leaves, about {@link #SLICE_BYTES}. For each slice the file is
+ * opened a second time, so that it is really read from the disk. That reads up to half a megabyte, which does not count
+ * for the slice. Nothing may commit to the file meanwhile, so a slice is short.
  */
 final class PartitionCheck implements ScrubTask {
     static final int SLICE_BYTES = 2 << 20;
@@ -46,7 +45,7 @@ final class PartitionCheck implements ScrubTask {
     private final int partition;
     private final int partitions;
     private final IndexCheck indexCheck;
-    /** Where the next slice begins; {@link MerkleTree#LEAVES} when all records are read. */
+    /** Where the next slice begins; {@link MerkleTree#LEAVES} when all states are read. */
     private int firstLeaf;
 
     /** @param partitions Q */
@@ -140,7 +139,7 @@ final class PartitionCheck implements ScrubTask {
         return ScrubSlice.sound(records, bytes.bytesRead(), !indexCheck.isDone());
     }
 
-    /** Reads whole leaves, until {@code bytes} has read {@code endBytes}. Returns how many records they have. */
+    /** Reads whole leaves, until {@code bytes} has read {@code endBytes}. Returns how many states they have. */
     private long readRecords(Snapshot file, ReadOnlyStoreFile bytes, long endBytes) {
         LeafSums sums = new LeafSums(file.leaves(), firstLeaf);
         Key first = Key.positionBefore(MerkleTree.firstTokenHigh(partition, firstLeaf, partitions));
@@ -174,7 +173,7 @@ final class PartitionCheck implements ScrubTask {
         return new StoreBrokenException("the file " + path + " " + what);
     }
 
-    /** Adds up the records of each leaf, and compares the sum with the leaf in the file. */
+    /** Adds up the states of each leaf, and compares the sum with the leaf in the file. */
     private final class LeafSums {
         private final long[] expected;
         private int leaf;
@@ -189,7 +188,7 @@ final class PartitionCheck implements ScrubTask {
             sum += entry;
         }
 
-        /** All records before the leaf {@code next} have been read. */
+        /** All states before the leaf {@code next} have been read. */
         void advanceTo(int next) {
             for (; leaf < next; leaf++) {
                 if (sum != expected[leaf]) {

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * evenly spread so that each is read once per interval, and resumes after a restart. An operator can also request all
  * parts at once.
  *
- * <p>A <em>part</em> is one partition's file, the hints, the log, or the metadata files. It is read in short
- * <em>slices</em>, with pauses between them.
+ * <p>A <em>part</em> is one partition's file, the hints, the log, or the metadata files. It is read in short slices,
+ * with pauses between them.
  */
 public final class Scrub implements Runnable {
     private static final System.Logger LOG = System.getLogger(Scrub.class.getName());

@@ -7,8 +7,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * The file {@code scrub}: the progress of the regular background search for damage on the disk, so that it goes on
- * after a restart. The scrub reads numbered <em>parts</em>, such as one partition's file, in turn. Times are in
+ * The file {@code scrub}: the progress of the regular scrub, so that it goes on after a restart. Times are in
  * milliseconds since the epoch.
  *
  * @param next the part to read next

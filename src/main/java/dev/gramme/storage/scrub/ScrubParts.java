@@ -16,9 +16,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Divides the data directory into numbered <em>parts</em> for the scrub, the background search for damage on the disk,
- * and makes the task that checks each. Parts 0 to Q - 1 are the partition files. The hint file, the commit log and the
- * small metadata files follow, as one part each.
+ * Divides the data directory into numbered parts for the scrub, and makes the task that checks each. Parts 0 to Q - 1
+ * are the partition files. The hint file, the commit log and the small metadata files follow, as one part each.
  */
 public final class ScrubParts {
     private final StateAndHintStores stores;

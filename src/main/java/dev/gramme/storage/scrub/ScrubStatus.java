@@ -3,8 +3,7 @@ package dev.gramme.storage.scrub;
 import java.util.List;
 
 /**
- * The progress and the findings of the scrub, the background search for damage on the disk. It reads one <em>part</em>
- * at a time: a partition's file, the hints, the commit log, or the metadata files.
+ * The progress and the findings of the scrub.
  *
  * @param partsLeft parts that are still to be read, of those that an operator asked for last
  * @param partsRequested how many parts those were

@@ -1,9 +1,9 @@
 package dev.gramme.storage.scrub;
 
 /**
- * One job of the scrub, the background search for damage on the disk: checking a partition's file, the hints, the
- * commit log or the metadata files. Each call of {@link #next} reads a short <em>slice</em>, and says whether more
- * follows. A task deals with the damage that it finds, or requests the repair, before it reports it.
+ * One job of the scrub: checking a partition's file, the hints, the commit log or the metadata files. Each call of
+ * {@link #next} reads a short slice, and says whether more follows. A task deals with the damage that it finds, or
+ * requests the repair, before it reports it.
  */
 public interface ScrubTask {
     ScrubSlice next();
