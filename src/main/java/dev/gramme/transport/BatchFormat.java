@@ -16,11 +16,10 @@ import java.util.Base64;
 import java.util.List;
 
 /**
- * Encodes and decodes a <i>batch</i>, the messages that one node sends to another at once. Nodes talk through the
- * Vert.x event-bus <i>bridge</i>, whose <i>frames</i> are JSON, and a batch is the body of one frame. It is the base64
- * of the format (1 byte, which names the kind of tag), sender, receiver, number of messages, each message with its
- * length, and a {@linkplain MessageSeal tag} that <i>seals</i> (authenticates) all that with the cluster's shared key.
- * Not thread-safe.
+ * Encodes and decodes a <i>batch</i>, the messages that one node sends to another at once. A batch is the body of one
+ * frame. It is the base64 of the format (1 byte, which names the kind of tag), sender, receiver, number of messages,
+ * each message with its length, and a {@linkplain MessageSeal tag} that seals all that with the cluster key. Not
+ * thread-safe.
  *
  * <p>The receiver is named so that a node refuses a frame that was sent to the wrong address, by mistake or on purpose.
  * Only a <i>contact</i> names none: a batch for an address whose node is not known yet, such as a seed.

@@ -13,10 +13,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The frames in which nodes talk to each other. Each node listens with the TCP <i>bridge</i> of the Vert.x event bus,
- * and other nodes connect to it as clients. A frame of that protocol is a length of four bytes, big-endian, and a JSON
- * object. The JSON is assembled by hand, because the frames that carry messages differ only in their body, one base64
- * string, which needs no escaping.
+ * The frames of the bridge's protocol. A frame is a length of four bytes, big-endian, and a JSON object. The JSON is
+ * assembled by hand, because the frames that carry messages differ only in their body, one base64 string, which needs
+ * no escaping.
  */
 final class BridgeFrames {
     /** The only event-bus address that the bridge of a node permits. */

@@ -30,9 +30,8 @@ import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The server on which this node receives messages from other nodes. It is the TCP <i>bridge</i> of the Vert.x event
- * bus, which reads <i>frames</i> of JSON from a socket and puts them on the local bus. Gramme permits one event-bus
- * address, and the body of each frame is a {@link Batch} of messages, authenticated with the cluster's shared key.
+ * This node's bridge, which reads frames of JSON from a socket and puts them on the local bus. Gramme permits one
+ * event-bus address, and the body of each frame is a {@link Batch} sealed with the cluster key.
  *
  * <p>A frame first passes the limits of {@link InboundConnection}, and then the parser of the bridge. The bridge's
  * hook, {@link #frame}, authenticates and decodes the batch, because there its connection can still be cut. Finally the

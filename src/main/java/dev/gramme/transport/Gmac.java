@@ -7,10 +7,9 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Authenticates the batches of messages between nodes with AES-GMAC (NIST SP 800-38D) under one key, without encrypting
- * them. The <i>seal</i> that follows a batch has a 16-byte prefix, which the caller chooses and whose last {@code
- * nonceBytes} are the nonce, and then the 16-byte tag. Not thread-safe: the Cipher is kept, together with its expanded
- * key.
+ * Authenticates batches with AES-GMAC (NIST SP 800-38D) under one key, without encrypting them. The seal that follows a
+ * batch has a 16-byte prefix, which the caller chooses and whose last {@code nonceBytes} are the nonce, and then the
+ * 16-byte tag. Not thread-safe: the Cipher is kept, together with its expanded key.
  */
 final class Gmac {
     static final int PREFIX_BYTES = 16;

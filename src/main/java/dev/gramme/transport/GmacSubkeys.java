@@ -10,10 +10,9 @@ import java.util.SequencedMap;
 import javax.crypto.Mac;
 
 /**
- * Authenticates the batches of messages between nodes by appending a <i>seal</i>: an AES-GMAC under a short-lived
- * subkey of the secret that all nodes share, the cluster key. With random nonces, NIST SP 800-38D allows a key only
- * 2^32 uses, which a busy cluster reaches in weeks. So each sender picks a random id, derives a subkey from it and the
- * cluster key with HKDF-SHA256 (RFC 5869), and numbers its batches under that subkey.
+ * Seals batches with AES-GMAC under a short-lived subkey of the cluster key. With random nonces, NIST SP 800-38D allows
+ * a key only 2^32 uses, which a busy cluster reaches in weeks. So each sender picks a random id, derives a subkey from
+ * it and the cluster key with HKDF-SHA256 (RFC 5869), and numbers its batches under that subkey.
  *
  * <p>A seal has the id (12 bytes), the number (4) and the tag (16), so a receiver needs no handshake. The 12 bytes
  * before the tag, which are the end of the id and the number, are the nonce. Not thread-safe.

@@ -15,9 +15,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Guards one connection to this node's <i>bridge</i>, the Vert.x event-bus server on which it receives messages from
- * other nodes. It splits the bytes into <i>frames</i> (a length and a JSON object), and checks them before they reach
- * the bridge. The parser of the bridge has no limits, so this class closes a connection in three cases:
+ * Guards one connection to this node's bridge. It splits the bytes into frames, and checks them before they reach the
+ * bridge. The parser of the bridge has no limits, so this class closes a connection in three cases:
  *
  * <ul>
  *   <li>A client announces a frame that is too long. The bridge would buffer up to two gigabytes; here nothing of it is

@@ -12,10 +12,9 @@ import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One TCP connection to the <i>bridge</i> of another node, the Vert.x event-bus server on which that node receives
- * messages. Both sides send <i>frames</i>: a length and a JSON object. The link counts as open once the bridge has
- * answered a first ping, because the kernel of a stopped process still accepts connections. It is pinged regularly, and
- * ends when nothing comes back.
+ * One TCP connection to the bridge of another node. The link counts as open once the bridge has answered a first ping,
+ * because the kernel of a stopped process still accepts connections. It is pinged regularly, and ends when nothing
+ * comes back.
  *
  * <p>The answers to the pings also show how far the peer has read. That limits how much the kernels on both sides
  * buffer for a slow connection, which could otherwise be megabytes, so an urgent message does not wait behind that.

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Passes the messages from other nodes to this node's receiver one by one, and counts them. They arrive in batches,
- * already authenticated (their <i>seal</i> is valid) and decoded. A large message arrives in fragments, which are
- * joined here. Messages that could not be decoded are logged and skipped. Event loop only.
+ * already authenticated and decoded. A large message arrives in fragments, which are joined here. Messages that could
+ * not be decoded are logged and skipped. Event loop only.
  */
 final class MessageReceiver {
     private static final Logger LOG = Logger.getLogger(MessageReceiver.class);

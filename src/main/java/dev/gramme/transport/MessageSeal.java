@@ -8,10 +8,9 @@ import java.util.Arrays;
 import javax.crypto.Mac;
 
 /**
- * Authenticates a <i>batch</i>, the encoded messages that one node sends to another at once. The sender appends a
- * <i>seal</i>, a message authentication code under the secret key that all nodes share. Nothing is encrypted. The first
- * byte of a batch says which kind of seal ends it; older versions know fewer kinds. Not thread-safe: the Mac is kept,
- * because creating one takes longer than sealing a small batch.
+ * Authenticates a batch. The sender appends a <i>seal</i>, a message authentication code under the cluster key. Nothing
+ * is encrypted. The first byte of a batch says which kind of seal ends it; older versions know fewer kinds. Not
+ * thread-safe: the Mac is kept, because creating one takes longer than sealing a small batch.
  */
 final class MessageSeal {
 

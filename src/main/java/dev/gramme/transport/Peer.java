@@ -20,16 +20,16 @@ import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sending side of the connection to one other node: a queue of messages, and a {@link Link} (one TCP connection)
- * that is opened again whenever it ends.
+ * The sending side of the connection to one other node: a queue of messages, and a {@link Link} that is opened again
+ * whenever it ends.
  *
  * <p>Senders queue encoded messages, and the first one schedules a flush on the event loop. A flush sends everything
- * that is queued by then, packed into as few <em>batches</em> as their size limit allows, one per frame, until the
- * socket is full. So batches grow when the loop is busy or the peer is slow, which lowers the cost per message.
+ * that is queued by then, packed into as few batches as their size limit allows, one per frame, until the socket is
+ * full. So batches grow when the loop is busy or the peer is slow, which lowers the cost per message.
  *
  * <p>Any thread may {@link #send}; connecting and writing happen on the event loop. Without a connection, a message is
- * <em>returned</em> to its sender as undeliverable at once, except that replies wait for the next attempt to connect if
- * the peer has just sent something.
+ * returned to its sender as undeliverable at once, except that replies wait for the next attempt to connect if the peer
+ * has just sent something.
  */
 final class Peer implements Link.Owner, Dialer.Target {
     /**

@@ -20,9 +20,8 @@ import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends messages to the other nodes and receives theirs. Each node listens with the TCP <i>bridge</i> of the Vert.x
- * event bus. This class runs that server, and keeps one outgoing connection to the bridge of each <i>peer</i>, a node
- * whose id and address it was given.
+ * Sends messages to the other nodes and receives theirs. It runs this node's bridge, and keeps one outgoing connection
+ * to the bridge of each <i>peer</i>, a node whose id and address it was given.
  *
  * <p>A message is delivered at most once. It may be lost with its connection without notice to the sender. Urgent and
  * small messages overtake others: see {@link dev.gramme.protocol.link}.

@@ -1,9 +1,7 @@
 package dev.gramme.transport;
 
 /**
- * The limits of the transport between nodes: how much it holds, and how long it waits. Messages for a peer wait in a
- * queue, and are sent in <i>batches</i>. Each batch is one JSON <i>frame</i> for the peer's <i>bridge</i>, its Vert.x
- * event-bus server. A message that can't be sent is returned to its sender as <i>undeliverable</i>.
+ * The limits of the transport between nodes: how much it holds, and how long it waits.
  *
  * @param maxFrameBytes the longest frame that is sent or accepted, as JSON text. A longer one ends the connection, and
  *     a message that needs one is undeliverable

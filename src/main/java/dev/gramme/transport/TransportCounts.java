@@ -4,8 +4,7 @@ import java.util.concurrent.atomic.LongAdder;
 
 /**
  * The counters of the messages between this node and others since its start, summed over all current and former peers.
- * Messages travel in batches, one per <i>frame</i>, which is <i>sealed</i> (authenticated) with the cluster's key. Only
- * the transport changes the counters.
+ * Only the transport changes the counters.
  */
 public final class TransportCounts {
     /** Batches handed to sockets. */

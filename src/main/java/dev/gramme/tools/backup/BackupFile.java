@@ -21,13 +21,12 @@ import java.util.regex.Pattern;
 
 /**
  * The format of a backup's data files, and the code that reads and checks them. {@link BackupFileWriter} writes them.
- * Each file has a random name, and never changes. A <em>record</em> is a key with its <em>state</em>, that is, its
- * siblings and their vector clock. A backup's manifest lists its files.
+ * Each file has a random name, and never changes.
  *
- * <p>A <em>whole file</em> has all records of one partition: eight magic bytes, then pages of records
+ * <p>A <em>whole file</em> has all states of one partition: eight magic bytes, then pages of states
  * ({@link BackupPage}), each preceded by its length in four bytes. The last page is marked as the last.
  *
- * <p>A <em>file of changes</em> has only the records in those leaves of the partition's Merkle tree that have changed
+ * <p>A <em>file of changes</em> has only the states in those leaves of the partition's Merkle tree that have changed
  * since a whole file was written. They replace the same leaves of that file. It begins with other magic bytes, and a
  * bit for each leaf that tells whether it is replaced.
  *
@@ -71,7 +70,7 @@ final class BackupFile {
         return NAME.matcher(name).matches();
     }
 
-    /** Returns the root of the Merkle tree over all records that a backup has of a partition; 0 if it is unknown. */
+    /** Returns the root of the Merkle tree over all states that a backup has of a partition; 0 if it is unknown. */
     static long root(BackupManifest.File file) {
         String root = file.changes() == null ? file.root() : file.changes().root();
         if (root != null) {

@@ -13,11 +13,11 @@ import java.util.BitSet;
 import java.util.List;
 
 /**
- * Writes the records of one partition to a new {@link BackupFile}, page by page, and computes their Merkle tree on the
+ * Writes the states of one partition to a new {@link BackupFile}, page by page, and computes their Merkle tree on the
  * way. The file appears in the archive only when {@link #finish} has completed it.
  *
- * <p>A record is a key with its stored versions, and a page is a batch of records. The file holds either the whole
- * partition, or only those leaves of its Merkle tree that have changed since an earlier file.
+ * <p>The file holds either the whole partition, or only those leaves of its Merkle tree that have changed since an
+ * earlier file.
  */
 final class BackupFileWriter implements Closeable {
     private static final int PAGE_BYTES = 256 << 10;

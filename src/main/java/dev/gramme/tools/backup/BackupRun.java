@@ -32,15 +32,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes one backup for {@code BackupCommand}, which holds the lock of the archive. It finds the members, lets
- * {@link ParallelBackup} write the data files, and finally writes the {@link Manifest}, without which the backup does
- * not exist.
+ * Makes one backup, while the caller holds the archive's lock. It finds the members, lets {@link ParallelBackup} write
+ * the data files, and finally writes the {@link Manifest}, without which the backup does not exist.
  *
  * <p>With {@code --consistent}, the keys of strong buckets are read from snapshots that the members take together
  * ({@link SnapshotClient}), so that no transaction is half in the backup. If a snapshot fails, it is taken again.
  *
- * <p>Each partition becomes a file of <em>records</em>, that is, keys with their stored versions. The manifest lists
- * these files, and may reuse those of earlier backups in the same <em>archive</em>, a directory or a place in S3.
+ * <p>The manifest may reuse the files of earlier backups in the same archive.
  */
 public final class BackupRun {
     /** The pause before partitions that could not be read completely are read again. */
@@ -77,7 +75,7 @@ public final class BackupRun {
 
     private boolean hasAllMembers;
 
-    /** @param incomplete the partitions that may lack records */
+    /** @param incomplete the partitions that may lack states */
     public record Outcome(Manifest manifest, long newFiles, long newBytes, List<Integer> incomplete) {}
 
     public BackupRun(RestClient restClient, Archive archive, boolean nodeAlone, int concurrency) {

@@ -26,13 +26,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One node as a backup sees it: a client for its {@code /v1/backup} API, shared by all {@link PartitionBackup}s. For a
- * partition it fetches the root or the leaves of the Merkle tree, the hints, or the records (keys with their stored
- * versions) in batches called pages. It retries failed requests a few times, and then throws
- * {@link UnavailableException}.
+ * partition it fetches the root or the leaves of the Merkle tree, the hints, or the pages of states. It retries failed
+ * requests a few times, and then throws {@link UnavailableException}.
  *
- * <p>Each answer comes with <em>fences</em> ({@link PageFences}), numbers that tell how recent it is compared with the
- * purges, which remove old tombstones permanently. They are collected here for each partition, so that a restore can
- * later tell whether the backup could bring back deleted values. Thread-safe.
+ * <p>The fences of the answers ({@link PageFences}) are collected here for each partition, so that a restore can later
+ * tell whether the backup could bring back deleted values. Thread-safe.
  */
 final class BackupSource {
     private static final String ROOT = "Gramme-Root";
@@ -216,7 +214,7 @@ final class BackupSource {
 
     /**
      * Asks for the current root of the partition's Merkle tree. If the node sends none, because it runs an older
-     * version or does not know the root at the moment, it is computed from the digests of all records.
+     * version or does not know the root at the moment, it is computed from the digests of all states.
      *
      * @param partitions the number of partitions in the ring
      */
@@ -254,9 +252,9 @@ final class BackupSource {
     }
 
     /**
-     * Reads the records of the partition with their states, in the order of their keys.
+     * Reads the partition's states, in the order of their keys.
      *
-     * @param leaves of its Merkle tree whose records are wanted; empty for all
+     * @param leaves of its Merkle tree whose states are wanted; empty for all
      */
     Cursor states(int partition, BitSet leaves) {
         return new Cursor(
@@ -281,7 +279,7 @@ final class BackupSource {
         fences.remove(partition);
     }
 
-    /** Iterates over records, and fetches the next page when it is needed. */
+    /** Iterates over states, and fetches the next page when it is needed. */
     final class Cursor {
         /** The request for the first page. Those for later pages are derived from it. */
         private final PageRequest first;
@@ -298,7 +296,7 @@ final class BackupSource {
             this.first = first;
         }
 
-        /** Returns the next record, or null after the last one. */
+        /** Returns the next state, or null after the last one. */
         Message.@Nullable KeyState next() throws UnavailableException {
             while (taken == keyStates.size()) {
                 if (next == null) {

@@ -81,8 +81,8 @@ final class FirstRestoreMark {
     }
 
     /**
-     * Returns the fence to send with data that is restored again: a number derived from the time of the first restore,
-     * which nodes compare with their purges of tombstones. See {@link dev.gramme.protocol.core.PurgeFences}.
+     * Returns the fence to send with data that is restored again, derived from the time of the first restore. See
+     * {@link dev.gramme.protocol.core.PurgeFences}.
      */
     static PurgeFence fence(Instant first) {
         return PurgeFence.ofBackup(first.toEpochMilli());

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The report of the keys that a restore has left with the cluster's value instead of the backup's, for example because
- * they were written since the backup. The nodes name these keys when {@link ParallelRestore} has them read the records
+ * they were written since the backup. The nodes name these keys when {@link ParallelRestore} has them read the states
  * back.
  *
  * <p>There may be very many, so they go to a file, one JSON object per line. Only the counts and the first few stay in

@@ -7,9 +7,9 @@ import java.nio.ByteBuffer;
 import java.util.BitSet;
 
 /**
- * The Merkle tree of a {@link BackupFile}, and the number of records (keys with their stored versions) in each of its
- * leaves. It is computed exactly as the partition's owners compute their trees for anti-entropy. So a backup can
- * compare a file with an owner, and fetch only the leaves that differ ({@link PartitionChanges}).
+ * The Merkle tree of a {@link BackupFile}, and the number of states in each of its leaves. It is computed exactly as
+ * the partition's owners compute their trees for anti-entropy. So a backup can compare a file with an owner, and fetch
+ * only the leaves that differ ({@link PartitionChanges}).
  */
 final class LeafTotals {
     private static final int HASH_BYTES = MerkleTree.LEAVES * Long.BYTES;
@@ -29,7 +29,6 @@ final class LeafTotals {
 
     /** @param partitions Q */
     void add(Message.KeyState keyState, int partitions) {
-        // The token is the key's position on the ring, and the digest a hash of its versions.
         int leaf = MerkleTree.leafOf(keyState.key().token(), partitions);
         tree.add(leaf, MerkleTree.entryHash(keyState.key().token(), keyState.digest()));
         keyCounts[leaf]++;
@@ -48,7 +47,7 @@ final class LeafTotals {
         return differing;
     }
 
-    /** How many records there are in {@code leaves}. */
+    /** How many states there are in {@code leaves}. */
     long keysIn(BitSet leaves) {
         return leaves.stream().mapToLong(leaf -> keyCounts[leaf]).sum();
     }

@@ -27,9 +27,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The manifest of one backup: its files with their checksums, and the properties of the cluster. An <em>archive</em>, a
- * directory or a place in S3, holds the manifests of many backups in one folder, and the data files that they share in
- * another.
+ * The manifest of one backup: its files with their checksums, and the properties of the cluster.
  *
  * <p>A manifest is stored as a JSON object with two fields: {@code manifest}, and the {@code sha256} of the manifest
  * written without white space. It is written last, so an interrupted backup has none.

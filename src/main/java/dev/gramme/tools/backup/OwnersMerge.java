@@ -14,13 +14,12 @@ import java.util.PriorityQueue;
 import java.util.TreeMap;
 
 /**
- * Produces the records of a partition's backup file by a k-way merge of its replicas. It reads the owners that
+ * Produces the states of a partition's backup file by a k-way merge of its replicas. It reads the owners that
  * {@link PartitionBackup} has chosen side by side in key order, and merges the states of each key with each other and
- * with the hints for that key. A record is a key with its state, that is, its siblings and their vector clock. Merging
- * keeps the versions that no other supersedes.
+ * with the hints for that key.
  */
 final class OwnersMerge {
-    /** The next record of one owner. */
+    /** The next state of one owner. */
     private record Head(Message.KeyState keyState, BackupSource.Cursor cursor) {}
 
     private final List<BackupSource.Cursor> cursors;
@@ -28,7 +27,7 @@ final class OwnersMerge {
             new PriorityQueue<>(Comparator.comparing(head -> head.keyState().key()));
     private BackupSource lastAsked;
 
-    /** @param leaves the leaves of the partition's Merkle tree whose records are wanted; empty for all */
+    /** @param leaves the leaves of the partition's Merkle tree whose states are wanted; empty for all */
     OwnersMerge(List<BackupSource> owners, int partition, BitSet leaves) {
         this.cursors =
                 owners.stream().map(owner -> owner.states(partition, leaves)).toList();

@@ -5,14 +5,12 @@ import java.util.BitSet;
 import java.util.List;
 
 /**
- * A request to a node's {@code /v1/backup} for one <em>page</em>, a piece of a partition's data of limited size.
- * {@link PageClient} sends it alone or in a batch. A record here is any stored key; its <em>state</em> is its siblings
- * with their vector clock, and its <em>digest</em> a hash of that. A <em>snapshot</em> is the view that a node freezes
- * for {@code gramme backup --consistent}.
+ * A request to a node's {@code /v1/backup} for one page of a partition. {@link PageClient} sends it alone or in a
+ * batch.
  *
  * @param part the kind of page: {@code root} or {@code leaves} of the Merkle tree, {@code digests} or {@code states} of
- *     the records, the states in a {@code snapshot}, or {@code hints}
- * @param leaves the ranges of Merkle leaves whose records are wanted; empty for all
+ *     the keys, the states in a {@code snapshot}, or {@code hints}
+ * @param leaves the ranges of Merkle leaves whose states are wanted; empty for all
  * @param after the position of the page in its partition; empty for the first one
  */
 record PageRequest(int partition, String part, String leaves, String after) {
@@ -32,7 +30,7 @@ record PageRequest(int partition, String part, String leaves, String after) {
         return new PageRequest(partition, part, leaves, position);
     }
 
-    /** Whether the answer is short as a rule: anything but the records of a whole partition. */
+    /** Whether the answer is short as a rule: anything but the states of a whole partition. */
     boolean isSmall() {
         return !leaves.isEmpty() || !List.of("states", "snapshot", "digests").contains(part);
     }

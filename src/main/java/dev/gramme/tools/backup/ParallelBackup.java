@@ -23,9 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a {@link PartitionBackup} for each partition, several at a time, and collects their files and warnings for the
- * manifest, which lists what the backup holds. Each partition is read from its owners, and merged into one file.
- * {@link BackupRun} calls {@link #run} a second time if some partitions could not be read completely; the better of the
- * two reads counts.
+ * manifest. {@link BackupRun} calls {@link #run} a second time if some partitions could not be read completely; the
+ * better of the two reads counts.
  *
  * <p>Comparing a partition with the last backup is cheap, so many threads do that. Copying one is not, and a semaphore
  * limits the copies to {@code --concurrency}.
@@ -95,7 +94,7 @@ final class ParallelBackup {
         return unfinished(requested);
     }
 
-    /** Returns the partitions that have no result, or one that may lack the records of an owner. */
+    /** Returns the partitions that have no result, or one that may lack the states of an owner. */
     private synchronized BitSet unfinished(BitSet requested) {
         BitSet unfinished = missing(requested);
         unfinished.or(partitionsWhere(read -> read.isMoved() || read.ownerMissing()));
@@ -110,8 +109,7 @@ final class ParallelBackup {
     }
 
     /**
-     * Returns the partitions whose owners changed during the read. Records that only a former owner held may be
-     * missing.
+     * Returns the partitions whose owners changed during the read. States that only a former owner held may be missing.
      */
     synchronized BitSet moved() {
         return partitionsWhere(PartitionBackup::isMoved);
@@ -182,14 +180,14 @@ final class ParallelBackup {
                 Units.timeLeft(seconds, done, total - done));
     }
 
-    /** Returns the files of the partitions that hold records. */
+    /** Returns the files of the partitions that hold states. */
     synchronized List<BackupManifest.File> files() {
         return results.values().stream()
                 .flatMap(result -> Stream.ofNullable(result.file()))
                 .toList();
     }
 
-    /** Returns, for each partition, the owners whose records the backup has. */
+    /** Returns, for each partition, the owners whose states the backup has. */
     synchronized List<List<String>> contributors() {
         return reads.values().stream().map(PartitionBackup::contributors).toList();
     }

@@ -21,11 +21,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the pages of a backup, batches of records (keys with their stored versions), to the cluster, several files at a
- * time. {@link RestoreRun} does that twice: first the nodes store the records, and then they read them back and report
- * the {@link KeptKeys}, which still have the cluster's value instead of the backup's.
+ * Sends the pages of a backup to the cluster, several files at a time. {@link RestoreRun} does that twice: first the
+ * nodes store the states, and then they read them back and report the {@link KeptKeys}.
  *
- * <p>Each page passes through the {@link RestorePlan}, which may skip records or move them to another bucket. A page
+ * <p>Each page passes through the {@link RestorePlan}, which may skip states or move them to another bucket. A page
  * that still fails after its retries stops all threads.
  */
 final class ParallelRestore {
@@ -37,17 +36,14 @@ final class ParallelRestore {
     private final @Nullable RestoreProgress progress;
     private final KeptKeys kept;
     private final Duration giveUp;
-    /**
-     * For each file, its fence, a measure of its age that nodes compare with their purges of tombstones, and whether
-     * the nodes store it or only read it back.
-     */
+    /** For each file, its fence, and whether the nodes store it or only read it back. */
     private final Function<BackupManifest.File, RestoreOptions> options;
 
     private final LongAdder keyCount = new LongAdder();
     private final LongAdder bytes = new LongAdder();
     private final long startNanos = System.nanoTime();
     private final AtomicReference<@Nullable String> failure = new AtomicReference<>();
-    /** The records in the files that an interrupted run has sent already. */
+    /** The states in the files that an interrupted run has sent already. */
     private long keysBefore;
 
     /** @param progress null to send all files, and to save no progress */
@@ -131,7 +127,7 @@ final class ParallelRestore {
     }
 
     /**
-     * Sends the records of a page that the plan keeps. If it changes none, the bytes {@code read} are sent as they are.
+     * Sends the states of a page that the plan keeps. If it changes none, the bytes {@code read} are sent as they are.
      */
     private void route(BackupManifest.File file, BackupPage page, byte[] read) throws IOException {
         List<Message.KeyState> routed = plan.route(page.keyStates(), manifest.partitions());

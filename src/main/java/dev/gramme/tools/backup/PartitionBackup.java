@@ -22,13 +22,12 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Backs up one partition into one file, which holds the merged records (keys with their stored versions) of all its
- * owners. {@link ParallelBackup} runs one instance for each partition.
+ * Backs up one partition into one file, which holds the merged states of all its owners.
  *
  * <ol>
  *   <li>Read the hints that any member stores for the partition. They come first, so that a hint that is delivered in
  *       the meantime is still found, at its owner.
- *   <li>Group the owners by the roots of their Merkle trees. Owners with the same root hold the same records, so only
+ *   <li>Group the owners by the roots of their Merkle trees. Owners with the same root hold the same states, so only
  *       one of each group is read, or the next one if it fails.
  *   <li>If all owners agree, there are no hints, and the {@link PreviousBackup} has that root, reuse its files.
  *   <li>Otherwise fetch the leaves that have changed ({@link PartitionChanges}), or the whole partition, and merge the
@@ -120,8 +119,7 @@ final class PartitionBackup {
     }
 
     /**
-     * Returns the fence for the manifest: a number that tells a restore how old the records are compared with purges,
-     * the permanent removals of tombstones. It may be higher, which keeps the backup restorable for longer, if every
+     * Returns the fence for the manifest. It may be higher, which keeps the backup restorable for longer, if every
      * member delivered all it had.
      */
     private PurgeFence fence() {
@@ -242,7 +240,7 @@ final class PartitionBackup {
         return singles;
     }
 
-    /** Returns the owners whose records are in the result. */
+    /** Returns the owners whose states are in the result. */
     List<String> contributors() {
         return groups.stream().flatMap(same -> ids(same).stream()).toList();
     }
@@ -273,7 +271,7 @@ final class PartitionBackup {
         return sources.stream().map(BackupSource::id).toList();
     }
 
-    /** Notes a failed owner whose records no other owner is known to have. */
+    /** Notes a failed owner whose states no other owner is known to have. */
     private void missing(UnavailableException owner) {
         ownerMissing = true;
         failed(owner, "");
@@ -310,9 +308,9 @@ final class PartitionBackup {
 
     /**
      * Looks for existing files that hold exactly what the owners do: those in the last manifest, or else the
-     * partition's last whole file (a full copy, not a file of changes), which an interrupted backup may have written.
+     * partition's last whole file, which an interrupted backup may have written.
      *
-     * @return null if there are none, so that records must be fetched
+     * @return null if there are none, so that states must be fetched
      */
     private @Nullable Result existing(long root, List<String> owners) {
         // The root of an empty partition, which needs no file.
@@ -336,7 +334,7 @@ final class PartitionBackup {
     /**
      * Returns a result that consists of a whole file, and perhaps a file of changes on top of it.
      *
-     * @param from the owners whose records these files hold
+     * @param from the owners whose states these files hold
      */
     private Result result(BackupManifest.File last, List<String> from, BackupManifest.@Nullable Changes changes) {
         return new Result(new BackupManifest.File(
@@ -352,8 +350,8 @@ final class PartitionBackup {
     }
 
     /**
-     * Reads the first owner of each group, and writes their merged records to a new file. If an owner fails halfway,
-     * the file is begun again without that owner.
+     * Reads the first owner of each group, and writes their merged states to a new file. If an owner fails halfway, the
+     * file is begun again without that owner.
      *
      * @param byRoot the owners in groups that hold the same; those that fail are removed
      * @param changes the only leaves to read; null for the whole partition

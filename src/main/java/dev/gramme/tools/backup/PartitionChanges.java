@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The plan for an incremental backup of one partition: the leaves of its Merkle tree that have changed since its last
- * <em>whole file</em>, a full copy, was written. {@link PartitionBackup} fetches only the keys in these leaves, and
- * writes them to a file of changes ({@link BackupFile}). Changes are always relative to the whole file, so a restore
- * reads at most two files for a partition.
+ * whole file was written. {@link PartitionBackup} fetches only the keys in these leaves, and writes them to a file of
+ * changes ({@link BackupFile}). Changes are always relative to the whole file, so a restore reads at most two files for
+ * a partition.
  *
  * @param before the partition's last whole file
  * @param leavesBefore the Merkle tree of that file

@@ -24,9 +24,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The last backup in an archive. The next one reuses the files of partitions that have not changed since.
  *
- * <p>A partition is stored as a <em>whole file</em> with all its keys, and perhaps a file of the changes since. The
- * archive also keeps a <em>summary</em> of each partition's last whole file, with the leaves of its Merkle tree. So the
- * next backup finds the changes without reading that file, even if the backup that wrote it was interrupted. If a
+ * <p>The archive keeps a <em>summary</em> of each partition's last whole file, with the leaves of its Merkle tree. So
+ * the next backup finds the changes without reading that file, even if the backup that wrote it was interrupted. If a
  * summary is missing or damaged, the whole partition is copied. Thread-safe.
  */
 final class PreviousBackup {

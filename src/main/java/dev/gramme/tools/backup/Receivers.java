@@ -11,12 +11,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.LongStream;
 
 /**
- * Chooses the members to which a restore sends its pages, the batches of keys from the backup. Two things can rule a
- * member out:
+ * Chooses the members to which a restore sends its pages. Two things can rule a member out:
  *
  * <ul>
  *   <li>During a rolling upgrade, only the members with the newest restore features are used.
- *   <li>A member refuses a page whose fence, a measure of its age, is older than the member's purges of tombstones
+ *   <li>A member refuses a page whose fence is older than the member's purges
  *       ({@link dev.gramme.protocol.core.PurgeFences}). Purges of the cluster's internal keys are exempt, but a member
  *       that has joined or lost its disk does not know which earlier purges were internal. So it may refuse a page that
  *       the others accept.
@@ -25,7 +24,7 @@ import java.util.stream.LongStream;
  * <p>Thread-safe.
  */
 final class Receivers {
-    /** Nodes that know this format of pages also agree on restored strong keys, and read restored records back. */
+    /** Nodes that know this format of pages also agree on restored strong keys, and read restored states back. */
     private static final int FORMAT_WITH_READ_BACK = 4;
 
     private final RestClient nodes;

@@ -26,8 +26,8 @@ final class RestoreProgress {
      *
      * @param backup the local directory for the file
      * @param cluster identifies the destination
-     * @param ring the version of the ring. A node that has left may have had the only copy of some records, so a
-     *     restore starts over after a change of the ring
+     * @param ring the version of the ring. A node that has left may have had the only copy of some states, so a restore
+     *     starts over after a change of the ring
      */
     RestoreProgress(Path backup, Manifest manifest, String cluster, long ring) throws IOException {
         String begun = manifest.name() + "\n" + cluster + "\n" + ring;

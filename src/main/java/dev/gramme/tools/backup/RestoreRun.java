@@ -24,19 +24,17 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Restores a verified backup into a cluster, for {@code RestoreCommand}.
+ * Restores a verified backup into a cluster.
  *
  * <ol>
  *   <li>Compare the backup's buckets and tables with the cluster's ({@link RestorePlan}), and stop if they conflict.
  *   <li>Stop if the backup could bring back values whose tombstones the cluster has purged since.
- *   <li>Set the properties of the buckets, and send the records that an interrupted run has not sent yet.
- *   <li>Wait until all hints are delivered, so that every owner has the records.
- *   <li>Read the records back, and report the keys that have kept another value ({@link KeptKeys}).
+ *   <li>Set the properties of the buckets, and send the states that an interrupted run has not sent yet.
+ *   <li>Wait until all hints are delivered, so that every owner has the states.
+ *   <li>Read the states back, and report the keys that have kept another value ({@link KeptKeys}).
  * </ol>
  *
- * <p>A <em>record</em> is a key with its stored versions. The node that receives one passes it on to its owners,
- * usually as hints. To <em>purge</em> a tombstone is to remove it permanently, after which nothing would stop the
- * deleted value from coming back.
+ * <p>The node that receives a state passes it on to its owners, usually as hints.
  */
 public final class RestoreRun {
     /** {@link #hasEarlierKeys} gives up after this many keys that the cluster does not know. */
@@ -72,7 +70,7 @@ public final class RestoreRun {
     private final RestorePlan plan;
     /** Whether one bucket or table is restored under a new name ({@code --as}). */
     private final boolean isCopy;
-    /** Whether the records return to the cluster that they came from, and not as a copy. */
+    /** Whether the states return to the cluster that they came from, and not as a copy. */
     private final boolean isInPlace;
 
     /** Asks the cluster for its members and buckets, and plans the restore. Nothing is written yet. */
@@ -101,8 +99,8 @@ public final class RestoreRun {
         if (!plan.differences().isEmpty()) {
             throw new FailedException(describeDifferences());
         }
-        // The mark is a key in the target cluster that records the time of the first restore from this source. If it
-        // exists, a bucket with the new name was created by an earlier run of this restore, which may continue.
+        // If the mark exists, a bucket with the new name was created by an earlier run of this restore, which may
+        // continue.
         FirstRestoreMark mark = target.firstRestoreOf(sourceName());
         if (plan.isNameTaken() && mark.find() == null) {
             throw new FailedException(
@@ -168,7 +166,7 @@ public final class RestoreRun {
         return progress;
     }
 
-    /** Sends the records, and waits until all their owners have them. Returns the error message, or null. */
+    /** Sends the states, and waits until all their owners have them. Returns the error message, or null. */
     private @Nullable String write(ParallelRestore writes, RestoreProgress progress)
             throws IOException, InterruptedException {
         String failure = writes.run(settings.concurrency(), () -> line.show(writes.progress()));
@@ -176,7 +174,7 @@ public final class RestoreRun {
         if (failure != null) {
             return failure + "\nRun the same command again";
         }
-        // A hint may be the only copy of a record, and its node may lose its disk. So the next run sends all records
+        // A hint may be the only copy of a state, and its node may lose its disk. So the next run sends all states
         // again, also if this one is killed while it waits.
         progress.forget();
         failure = target.awaitHints(settings.giveUp(), line);
@@ -186,7 +184,7 @@ public final class RestoreRun {
     }
 
     /**
-     * Lets the nodes read the records back. Then it plans again, to check that each bucket would still go where it was
+     * Lets the nodes read the states back. Then it plans again, to check that each bucket would still go where it was
      * sent: a table gets another bucket each time that it is created. Returns the error message, or null.
      */
     private @Nullable String readBack(Function<BackupManifest.File, PurgeFence> fences) throws InterruptedException {
@@ -281,9 +279,8 @@ public final class RestoreRun {
     }
 
     /**
-     * Returns the fence of each file: the measure of its age that nodes compare with their purges of tombstones
-     * ({@link PurgeFences}). They refuse a file whose fence is too low, and never one with {@code HIGHEST}. The
-     * manifest calls a fence {@code stamp}.
+     * Returns the fence of each file ({@link PurgeFences}). Nodes refuse a file whose fence is too low, and never one
+     * with {@code HIGHEST}. The manifest calls a fence {@code stamp}.
      *
      * @param firstRestore when the target first received a backup of the same cluster; null if never
      */

@@ -41,9 +41,8 @@ import org.jspecify.annotations.Nullable;
  * requests of the restore: it sets bucket properties, sends pages, and waits for hints to be delivered. Writes are
  * retried, and spread over the members that were up at the start ({@link Receivers}). Thread-safe.
  *
- * <p>A <em>page</em> is a batch of records, that is, of keys with their stored versions. The node that receives one
- * passes the records on to their owners, usually as hints. A DynamoDB table is stored in a bucket that has the table's
- * definition among its properties.
+ * <p>The node that receives a page passes the states on to their owners, usually as hints. A DynamoDB table is stored
+ * in a bucket that has the table's definition among its properties.
  */
 public final class RestoreTarget implements RestorePlan.Target {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -249,8 +248,8 @@ public final class RestoreTarget implements RestorePlan.Target {
     }
 
     /**
-     * Sends a page of records until a node has stored it, or for {@code options.isCheck()} has read it back. The node
-     * refuses the page if its fence, a measure of its age, is older than the last purge of tombstones.
+     * Sends a page of states until a node has stored it, or for {@code options.isCheck()} has read it back. The node
+     * refuses the page if its fence is older than the last purge.
      */
     Answer send(RestClient to, byte[] page, RestoreOptions options, Duration giveUp) throws InterruptedException {
         String path = "/v1/restore?stamp=" + (options.fence().equals(PurgeFence.HIGHEST) ? "any" : options.fence())
@@ -294,7 +293,7 @@ public final class RestoreTarget implements RestorePlan.Target {
     }
 
     /**
-     * Waits until no node stores hints for others. Then all restored records have reached all their owners.
+     * Waits until no node stores hints for others. Then all restored states have reached all their owners.
      *
      * @param giveUp how long to wait while the number of hints does not fall
      * @return null, or a message if hints are still waiting or a member does not answer

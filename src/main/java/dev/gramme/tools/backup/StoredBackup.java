@@ -24,12 +24,9 @@ import java.util.function.DoubleConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One backup in an archive (a directory or a place in S3), opened for reading by {@code gramme restore} or
- * {@code gramme export --from}. It needs no cluster.
+ * One backup in an archive, opened for reading. It needs no cluster.
  *
- * <p>The backup's manifest lists its files with their checksums. Each partition has a <em>whole file</em> of records,
- * that is, keys with their stored versions, in batches called pages. It may also have a later <em>file of changes</em>,
- * which replaces the records in some leaves of the partition's Merkle tree ({@link BackupFile}). This class checks both
+ * <p>Each partition has a whole file, and perhaps a later file of changes ({@link BackupFile}). This class checks both
  * files, and presents them as one sequence of pages.
  */
 public final class StoredBackup {
@@ -126,7 +123,7 @@ public final class StoredBackup {
                 new BackupContents(RestoreTarget.properties(buckets()).values());
         readAll("partitions checked", contents::add);
         // A transaction that was in flight during the backup may have written only some of its keys. These can be
-        // checked only in a second pass, once the hidden keys that hold the transactions' outcomes have all been read.
+        // checked only in a second pass, once the transaction records have all been read.
         if (contents.transactions().hasUnfinished()) {
             readAll(
                     "partitions searched for unfinished transactions",
@@ -225,7 +222,7 @@ public final class StoredBackup {
         return facts.leaves();
     }
 
-    /** Passes a page on to {@code pages}, without its records in the {@code replaced} leaves of the Merkle tree. */
+    /** Passes a page on to {@code pages}, without its states in the {@code replaced} leaves of the Merkle tree. */
     private void without(BitSet replaced, BackupPage page, byte[] bytes, BackupFile.Pages pages) throws IOException {
         List<Message.KeyState> kept = page.keyStates().stream()
                 .filter(each -> !replaced.get(MerkleTree.leafOf(each.key().token(), manifest.partitions())))

@@ -10,7 +10,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns the rows of a CSV or TSV table into the records of an import, as its {@link InputLayout} says. The table has
+ * Turns the rows of a CSV or TSV table into the entries of an import, as its {@link InputLayout} says. The table has
  * two columns, keys and values, and perhaps a third with sort keys; or, with {@link KeyFields}, any columns.
  */
 final class CsvEntries implements EntryReader {
@@ -68,7 +68,7 @@ final class CsvEntries implements EntryReader {
 
     /**
      * Refuses a row that consists of the header's names. Concatenated files repeat the header, perhaps with a
-     * byte-order mark. In the same order it is just a bad record, which may be skipped; in another order it stops the
+     * byte-order mark. In the same order it is just a bad entry, which may be skipped; in another order it stops the
      * import.
      */
     private void refuseHeader(List<@Nullable String> cells) throws IOException {

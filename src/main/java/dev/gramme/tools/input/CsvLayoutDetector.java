@@ -271,7 +271,7 @@ final class CsvLayoutDetector {
      * the user.
      */
     private long header(List<Row> rows, long above) throws IOException {
-        // The first row with two columns, which is either the header or the first record.
+        // The first row with two columns, which is either the header or the first entry.
         int first = 0;
         while (first < rows.size() && !rows.get(first).isRecord()) {
             first++;

@@ -14,7 +14,7 @@ import java.io.IOException;
 
 /**
  * Reads a file of DynamoDB items for {@code gramme import --table}. Each item is an object in DynamoDB JSON, such as
- * {@code {"Item":{"id":{"S":"ann"}}}}. It is checked against the table, and becomes a record with the key and the
+ * {@code {"Item":{"id":{"S":"ann"}}}}. It is checked against the table, and becomes an entry with the key and the
  * encoding that DynamoDB's API would have stored.
  */
 public final class DynamoDbItems {

@@ -6,15 +6,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link EntryReader} that joins the siblings of an exported key. {@code gramme export} writes a line for each
- * sibling, and an import must treat them as one record, or each would replace the one before. All other records pass
+ * An {@link EntryReader} that joins the siblings of an exported key. {@code gramme export} writes a line for each
+ * sibling, and an import must treat them as one entry, or each would replace the one before. All other entries pass
  * through.
  */
 final class ExportedEntries implements EntryReader {
     private final EntryReader reader;
     /** Read already, but not returned yet. */
     private @Nullable ImportEntry next;
-    /** Why the next record can't be read. It is thrown when it is that record's turn. */
+    /** Why the next entry can't be read. It is thrown when it is that entry's turn. */
     private @Nullable IOException failure;
 
     ExportedEntries(EntryReader reader) {

@@ -23,7 +23,7 @@ final class HeaderDetector {
 
     /**
      * @param name the name of the input, for messages
-     * @param header the number of lines above the first record; null to detect it
+     * @param header the number of lines above the first entry; null to detect it
      */
     HeaderDetector(String name, KeyFields fields, @Nullable Integer header, Quotes quotes) {
         this.name = name;
@@ -81,7 +81,7 @@ final class HeaderDetector {
 
     private void check(Candidate found, long above) throws IOException {
         Row row = found.row;
-        // Only titles are skipped without asking. Rows with several cells may be records.
+        // Only titles are skipped without asking. Rows with several cells may be entries.
         if (header == null
                 && found.rows.stream()
                         .anyMatch(r -> r.line() < row.line() && (r.cells().size() > 1 || row.has(1)))) {

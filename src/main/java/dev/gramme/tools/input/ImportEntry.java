@@ -11,11 +11,11 @@ import java.util.HexFormat;
 import java.util.List;
 
 /**
- * One entry of an import's input: a key and what to write there. Every {@link EntryReader} produces these, whatever
- * the format.
+ * One entry of an import's input: a key and what to write there. Every {@link EntryReader} produces these, whatever the
+ * format.
  *
- * @param number the position of the record among the valid ones of its input, from 1; 0 until it is assigned
- * @param line the line on which the record begins, from 1
+ * @param number the position of the entry among the valid ones of its input, from 1; 0 until it is assigned
+ * @param line the line on which the entry begins, from 1
  * @param sort the sort key; empty for the value of the key itself
  * @param values one; or the siblings of an exported key, the oldest first
  * @param isExported whether it comes from an export, and so holds all values that the key had
@@ -30,7 +30,7 @@ public record ImportEntry(
         return of(line, bytes(key), new byte[0], bytes(value), TEXT);
     }
 
-    /** A record with one value and no metadata. */
+    /** An entry with one value and no metadata. */
     static ImportEntry of(long line, byte[] key, byte[] sort, byte[] value, String contentType) {
         EntryValue only = new EntryValue(value, contentType, "", Collections.emptySortedMap(), null, null);
         return new ImportEntry(0, line, key, sort, List.of(only), false);

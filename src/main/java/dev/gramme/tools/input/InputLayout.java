@@ -8,11 +8,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The format and layout of an import's input. {@link #of} detects them from the user's flags, the file's extension and
- * the beginning of the text, before anything is written. {@link #read} then creates the matching {@link EntryReader}.
- * A <em>table</em> is here CSV or TSV, not a DynamoDB table.
+ * the beginning of the text, before anything is written. {@link #read} then creates the matching {@link EntryReader}. A
+ * <em>table</em> is here CSV or TSV, not a DynamoDB table.
  *
  * @param delimiter the character between a table's columns
- * @param skipped the number of lines above the first record
+ * @param skipped the number of lines above the first entry
  * @param sortColumn the index of a table's column with sort keys, from 0; null if it has none
  * @param names the names of a table's columns; empty if they are read by position
  * @param source the program that wrote it, if it is JSON
@@ -31,7 +31,7 @@ public record InputLayout(
      *
      * @param inputFormat null to decide by the file's extension and the text
      * @param delimiter null to detect it
-     * @param header the number of lines above the first record; null to detect it
+     * @param header the number of lines above the first entry; null to detect it
      * @param emptyValues whether a key without a value gets an empty one
      * @param sortColumn the name of a table's column with sort keys, or its number from 1; null if it has none
      * @param fields null unless whole rows or objects are the values

@@ -8,7 +8,7 @@ import java.io.Reader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the records of a JSON input whose objects are in an array, or may span several lines. After a syntax error it
+ * Reads the entries of a JSON input whose objects are in an array, or may span several lines. After a syntax error it
  * can't find the next object, so inputs with one object per line are read by {@link Lines} instead.
  */
 final class JsonEntries implements EntryReader {
@@ -41,7 +41,7 @@ final class JsonEntries implements EntryReader {
         }
     }
 
-    /** Whether the current token stands before, between or after the records. */
+    /** Whether the current token stands before, between or after the entries. */
     private boolean isAroundRecords() {
         JsonToken token = parser.currentToken();
         JsonStreamContext context = parser.getParsingContext();

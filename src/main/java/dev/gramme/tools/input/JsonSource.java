@@ -19,9 +19,9 @@ enum JsonSource {
     PLAIN(""),
     /** {@code consul kv export}, or its HTTP API, which writes the names of the fields with a capital. */
     CONSUL("an export of Consul, whose values are Base64"),
-    /** The records of etcd. */
+    /** The entries of etcd. */
     ETCD("an export of etcd, whose keys and values are Base64"),
-    /** {@code etcdctl get -w json}: an object with such records in {@code kvs}. */
+    /** {@code etcdctl get -w json}: an object with such entries in {@code kvs}. */
     ETCD_ANSWER(ETCD.description);
 
     final String description;

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.io.Reader;
 import org.jspecify.annotations.Nullable;
 
-/** Reads an input with one record per line. A line ends with a line feed, a carriage return (old Macs) or both. */
+/** Reads an input with one entry per line. A line ends with a line feed, a carriage return (old Macs) or both. */
 final class Lines {
     /** Limits the memory that a file without line ends can take. The limit is lower if the heap is small. */
     private static final int MAX_CHARACTERS = 1 << 30;

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the optional fields of a JSON record while {@link JsonKeyValue} parses it: {@code contentType}, {@code ttl},
+ * Collects the optional fields of a JSON entry while {@link JsonKeyValue} parses it: {@code contentType}, {@code ttl},
  * {@code expires}, {@code metadata}, and the sort key. Plain objects and the lines of an export both have them. An
  * invalid field is reported only by {@link #record}, so that the parser reaches the end of the object and the import
  * can continue after it.
