@@ -7,7 +7,7 @@ import dev.gramme.storage.file.StateFile;
 import java.util.List;
 
 /**
- * The table of contents of a partition's file. Runs and large values, which have ascending ids, are written in several
+ * The table of contents of a partition's file. Runs and large values (under ascending ids) are written in several
  * commits, and become valid only when the manifest includes them. Anything else is left from an interrupted write.
  *
  * @param runs the newest first
