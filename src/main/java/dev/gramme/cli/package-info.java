@@ -20,10 +20,10 @@
  *   <li>{@link dev.gramme.cli.cluster.ClusterGroup} changes the ring in three steps: stage, plan, commit. A commit
  *       names the plan that was shown, so nobody starts a change without having seen it. Riak's {@code riak-admin
  *       cluster} works the same way.
- *   <li>{@link dev.gramme.tools.backup.PartitionBackup} copies a partition while its owners serve clients. If the owners
- *       agree, it reads one of them; if they differ, it reads and merges them. An incremental backup compares Merkle
- *       trees, and fetches only what has changed. {@link dev.gramme.tools.backup.Manifest} records the age of each file,
- *       so that {@code restore} can refuse data whose tombstones the cluster has purged since.
+ *   <li>{@link dev.gramme.tools.backup.PartitionBackup} copies a partition while its owners serve clients. If the
+ *       owners agree, it reads one of them; if they differ, it reads and merges them. An incremental backup compares
+ *       Merkle trees, and fetches only what has changed. {@link dev.gramme.tools.backup.Manifest} records the age of
+ *       each file, so that {@code restore} can refuse data whose tombstones the cluster has purged since.
  *   <li>{@link dev.gramme.cli.demo.DemoCommand} runs each node as a process of its own, with a script that starts it
  *       again.
  * </ul>

@@ -20,8 +20,8 @@
  * that is torn by a power failure does no harm. After a crash the node replays the short remainder of the log into
  * memory, and opens partition files only to replay a purge or a {@linkplain LogReplay delta}. After a clean shutdown
  * the log is empty. Write-ahead logging follows Gray and Reuter 1993, chapter 9, and memtables follow Bigtable (Chang
- * et al. 2006, 5.3). Each flush adds a sorted run to its file ({@code run}), and the {@link Compactor} merges these in the
- * background.
+ * et al. 2006, 5.3). Each flush adds a sorted run to its file ({@code run}), and the {@link Compactor} merges these in
+ * the background.
  *
  * <p><b>A node that may have forgotten some of its own writes takes new actors.</b> A causal context says "all writes
  * of this actor up to this counter". If such a node kept its actor, its next write would cover the forgotten ones too,

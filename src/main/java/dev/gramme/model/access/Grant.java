@@ -68,8 +68,8 @@ public record Grant(
     }
 
     /**
-     * Whether the holder has {@code permission} for all keys of a bucket that begin with {@code beginning}. So it answers
-     * for a single key, and for a listing.
+     * Whether the holder has {@code permission} for all keys of a bucket that begin with {@code beginning}. So it
+     * answers for a single key, and for a listing.
      *
      * @param bucket null for what concerns all buckets, or the cluster
      */

@@ -9,9 +9,9 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * The values that a {@link BucketProperty} can have, and their JSON as plain maps, lists, strings, numbers and booleans.
- * An invalid value causes an {@link IllegalArgumentException} with a message for the client. Rules that involve N or
- * several properties are checked by the catalogue.
+ * The values that a {@link BucketProperty} can have, and their JSON as plain maps, lists, strings, numbers and
+ * booleans. An invalid value causes an {@link IllegalArgumentException} with a message for the client. Rules that
+ * involve N or several properties are checked by the catalogue.
  */
 public sealed interface PropertyType<T> {
     Map<String, Object> toJson(String name, T value);

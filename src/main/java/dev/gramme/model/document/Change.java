@@ -71,8 +71,8 @@ public final class Change {
     }
 
     /**
-     * Returns a copy of this PUT or DELETE with the flag {@code isReadModifyWrite} set to {@code isBack}. A node that does
-     * not have the version that the client has read can't compare with it, so it passes false, and all fields are
+     * Returns a copy of this PUT or DELETE with the flag {@code isReadModifyWrite} set to {@code isBack}. A node that
+     * does not have the version that the client has read can't compare with it, so it passes false, and all fields are
      * rewritten.
      */
     Change written(boolean isBack) {

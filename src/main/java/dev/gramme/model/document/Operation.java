@@ -16,8 +16,8 @@ sealed interface Operation {
      *
      * @param leaves the new JSON, flattened into its values and elements with their paths; empty to remove what is
      *     there
-     * @param isReadModifyWrite whether a client has read the document, changed some of it, and now writes it back. Then the
-     *     leaves that it has not changed stay as they are, also if others have removed them since
+     * @param isReadModifyWrite whether a client has read the document, changed some of it, and now writes it back. Then
+     *     the leaves that it has not changed stay as they are, also if others have removed them since
      */
     record Write(String path, List<Leaf> leaves, boolean isReadModifyWrite) implements Operation {}
 

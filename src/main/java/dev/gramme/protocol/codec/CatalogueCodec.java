@@ -44,7 +44,9 @@ public final class CatalogueCodec {
     private static final int STREAM = 64;
     private static final int ENDED_STREAMS = 128;
 
-    /** The bucket ends with a list of {@link TaggedValue}s, each as its tag, the value's length, its time and the value. */
+    /**
+     * The bucket ends with a list of {@link TaggedValue}s, each as its tag, the value's length, its time and the value.
+     */
     private static final int TAGGED = 256;
 
     /** A tag, a length and a time. */

@@ -39,12 +39,14 @@ public sealed interface ControlEffect extends Effect {
     record PublishBuckets(Catalogue buckets, List<BucketProperties> changed) implements ControlEffect {}
 
     /**
-     * Store the access keys for the next start, and check requests by them from now on. {@link ControlEvent.AccessKeysSaved}
-     * answers.
+     * Store the access keys for the next start, and check requests by them from now on. {@link
+     * ControlEvent.AccessKeysSaved} answers.
      */
     record PublishAccessKeys(AccessKeyTable accessKeys) implements ControlEffect {}
 
-    /** Answers {@link ControlEvent.SetBucket} and the like. {@code error} is empty unless the properties were refused. */
+    /**
+     * Answers {@link ControlEvent.SetBucket} and the like. {@code error} is empty unless the properties were refused.
+     */
     record BucketSet(long request, BucketProperties properties, String error) implements ControlEffect {}
 
     /**
@@ -97,8 +99,8 @@ public sealed interface ControlEffect extends Effect {
     record AccessKeysCompared(long request, KeyComparison result) implements ControlEffect {}
 
     /**
-     * Carry out this decision of the {@link dev.gramme.protocol.controlplane.follow.SizeFollower}, which makes the ring match a
-     * Kubernetes StatefulSet. If it is to create the first ring, the control plane has done that already.
+     * Carry out this decision of the {@link dev.gramme.protocol.controlplane.follow.SizeFollower}, which makes the ring
+     * match a Kubernetes StatefulSet. If it is to create the first ring, the control plane has done that already.
      */
     record Followed(FollowDecision decision) implements ControlEffect {}
 

@@ -44,8 +44,8 @@ public sealed interface ControlEvent extends Event {
     record DraftBucket(long request, BucketProperties properties) implements ControlEvent {}
 
     /**
-     * Merge the properties of these DynamoDB tables' buckets, on which the nodes have agreed. {@link ControlEffect.BucketSet}
-     * answers.
+     * Merge the properties of these DynamoDB tables' buckets, on which the nodes have agreed. {@link
+     * ControlEffect.BucketSet} answers.
      */
     record LearnBuckets(long request, List<BucketProperties> buckets) implements ControlEvent {}
 
@@ -93,8 +93,8 @@ public sealed interface ControlEvent extends Event {
     record Administer(long request, ClusterCommand command) implements ControlEvent {}
 
     /**
-     * The write of the {@link ControlEffect.PersistTopology} with this {@code sequence} has ended. {@code error} says why it
-     * failed; it is empty if the topology is on the disk.
+     * The write of the {@link ControlEffect.PersistTopology} with this {@code sequence} has ended. {@code error} says
+     * why it failed; it is empty if the topology is on the disk.
      */
     record TopologyPersisted(long sequence, String error) implements ControlEvent {}
 
@@ -112,7 +112,8 @@ public sealed interface ControlEvent extends Event {
     /**
      * A data plane reports that {@code source} can't send {@code partition} now, for operators to see.
      *
-     * @param why {@link ReplicaStatus#STORAGE_BROKEN}, {@link ReplicaStatus#INCOMPLETE} or {@link ReplicaStatus#OUTDATED}
+     * @param why {@link ReplicaStatus#STORAGE_BROKEN}, {@link ReplicaStatus#INCOMPLETE} or {@link
+     *     ReplicaStatus#OUTDATED}
      */
     record TransferRefused(Proposal.Id proposal, int partition, NodeId source, ReplicaStatus why)
             implements ControlEvent {}

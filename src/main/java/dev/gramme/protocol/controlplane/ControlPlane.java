@@ -111,8 +111,8 @@ public final class ControlPlane {
     }
 
     /**
-     * Makes the ring follow the number of pods in this node's Kubernetes StatefulSet, as {@link ControlEvent.PodObserved}
-     * reports it. Call it before the first event.
+     * Makes the ring follow the number of pods in this node's Kubernetes StatefulSet, as {@link
+     * ControlEvent.PodObserved} reports it. Call it before the first event.
      */
     public void follow(FollowTimings timings) {
         sizeFollowing.begin(timings);
@@ -214,8 +214,8 @@ public final class ControlPlane {
     }
 
     /**
-     * When the next {@link ControlEvent.Tick} is due. Each event can make it earlier. A tick that comes too early does no
-     * harm.
+     * When the next {@link ControlEvent.Tick} is due. Each event can make it earlier. A tick that comes too early does
+     * no harm.
      */
     public long dueNanos(long nowNanos) {
         return controlMessageHandler == null ? nowNanos : controlMessageHandler.dueNanos();

@@ -77,8 +77,8 @@ public interface IncompletePartitions {
     }
 
     /**
-     * Sets or clears the mark of damage, unless {@link #lossOf} is no longer {@code loss}. The change is on the disk when
-     * this returns, except that a crash may bring back the mark of an incomplete partition.
+     * Sets or clears the mark of damage, unless {@link #lossOf} is no longer {@code loss}. The change is on the disk
+     * when this returns, except that a crash may bring back the mark of an incomplete partition.
      *
      * @throws RuntimeException as {@link #markIncomplete}
      */

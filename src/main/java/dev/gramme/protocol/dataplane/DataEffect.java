@@ -25,8 +25,8 @@ public sealed interface DataEffect extends Effect {
     }
 
     /**
-     * Make these mutations visible at once and durable soon. {@link DataEvent.Persisted} or {@link DataEvent.PersistFailed}
-     * answers.
+     * Make these mutations visible at once and durable soon. {@link DataEvent.Persisted} or {@link
+     * DataEvent.PersistFailed} answers.
      */
     record Persist(WriteId writeId, List<Mutation> mutations) implements DataEffect {}
 
@@ -54,8 +54,8 @@ public sealed interface DataEffect extends Effect {
     /**
      * An anti-entropy exchange with another owner has ended, for operators to see.
      *
-     * @param remaining exchanges of loop {@code loop} that an {@link DataEvent.RepairNow} asked for and that are still to
-     *     come
+     * @param remaining exchanges of loop {@code loop} that an {@link DataEvent.RepairNow} asked for and that are still
+     *     to come
      */
     record ExchangeEnded(int loop, ExchangeReport exchangeReport, int remaining) implements DataEffect {}
 

@@ -75,7 +75,8 @@ public sealed interface DataEvent extends Event {
     record Snapshot(long request, long id, SnapshotStep step, long maxBytes) implements DataEvent {}
 
     /**
-     * Bring these states to all owners of their keys. The keys belong to partitions of this loop. The answer is a {@link RestoreOutcome}.
+     * Bring these states to all owners of their keys. The keys belong to partitions of this loop. The answer is a
+     * {@link RestoreOutcome}.
      */
     record Restore(long request, RestoreOptions options, List<Message.KeyState> keyStates) implements ClientRequest {}
 
@@ -102,7 +103,9 @@ public sealed interface DataEvent extends Event {
     /** The read of an {@link DataEffect.Read} has run. */
     record ReadEnded(DiskRead read) implements DataEvent {}
 
-    /** Answers {@link DataEffect.Resume}: handle the event that was set aside until its keys were read from the disk. */
+    /**
+     * Answers {@link DataEffect.Resume}: handle the event that was set aside until its keys were read from the disk.
+     */
     record Resumed(long id) implements DataEvent {}
 
     /** The keys that a component has asked for are in memory now. Only the plane itself creates this event. */

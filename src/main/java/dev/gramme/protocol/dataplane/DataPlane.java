@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The state machine that serves a share of this node's keys. Each data loop has one, with its own
- * {@link LoopPartitions}. The runtime, or the simulator, calls {@link #handle} with one event at a time and carries out
+ * {@code LoopPartitions}. The runtime, or the simulator, calls {@link #handle} with one event at a time and carries out
  * the effects that it returns, such as messages and log writes. The control plane sends it the bucket properties and
  * the view. Not thread-safe.
  *

@@ -8,8 +8,9 @@ import java.util.function.Consumer;
 
 /**
  * The components of a data plane (the state machine for a share of this node's partitions) that do periodic work, such
- * as checking timeouts or delivering hints. Each {@link DataEvent.Tick}, the plane's timer event, calls them in the order
- * in which {@link PlaneComponents} has added them. While any task is busy, {@link NextTick} makes the ticks frequent.
+ * as checking timeouts or delivering hints. Each {@link DataEvent.Tick}, the plane's timer event, calls them in the
+ * order in which {@link PlaneComponents} has added them. While any task is busy, {@link NextTick} makes the ticks
+ * frequent.
  */
 final class Tasks {
     private final List<Consumer<EventContext>> ticks = new ArrayList<>();

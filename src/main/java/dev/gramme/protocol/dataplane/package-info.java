@@ -8,8 +8,8 @@
  * names the plane that has sent it, so the reply goes straight there ({@link RequestIds}).
  *
  * <p>Planes share no mutable state. A data plane receives the view and the bucket properties from the control plane, as
- * immutable snapshots. It reports back when it has answered all requests that it began under an older topology, and when
- * it has received a partition; ring transitions wait for these reports.
+ * immutable snapshots. It reports back when it has answered all requests that it began under an older topology, and
+ * when it has received a partition; ring transitions wait for these reports.
  *
  * <p>There is one exception: all planes of a node share the controller in {@code background}, which throttles
  * background work in favour of clients. In production a lock guards it.

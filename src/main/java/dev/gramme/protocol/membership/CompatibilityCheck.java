@@ -31,8 +31,8 @@ public final class CompatibilityCheck {
     private static final int MAX_ADDRESS = 300;
 
     /**
-     * No clock is this far ahead. It is lower than {@link MemberDescriptor#MAX_INCARNATION}, which messages can carry, so
-     * that a node beyond it is refused with a reason.
+     * No clock is this far ahead. It is lower than {@link MemberDescriptor#MAX_INCARNATION}, which messages can carry,
+     * so that a node beyond it is refused with a reason.
      */
     private static final long MAX_INCARNATION = MemberDescriptor.MAX_INCARNATION / 2;
 

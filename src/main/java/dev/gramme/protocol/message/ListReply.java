@@ -8,8 +8,8 @@ import dev.gramme.model.version.PurgeFence;
 /** One node's answer to a {@link ListRequest}: a page of its keys or buckets in one partition, or its last dots. */
 public sealed interface ListReply extends Message.KeyReply {
     /**
-     * {@link ReplicaStatus#INCOMPLETE} if the answering node may have lost part of the partition: its page counts only for
-     * want of a better one. {@link ReplicaStatus#OVERLOADED} while that node builds its index of key names.
+     * {@link ReplicaStatus#INCOMPLETE} if the answering node may have lost part of the partition: its page counts only
+     * for want of a better one. {@link ReplicaStatus#OVERLOADED} while that node builds its index of key names.
      */
     ReplicaStatus status();
 

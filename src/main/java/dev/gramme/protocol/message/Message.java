@@ -180,9 +180,9 @@ public sealed interface Message
      * Asks an owner to coordinate a put. {@code command.options().timeoutMillis()} is what is left of the deadline.
      *
      * @param fence the sender's fence when it began the request ({@link dev.gramme.protocol.core.PurgeFences})
-     * @param bootId the run of the receiver for which the request is meant, as in {@link MemberDescriptor#bootId}; 0 if the
-     *     sender does not know it. A node that has restarted since does not carry the put out, because it can't know
-     *     whether it has already done so
+     * @param bootId the run of the receiver for which the request is meant, as in {@link MemberDescriptor#bootId}; 0 if
+     *     the sender does not know it. A node that has restarted since does not carry the put out, because it can't
+     *     know whether it has already done so
      */
     record CoordinatePut(long id, PutCommand command, PurgeFence fence, long bootId) implements KeyRequest {
         @Override

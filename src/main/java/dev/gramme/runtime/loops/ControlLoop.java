@@ -131,7 +131,8 @@ public final class ControlLoop implements RingAdmin, AutoCloseable {
     }
 
     /**
-     * Hands over an event that an {@link ControlEffect.BucketSet} answers, and calls back when its result is on the disk.
+     * Hands over an event that an {@link ControlEffect.BucketSet} answers, and calls back when its result is on the
+     * disk.
      *
      * @param event makes the event from the number of the request
      */

@@ -41,7 +41,9 @@ public final class IncompletePartitionsFile implements IncompletePartitions {
     private final Set<Integer> awaited = ConcurrentHashMap.newKeySet();
 
     private final Set<Integer> damaged = ConcurrentHashMap.newKeySet();
-    /** The damaged partitions in the file; null after a failed write, which may have left the old file or the new one. */
+    /**
+     * The damaged partitions in the file; null after a failed write, which may have left the old file or the new one.
+     */
     private @Nullable Set<Integer> writtenDamaged;
 
     /** Partitions that the file on the disk lists for certain. Marking them incomplete again needs no write. */

@@ -48,8 +48,8 @@ public final class StoreCopy {
     /**
      * Writes the copy, and fsyncs it.
      *
-     * @param fileVersion the original's last version. The copy's version numbers continue from it, because a file with a
-     *     lower number than expected counts as truncated
+     * @param fileVersion the original's last version. The copy's version numbers continue from it, because a file with
+     *     a lower number than expected counts as truncated
      * @param name by which H2 opens the copy
      * @return the copy's extent; null if {@code pace} ended it
      */

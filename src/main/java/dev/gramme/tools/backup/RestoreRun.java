@@ -48,7 +48,9 @@ public final class RestoreRun {
      */
     public record Settings(RestoreScope scope, boolean returnDeleted, int concurrency, Duration giveUp) {}
 
-    /** @param keptKeys those that the members have reported; {@code result} omits them if the members can't report all */
+    /**
+     * @param keptKeys those that the members have reported; {@code result} omits them if the members can't report all
+     */
     public record Outcome(RestoreResult result, RestoreResult.Kept keptKeys) {}
 
     /** The restore was refused, or could not finish. The message tells the user what to do. */

@@ -161,8 +161,8 @@ public final class RestoreTarget implements RestorePlan.Target {
     }
 
     /**
-     * A deleted table leaves a bucket that still has sort keys enabled ({@code keyStates}), but no table definition. The
-     * result is empty if the bucket's properties can't be read.
+     * A deleted table leaves a bucket that still has sort keys enabled ({@code keyStates}), but no table definition.
+     * The result is empty if the bucket's properties can't be read.
      */
     @Override
     public Optional<Boolean> isDeletedTable(String bucket) {

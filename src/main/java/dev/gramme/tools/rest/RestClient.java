@@ -77,7 +77,9 @@ public final class RestClient {
     private @Nullable Nodes nodes;
     private @Nullable String authorization;
 
-    /** Neither argument is read before the first use, so a command can create its client before its flags are parsed. */
+    /**
+     * Neither argument is read before the first use, so a command can create its client before its flags are parsed.
+     */
     public RestClient(Supplier<List<String>> urls, Authentication authentication) {
         this.givenUrls = urls;
         this.authentication = authentication;

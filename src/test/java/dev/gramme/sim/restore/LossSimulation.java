@@ -41,8 +41,8 @@ import java.util.stream.Stream;
  * Destroys the file of one partition at all its owners, or at all but one. Nodes then crash, lose their disks and join,
  * and at last an operator restores a backup and accepts the loss.
  *
- * <p>The checker demands that no read, listing or backup passes a lost key off as absent, that no lost name is given out
- * again, and that sloppy writes go on. If an owner was spared, the cluster must heal without the operator.
+ * <p>The checker demands that no read, listing or backup passes a lost key off as absent, that no lost name is given
+ * out again, and that sloppy writes go on. If an owner was spared, the cluster must heal without the operator.
  */
 final class LossSimulation {
     private static final BucketProperties NAMES = BucketProperties.builder(Bucket.STRONG)

@@ -5,8 +5,8 @@
  *   <li><b>Changes of the ring.</b> Joins, leaves, removals, replacements and weights are staged first ({@code
  *       ClusterCommand}, checked by {@code ChangeValidator}). {@code RingPlanner} then shows what all staged changes
  *       would do together: the shares of each member, how much data moves, and what it costs in safety. A commit names
- *       the plan that was shown, and is refused if the same plan would not be made now. {@code controlplane.transition} carries
- *       it out.
+ *       the plan that was shown, and is refused if the same plan would not be made now. {@code controlplane.transition}
+ *       carries it out.
  *   <li><b>The state of the cluster.</b> {@code ClusterSnapshot} lists the members, their liveness and their problems.
  *   <li><b>Who may ask.</b> {@code KeyAgreement} finds out whether a majority of the members has the same access keys
  *       as this node, so that a revoked key can do none of this.

@@ -58,8 +58,8 @@
  * {@code TopologyWriteTracker} tracks what is on the disk. {@code RingBootstrap} and {@code
  * WipedFirstNode} bring a node without a ring to one. {@code StagedChanges} holds what operators have asked for and not
  * yet committed. {@code RingStatus}, {@code TransitionBlockers}, {@code TransferRefusals} and {@code TransferProgress}
- * explain the state to operators. {@link dev.gramme.protocol.controlplane.RingAgreement} connects them with the rest of the
- * control plane.
+ * explain the state to operators. {@link dev.gramme.protocol.controlplane.RingAgreement} connects them with the rest of
+ * the control plane.
  */
 @NullMarked
 package dev.gramme.protocol.controlplane.transition;
