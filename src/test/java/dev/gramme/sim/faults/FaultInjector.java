@@ -1,6 +1,7 @@
 package dev.gramme.sim.faults;
 
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.core.IncompletePartitions;
 import dev.gramme.sim.RareCase;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
@@ -121,7 +122,22 @@ public final class FaultInjector {
         });
     }
 
+    /** The founder was the only owner, so its partitions may be lost. An operator then gives their data up. */
+    private void keepAcceptingLosses() {
+        for (SimNode node : cluster.nodes()) {
+            IncompletePartitions partitions = node.disk().incompletePartitions();
+            for (int partition = 0; partition < cluster.partitions(); partition++) {
+                if (partitions.isLost(partition)) {
+                    cluster.disturbed();
+                    partitions.acceptLoss(partition);
+                }
+            }
+        }
+        timeline.after(100 * Timeline.MILLI, this::keepAcceptingLosses);
+    }
+
     private void wipeWhileOthersJoin(SimNode founder, Randomness dice) {
+        keepAcceptingLosses();
         cluster.history().recordLostVotes();
         ringChanges.growTo(GROWN_NODES, dice);
         ringChanges.whenChanging(() -> timeline.after(
