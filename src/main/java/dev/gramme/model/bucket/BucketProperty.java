@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record BucketProperty<T>(
         String name, PropertyType<T> type, T defaultValue, Restore restore, PropertySlot<T> slot) {
-    /** What a restore does with the value in a backup. An export has all properties but those marked NEVER. */
+    /** How a restore treats the value in a backup. An export has all properties but those marked NEVER. */
     public enum Restore {
         /** Sets it in a bucket that is not configured, or is empty and has the default. Otherwise it warns. */
         REPLACE_DEFAULT,

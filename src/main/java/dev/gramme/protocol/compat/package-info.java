@@ -1,5 +1,5 @@
 /**
- * What a node does only for members that run an older version, during a rolling upgrade. The current protocol can be
+ * The code that only serves members that run an older version, during a rolling upgrade. The current protocol can be
  * read without this package.
  *
  * <ul>

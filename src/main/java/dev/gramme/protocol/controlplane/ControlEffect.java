@@ -19,7 +19,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What the {@link ControlPlane} asks the runtime to do. */
+/** A request of the {@link ControlPlane} to the runtime. */
 public sealed interface ControlEffect extends Effect {
     /** Send a message, without waiting. It is undeliverable if it is still queued at its deadline. */
     record Send(NodeId to, Message message, long deadlineNanos) implements ControlEffect {

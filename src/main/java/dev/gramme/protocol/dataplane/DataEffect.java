@@ -15,7 +15,7 @@ import dev.gramme.protocol.dataplane.reads.DiskRead;
 import dev.gramme.protocol.message.Message;
 import java.util.List;
 
-/** What a {@link DataPlane} asks the runtime to do. */
+/** A request of a {@link DataPlane} to the runtime. */
 public sealed interface DataEffect extends Effect {
     /** Send a message, without waiting. It is undeliverable if it is still queued at its deadline. */
     record Send(NodeId to, Message message, long deadlineNanos) implements DataEffect {

@@ -7,7 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What to restore of a backup: one bucket, one table, or all but the {@code skipped} buckets.
+ * The part to restore: one bucket, one table, or all but the {@code skipped} buckets.
  *
  * @param newName null unless a copy is restored
  * @param beganMillis when the restore began
