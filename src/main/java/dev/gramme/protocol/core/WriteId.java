@@ -3,8 +3,8 @@ package dev.gramme.protocol.core;
 /**
  * Identifies one write to this node's commit log.
  *
- * <p>A write is visible at once and durable later. {@link Effects#persist} starts it and returns its id. Whoever is
- * going to report the data as stored must first {@linkplain Effects#await await} that id, to learn that the write is
+ * <p>A write is visible at once and durable later. {@link Effects#persist} starts it and returns its id. Callers
+ * that report the data as stored must first {@linkplain Effects#await await} that id, to learn that the write is
  * durable or never will be.
  *
  * <p>Each data plane numbers its own writes in ascending order. An id means nothing to another plane or after a

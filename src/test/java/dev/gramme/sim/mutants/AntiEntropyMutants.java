@@ -13,6 +13,7 @@ import dev.gramme.protocol.core.Event;
 import dev.gramme.protocol.core.IncompletePartitions;
 import dev.gramme.protocol.dataplane.DataEffect;
 import dev.gramme.protocol.dataplane.DataEvent;
+import dev.gramme.protocol.message.IntactReply;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.RepairRequest;
 import dev.gramme.sim.SimStore;
@@ -97,13 +98,11 @@ public final class AntiEntropyMutants {
     /** An incomplete partition never becomes complete again. */
     static final class NeverCompleteAgain implements Tampering {
         @Override
-        public IncompletePartitions incompletePartitions(NodeId self, IncompletePartitions incompletePartitions) {
-            return new DelegatingPartitions(incompletePartitions) {
-                @Override
-                public void markComplete(int partition, long loss, long epoch) {
-                    // Ignores the rebuild.
-                }
-            };
+        public Event event(NodeId self, Event event) {
+            // The last step of the rebuild then waits forever, because it ignores a node that it has not asked.
+            return event instanceof DataEvent.Received(NodeId from, IntactReply reply)
+                    ? new DataEvent.Received(self, reply)
+                    : event;
         }
     }
 

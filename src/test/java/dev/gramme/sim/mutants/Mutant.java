@@ -143,7 +143,7 @@ enum Mutant {
             PurgeMutants.PromisesDespiteHints::new),
     ACCEPTS_OLD_FENCES("tombstone purges", DeletedValuesStayDeleted.class, PurgeMutants.AcceptsOldFences::new),
     TRUSTS_STALE_PARTITIONS(
-            "tombstone purges beside rolled-back disks",
+            "tombstone purges beside restored disk images",
             DeletedValuesStayDeleted.class,
             PurgeMutants.TrustsStalePartitions::new),
     DISCARDS_NEWER_WRITES(
