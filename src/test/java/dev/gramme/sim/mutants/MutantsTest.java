@@ -51,7 +51,7 @@ class MutantsTest {
             Map.entry(Mutant.LETS_INCOMPLETE_OWNERS_VOTE, 14L),
             Map.entry(Mutant.READS_WITHOUT_DECIDING, 3L),
             Map.entry(Mutant.COMMITS_WITHOUT_CONDITION, 2L),
-            Map.entry(Mutant.IGNORES_CONTRADICTIONS, 37L),
+            Map.entry(Mutant.IGNORES_CONTRADICTIONS, 53L),
             Map.entry(Mutant.NEVER_CHECKS_ENTRIES, 13L),
             Map.entry(Mutant.OVERWRITES_INSTEAD_OF_MERGING, 3L),
             Map.entry(Mutant.USES_NO_FALLBACKS, 9L),
