@@ -1,6 +1,5 @@
 package dev.gramme.testing;
 
-
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
