@@ -47,6 +47,11 @@ public record StorageMemory(long stateCacheBytes, long openFileBytes, long unflu
         return Math.clamp(heapBytes / 32, MIN_SEGMENT_BYTES, MAX_SEGMENT_BYTES);
     }
 
+    /** The size of the cache for ranges of deleted keys, which listings skip. Each partition has an equal share. */
+    public long gapBytes() {
+        return stateCacheBytes / 8;
+    }
+
     /** The size of the cache for Bloom filters, which take 1.5 bytes for each key in each run of a file. */
     public long filterBytes() {
         return openFileBytes * 3 / 4;

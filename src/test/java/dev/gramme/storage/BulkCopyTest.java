@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.Content;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.Mutation;
@@ -17,6 +18,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -124,6 +126,17 @@ class BulkCopyTest {
         expectDurablyAdded(source.model);
         source.failPower();
         source.check();
+    }
+
+    @Test
+    void listings_find_copied_records_where_they_had_found_only_tombstones() throws IOException {
+        IntStream.range(500, 550).forEach(number -> receiver.put(ModelledStorage.record(number), Content.delete()));
+        receiver.flush();
+        receiver.check();
+
+        assertThat(install(fetch())).isTrue();
+
+        expectDurablyAdded(source.model);
     }
 
     @Test

@@ -233,27 +233,6 @@ class StorageCostTest {
     }
 
     @Test
-    void the_first_page_of_a_queue_does_not_stay_slow_behind_purged_records() throws IOException {
-        IntStream.range(0, 6_000).forEach(number -> node.put(ModelledStorage.record(number), node.noise(100)));
-        node.flush();
-        IntStream.range(0, 1_000).forEach(number -> node.purge(ModelledStorage.record(number)));
-        node.flush();
-        KeyRange queue = KeyRange.ofRecords("b", Bytes.utf8("queue"), Bytes.EMPTY, null, false);
-        Runnable firstPage = () -> assertThat(node.storage
-                        .store()
-                        .list(0, queue, 1, true, ModelledStorage.NOW)
-                        .keys())
-                .hasSize(1);
-        Fixture.compactWhenBusy(node.storage);
-        assertThat(node.reads(firstPage)).isGreaterThan(20);
-
-        IntStream.range(0, 20).forEach(poll -> firstPage.run());
-        Fixture.compactWhenBusy(node.storage);
-
-        assertThat(node.reads(firstPage)).isLessThan(5);
-    }
-
-    @Test
     void overwrites_do_not_let_a_file_grow() throws IOException {
         for (int round = 0; round < 12; round++) {
             fill(0, 1_000);

@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads items in the order of a secondary index, for an eventually consistent Query or Scan.
@@ -37,6 +38,7 @@ final class IndexWalk implements Walk {
     private final StoredTable stored;
     private final TableIndex index;
     private final Condition asked;
+    private final long beganNanos = System.nanoTime();
 
     /** Allows few reads at a time at first, and more if the items turn out to be small. */
     private final ReadWindow window = new ReadWindow();
@@ -94,9 +96,17 @@ final class IndexWalk implements Walk {
                 .forEach(json -> byEntry.put(unread.removeFirst(), json.orElseThrow()));
         StoredTable.reserveToDecode(byEntry.values().stream(), memory);
         return byEntry.entrySet().stream()
-                .flatMap(each -> Stream.ofNullable(stored.table().itemIn(each.getValue()))
-                        .filter(item ->
-                                asked.holdsFor(item) && Objects.equals(each.getKey(), stored.entryOf(item, index))));
+                .flatMap(each -> Stream.ofNullable(itemIfMatching(each.getKey(), each.getValue())))
+                .filter(asked::holdsFor);
+    }
+
+    private @Nullable Item itemIfMatching(Key entry, Bytes json) {
+        Item item = stored.table().itemIn(json);
+        if (item != null && Objects.equals(entry, stored.entryOf(item, index))) {
+            return item;
+        }
+        items.recentEntries().outdated(entry, beganNanos);
+        return null;
     }
 
     private Uni<?> list(int wanted, Reservation memory) {

@@ -49,7 +49,7 @@ class ItemStore {
 
     private final RequestCoordinator coordinator;
     private final RingAdmin ring;
-    private final RecentEntries recentEntries = new RecentEntries();
+    private final RecentEntries recentEntries = new RecentEntries(System::nanoTime);
 
     ItemStore(RequestCoordinator coordinator, RingAdmin ring) {
         this.coordinator = coordinator;

@@ -8,6 +8,7 @@ import java.util.NavigableSet;
 import java.util.SequencedMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /**
  * Remembers the index entries of the items that this node has written in the last two seconds. An entry is the hidden
@@ -23,11 +24,30 @@ final class RecentEntries {
     private final SequencedMap<Key, Long> noted = new LinkedHashMap<>();
 
     private final NavigableSet<Key> byName = new TreeSet<>(Key.BY_NAME);
+    private final LongSupplier nanos;
+
+    RecentEntries(LongSupplier nanos) {
+        this.nanos = nanos;
+    }
 
     synchronized void add(Key entry) {
-        noted.putLast(entry, System.nanoTime());
+        noted.putLast(entry, nanos.getAsLong());
         byName.add(entry);
         forgetOld();
+    }
+
+    /**
+     * Forgets an entry whose item no longer matches it. Otherwise each query for the open jobs of a queue would read
+     * all that were just finished.
+     *
+     * @param readNanos a time before the item was read. An entry that was noted since then stays
+     */
+    synchronized void outdated(Key entry, long readNanos) {
+        Long notedNanos = noted.get(entry);
+        if (notedNanos != null && notedNanos - readNanos < 0) {
+            noted.remove(entry);
+            byName.remove(entry);
+        }
     }
 
     /**
@@ -45,7 +65,7 @@ final class RecentEntries {
     private void forgetOld() {
         while (!noted.isEmpty()
                 && (noted.size() > MAX_ENTRIES
-                        || System.nanoTime() - noted.firstEntry().getValue() > KEPT_NANOS)) {
+                        || nanos.getAsLong() - noted.firstEntry().getValue() > KEPT_NANOS)) {
             byName.remove(noted.pollFirstEntry().getKey());
         }
     }

@@ -1,11 +1,16 @@
 package dev.gramme.storage.partition;
 
+import dev.gramme.model.request.KeyPage;
 import dev.gramme.model.ring.Key;
 import dev.gramme.storage.file.MemtableEntry;
 import dev.gramme.storage.file.StateKeys;
 import dev.gramme.storage.memory.PackedMap;
 import dev.gramme.storage.partition.PartitionMemtable.Layer;
+import dev.gramme.storage.partition.names.Gaps;
+import dev.gramme.storage.partition.names.KeyPageScan;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a partition's memtable and file together. A flush may move states from the first to the second at any moment,
@@ -17,6 +22,7 @@ import java.util.function.Function;
 final class LayeredReader {
     private final PartitionFiles files;
     private final PartitionMemtable[] memtables;
+    private final LongAdder listedEntries = new LongAdder();
 
     LayeredReader(PartitionFiles files, PartitionMemtable[] memtables) {
         this.files = files;
@@ -49,6 +55,44 @@ final class LayeredReader {
                 return found;
             }
         }
+    }
+
+    /**
+     * Reads a page of a listing. If a flush or a drop comes in between, it starts again with a smaller page, so that it
+     * finishes on a slow disk too.
+     */
+    KeyPage list(int partition, KeyPageScan.Request request) {
+        KeyPage page = null;
+        for (int maxBytes = KeyPageScan.PAGE_BYTES; page == null; maxBytes = Math.ceilDiv(maxBytes, 2)) {
+            page = tryToList(partition, request, maxBytes);
+        }
+        return page;
+    }
+
+    private @Nullable KeyPage tryToList(int partition, KeyPageScan.Request request, int maxBytes) {
+        long gapBytes = files.context().settings().memory().gapBytes() / memtables.length;
+        int revision = files.known().revision(partition);
+        Layer top = memtables[partition].top();
+        try (Gaps.Visit visit = top.states().gaps().visit(files.known().losses(partition), gapBytes)) {
+            LayeredRead<KeyPage> read = file -> {
+                KeyPageScan scan = new KeyPageScan(
+                        request, section -> new RecentNames(top.states(), section, request), file, visit);
+                KeyPage found = scan.read(maxBytes);
+                listedEntries.add(scan.entriesRead());
+                return found;
+            };
+            KeyPage withFile = top.hidesFile() ? null : files.query(partition, read::with);
+            KeyPage page = withFile == null ? read.with(null) : withFile;
+            if (revision != files.known().revision(partition) || top != memtables[partition].top()) {
+                return null;
+            }
+            visit.commit();
+            return page;
+        }
+    }
+
+    long entriesReadByListings() {
+        return listedEntries.sum();
     }
 
     /** Returns a removal if the key is absent, and only the header of a stored state above {@code maxBytes}. */

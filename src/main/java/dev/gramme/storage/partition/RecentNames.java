@@ -1,87 +1,75 @@
 package dev.gramme.storage.partition;
 
-import dev.gramme.model.request.KeyRange;
-import dev.gramme.model.ring.FullName;
 import dev.gramme.model.version.Visibility;
-import dev.gramme.storage.file.IndexKeys;
 import dev.gramme.storage.file.MemtableEntry;
 import dev.gramme.storage.memory.PackedMap;
+import dev.gramme.storage.partition.names.Direction;
+import dev.gramme.storage.partition.names.KeyPageScan;
+import dev.gramme.storage.partition.names.NameSource;
+import dev.gramme.storage.run.Section;
+import java.util.Arrays;
 import java.util.Iterator;
-import java.util.Map;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The memtable's share of one page of a listing: a copy of its first entries in the wanted range of names.
- * {@link KeyPageScan} takes this copy before it reads the file, so a checkpoint that moves entries from the memtable to
- * the file meanwhile can't hide them.
- *
- * <p>The memtable lists records apart from other keys, and the copy merges both.
+ * The keys or the records of a memtable, for one page of a listing. The memtable may change meanwhile: the
+ * {@link LayeredReader} repeats the page if a flush may have taken a name away.
  */
-final class RecentNames {
-    /** About as many as a page can look at. */
-    private static final int MAX_NAMES = 4_096;
-
-    private final TreeMap<FullName, MemtableEntry> entries;
+final class RecentNames implements NameSource {
     private final RecentStates memtable;
-    private final KeyRange range;
-    /** The first name that a limit kept out of the copy; null if the copy covers the whole range. */
-    private @Nullable FullName end;
+    private final PackedMap names;
+    private final Direction direction;
+    private final boolean withStates;
 
-    /** @param withStates whether the states of records are needed */
-    RecentNames(RecentStates memtable, KeyRange range, int maxKeys, boolean withStates) {
-        this.entries = new TreeMap<>(range.order());
+    private @Nullable Iterator<PackedMap.Entry> entries;
+    private PackedMap.@Nullable Entry current;
+    private int entriesRead;
+
+    RecentNames(RecentStates memtable, Section section, KeyPageScan.Request request) {
         this.memtable = memtable;
-        this.range = range;
-        if (range.hasRecords()) {
-            copy(memtable.recordsByName(), maxKeys, withStates);
+        this.names = section == Section.RECORDS ? memtable.recordsByName() : memtable.keysByName();
+        this.direction = Direction.of(request.range());
+        this.withStates = section == Section.RECORDS && request.withStates();
+    }
+
+    @Override
+    public byte @Nullable [] next(byte[] position) {
+        if (entries != null && isBehind(position)) {
+            step(entries);
         }
-        if (!range.isOfOneKey()) {
-            copy(memtable.keysByName(), maxKeys, false);
+        if (entries == null || isBehind(position)) {
+            entries = names.entries(position, direction == Direction.BACKWARDS, PackedMap.WHOLE)
+                    .iterator();
+            step(entries);
         }
+        return current == null ? null : current.key();
     }
 
-    private void copy(PackedMap names, int maxKeys, boolean withStates) {
-        byte[] prefix = IndexKeys.prefix(range.bucket(), range.prefix());
-        byte[] start = IndexKeys.of(range.bucket(), range.start());
-        int copied = 0;
-        int visible = 0;
-        long bytes = 0;
-        for (PackedMap.Entry next : names.entries(start, range.backwards(), PackedMap.WHOLE)) {
-            FullName name = IndexKeys.startsWith(next.key(), prefix) ? IndexKeys.name(next.key()) : null;
-            if (name == null || !range.contains(name) || endsBefore(name)) {
-                return;
-            }
-            if (visible == maxKeys || copied == MAX_NAMES || bytes > KeyPageScan.PAGE_BYTES) {
-                end = name;
-                return;
-            }
-            byte[] record = RecentStates.recordIn(next.value());
-            MemtableEntry entry = memtable.get(record, withStates ? PackedMap.WHOLE : MemtableEntry.HEADER_BYTES);
-            if (entry != null && !withStates && entry.visibility() == Visibility.UNCERTAIN) {
-                entry = memtable.get(record, PackedMap.WHOLE);
-            }
-            // A null entry has just been moved to the file, where the scan will find it.
-            if (entry != null) {
-                entries.put(name, entry);
-                copied++;
-                visible += entry.visibility() == Visibility.HIDDEN ? 0 : 1;
-                bytes += entry.bytes().length;
-            }
+    private boolean isBehind(byte[] position) {
+        return current != null && direction.hasPassed(current.key(), position);
+    }
+
+    private void step(Iterator<PackedMap.Entry> iterator) {
+        current = iterator.hasNext() ? iterator.next() : null;
+        entriesRead += current == null ? 0 : 1;
+    }
+
+    @Override
+    public @Nullable Stored get(byte[] name) {
+        if (current == null || !Arrays.equals(current.key(), name)) {
+            return null;
         }
+        byte[] record = RecentStates.recordIn(current.value());
+        MemtableEntry entry = memtable.get(record, withStates ? PackedMap.WHOLE : MemtableEntry.HEADER_BYTES);
+        if (entry != null && !withStates && entry.visibility() == Visibility.UNCERTAIN) {
+            entry = memtable.get(record, PackedMap.WHOLE);
+        }
+        // A null entry has just been moved to the file.
+        return entry == null ? null : new Stored(entry.visibility(), entry.digest(), entry::state);
     }
 
-    Iterator<Map.Entry<FullName, MemtableEntry>> iterator() {
-        return entries.entrySet().iterator();
-    }
-
-    /** Whether the memtable has names of the range that were not copied. */
-    boolean isCut() {
-        return end != null;
-    }
-
-    /** Whether the copy says nothing about this name. */
-    boolean endsBefore(FullName name) {
-        return end != null && entries.comparator().compare(name, end) >= 0;
+    @Override
+    public int entriesRead() {
+        return entriesRead;
     }
 }

@@ -6,6 +6,7 @@ import dev.gramme.storage.file.MemtableEntry;
 import dev.gramme.storage.file.StateKeys;
 import dev.gramme.storage.memory.Cells;
 import dev.gramme.storage.memory.PackedMap;
+import dev.gramme.storage.partition.names.Gaps;
 import dev.gramme.storage.run.Changes;
 import dev.gramme.storage.run.StateHeader;
 import java.nio.ByteBuffer;
@@ -40,6 +41,7 @@ final class RecentStates {
     private final PackedMap byToken;
     private final PackedMap keysByName;
     private final PackedMap recordsByName;
+    private final Gaps gaps = new Gaps();
     private @Nullable Frozen frozen;
     private volatile boolean isCleared;
 
@@ -63,6 +65,11 @@ final class RecentStates {
     /** The same for keys with a sort key. */
     PackedMap recordsByName() {
         return recordsByName;
+    }
+
+    /** The gaps in what readers see through this layer, including the file. */
+    Gaps gaps() {
+        return gaps;
     }
 
     /** Extracts the encoded key from a value of the maps by name, which consists of the note and that key. */
@@ -102,6 +109,9 @@ final class RecentStates {
                 value.putInt(NO_REVISION);
             }
             namesOf(record).put(IndexKeys.ofRecord(record), value.array());
+        }
+        if (entry.visibility() != Visibility.HIDDEN) {
+            gaps.written(record);
         }
     }
 

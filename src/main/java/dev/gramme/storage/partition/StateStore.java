@@ -19,6 +19,7 @@ import dev.gramme.storage.memory.Cells;
 import dev.gramme.storage.memory.PackedMap;
 import dev.gramme.storage.partition.PartitionMemtable.Layer;
 import dev.gramme.storage.partition.StateCache.Decoded;
+import dev.gramme.storage.partition.names.KeyPageScan;
 import java.util.Arrays;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -264,14 +265,12 @@ public final class StateStore implements ReplicaStore {
 
     @Override
     public KeyPage list(int partition, KeyRange range, int maxKeys, boolean withStates, long wallMillis) {
-        return reader.read(
-                partition,
-                layer -> new KeyPageScan(
-                        new RecentNames(layer.states(), range, maxKeys, withStates),
-                        range,
-                        maxKeys,
-                        withStates,
-                        wallMillis));
+        return reader.list(partition, new KeyPageScan.Request(range, maxKeys, withStates, wallMillis));
+    }
+
+    /** How many entries of memtables and runs all listings have read. */
+    public long entriesReadByListings() {
+        return reader.entriesReadByListings();
     }
 
     @Override

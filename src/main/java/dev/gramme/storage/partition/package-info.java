@@ -12,7 +12,7 @@
  * what readers see.
  *
  * <p><b>Key index.</b> Each run also has its keys in the order of bucket and name. A listing merges them with the
- * memtable ({@link KeyPageScan}).
+ * memtable ({@link dev.gramme.storage.partition.names}).
  *
  * <p><b>Merges.</b> {@link PartitionCompaction} merges a file's runs, or replaces the file by a copy. It shares the
  * partition's lock with flushes, and takes it only for one commit at a time.

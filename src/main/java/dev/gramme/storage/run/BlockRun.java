@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A sorted run of a partition's file. It is an MVStore map of its own, whose values are called <em>pages</em>: the
- * compressed {@linkplain Block blocks} of entries, each under the lowest key of its range, then the Bloom filters, and
- * last the {@link RunSummary}. {@link RunWriter} writes it once, and it never changes.
+ * compressed {@linkplain Block blocks} of entries, each under the lowest key of its range, then the Bloom filters, the
+ * {@link RunSummary}, and the {@linkplain #endOfStretch stretches}. {@link RunWriter} writes it once, and it never
+ * changes.
  *
  * <p>No block spans two sections, and each block names the start of the next, so a missing block makes a read fail.
  */
@@ -53,6 +54,11 @@ final class BlockRun implements Run {
                 .put(END_OF_BLOCKS)
                 .putInt(filter)
                 .array();
+    }
+
+    /** The page of a stretch is named after its last key, and holds its first key. */
+    static byte[] keyOfStretch(byte[] last) {
+        return ByteBuffer.allocate(1 + last.length).put(SUMMARY).put(last).array();
     }
 
     long id() {
@@ -110,6 +116,25 @@ final class BlockRun implements Run {
     public @Nullable RunEntry find(byte[] key) {
         RunEntry entry = has(Section.of(key)) ? blockOf(key).from(key).next() : null;
         return entry != null && Arrays.equals(entry.key(), key) ? entry : null;
+    }
+
+    @Override
+    public byte[] endOfStretch(byte[] key, boolean backwards) {
+        Cursor<byte[], byte[]> stretches = pages(keyOfStretch(key), false);
+        return store.checked(() -> {
+            byte[] page = stretches.hasNext() ? stretches.next() : null;
+            if (page == null || Arrays.compareUnsigned(stretches.getValue(), key) > 0) {
+                return key;
+            }
+            return backwards ? stretches.getValue() : Arrays.copyOfRange(page, 1, page.length);
+        });
+    }
+
+    void readStretches() {
+        Cursor<byte[], byte[]> stretches = pages(SUMMARY, false);
+        while (store.checked(stretches::hasNext)) {
+            stretches.next();
+        }
     }
 
     private Block blockOf(byte[] key) {

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Any number of threads may read a run. A read that meets damage throws a {@code StoreBrokenException}: it never
  * reports an entry as absent, because an older run would then answer.
  */
-sealed interface Run permits BlockRun, OldTree {
+public sealed interface Run permits BlockRun, OldTree {
     /**
      * False if the run has no entry, in any section, for a key with this token. It may read a Bloom filter from the
      * disk.
@@ -26,6 +26,15 @@ sealed interface Run permits BlockRun, OldTree {
 
     /** Walks from a key upwards, or over the keys below it downwards, to the end of that key's section. */
     EntryCursor cursor(byte[] from, boolean backwards);
+
+    /**
+     * Returns the key at which a walk reaches the end of the <em>stretch</em> that includes this key. A stretch is a
+     * long sequence of tombstones and removal markers in {@code RECORDS} or {@code NAMES}. If the run has recorded none
+     * here, the result is the key itself.
+     */
+    default byte[] endOfStretch(byte[] key, boolean backwards) {
+        return key;
+    }
 
     /**
      * Returns the entry with this key, in the section {@code STATES}, {@code RECORDS} or {@code NAMES}; null if there

@@ -1,6 +1,7 @@
 package dev.gramme.storage.run;
 
 import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.model.version.Visibility;
 import dev.gramme.storage.file.StateFormat;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -18,6 +19,8 @@ import java.util.stream.LongStream;
 final class RunWriter {
     /** A block ends when it has this size before compression. A larger entry gets a block of its own. */
     private static final int BLOCK_BYTES = 8 << 10;
+    /** A shorter {@linkplain Run#endOfStretch stretch} is not recorded, because it hardly fills a block. */
+    private static final int MIN_STRETCH_ENTRIES = 128;
 
     private final RunFile file;
     private final long id;
@@ -27,6 +30,9 @@ final class RunWriter {
     private final ByteWriter block = new ByteWriter(2 * BLOCK_BYTES);
     private byte[] blockStart = {};
     private byte[] lastKey = {};
+
+    private byte[] stretchStart = {};
+    private long stretchEntries;
 
     private final long[] tokens = new long[BloomFilter.MAX_TOKENS];
     private int tokenCount;
@@ -70,6 +76,7 @@ final class RunWriter {
         // The first byte of a key is its section, so this entry begins a new one.
         if (shared == 0) {
             endBlock(section.start());
+            endStretch();
             compression.forgetFailures();
             sections |= 1 << section.ordinal();
         } else if (block.size() >= BLOCK_BYTES || entry.bytes() >= BLOCK_BYTES) {
@@ -77,6 +84,9 @@ final class RunWriter {
             endBlock(Arrays.copyOf(entry.key(), shared + 1));
         }
         Block.write(block, entry);
+        if (section == Section.RECORDS || section == Section.NAMES) {
+            extendOrEndStretch(entry);
+        }
         lastKey = entry.key();
         weight += entry.weight();
         if (section == Section.STATES) {
@@ -93,6 +103,21 @@ final class RunWriter {
             block.clear();
         }
         blockStart = nextStart;
+    }
+
+    private void extendOrEndStretch(RunEntry entry) {
+        if (entry.visibility() != Visibility.HIDDEN) {
+            endStretch();
+        } else if (stretchEntries++ == 0) {
+            stretchStart = entry.key();
+        }
+    }
+
+    private void endStretch() {
+        if (stretchEntries >= MIN_STRETCH_ENTRIES) {
+            pages.add(BlockRun.keyOfStretch(lastKey), stretchStart);
+        }
+        stretchEntries = 0;
     }
 
     private void addToken(long token) {
@@ -127,6 +152,7 @@ final class RunWriter {
             return;
         }
         endBlock(BlockRun.END_OF_BLOCKS);
+        endStretch();
         endFilter();
         RunSummary summary = new RunSummary(
                 sections, pages.totalBytes(), weight, filterStarts.build().toArray(), lastToken, earliest);

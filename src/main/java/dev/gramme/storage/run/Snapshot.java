@@ -73,7 +73,7 @@ public final class Snapshot implements AutoCloseable {
     }
 
     /** The newest first. */
-    List<Run> runs() {
+    public List<Run> runs() {
         return runs;
     }
 
@@ -203,6 +203,11 @@ public final class Snapshot implements AutoCloseable {
      */
     public boolean mayBeDue(int cause, long wallMillis) {
         return runs.stream().anyMatch(run -> run.mayBeDue(cause, wallMillis));
+    }
+
+    /** Reads the {@linkplain Run#endOfStretch stretches} of all runs, which verifies their checksums. */
+    public void readStretches() {
+        manifest.runs().forEach(BlockRun::readStretches);
     }
 
     /** The leaves of the Merkle tree over the states. */

@@ -98,6 +98,9 @@ final class IndexCheck {
             sectionsLeft.remove();
             next = new byte[0];
         }
+        if (isDone()) {
+            file.readStretches();
+        }
         return mismatch;
     }
 

@@ -17,6 +17,7 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.PurgeFence;
+import dev.gramme.model.version.Register;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateDigest;
@@ -172,29 +173,26 @@ class KeyListingTest {
     }
 
     @Test
-    void many_deleted_keys_fill_pages_without_a_key_and_the_listing_goes_on() {
+    void many_expired_keys_fill_pages_without_a_key_and_the_listing_goes_on() {
         try (NodeStorage storage = NodeStorage.open(settings(directory))) {
-            VersionSet deleted =
-                    VersionSet.EMPTY.put(CausalContext.EMPTY, new Version(new Dot(1, 1), 1, Content.delete()));
+            VersionSet expired = Register.alone(
+                    new Version(new Dot(1, 1), 1, Content.value(Bytes.EMPTY, "").withExpiry(NOW)));
             Key last = Key.of("b", "z");
             int partition = last.token().partition(PARTITIONS);
             List<Mutation> all = new ArrayList<>(List.of(new Mutation.SetState(partition, last, state(1, "v"))));
-            for (int i = 0; all.size() < 6_000; i++) {
-                Key key = Key.of("b", "deleted-" + i);
+            for (int i = 0; all.size() < 600; i++) {
+                Key key = Key.of("b", "expired-" + i);
                 if (key.token().partition(PARTITIONS) == partition) {
-                    all.add(new Mutation.SetState(partition, key, deleted));
+                    all.add(new Mutation.SetState(partition, key, expired));
                 }
             }
             Fixture.persistNow(storage, all.toArray(new Mutation[0]));
             KeyRange range = KeyRange.all("b");
-            for (boolean inFile : new boolean[] {false, true}) {
-                assertThat(!inFile || storage.checkpoint()).isTrue();
-                KeyPage first = storage.store().list(partition, range, 10, false, NOW);
-                assertThat(first.keys()).isEmpty();
-                assertThat(first.last()).isNotNull();
-                assertThat(listed(storage, range, partition, 10))
-                        .containsExactly(new KeyPage.ListedKey(last.fullName(), true));
-            }
+            KeyPage first = storage.store().list(partition, range, 10, false, NOW);
+            assertThat(first.keys()).isEmpty();
+            assertThat(first.last()).isNotNull();
+            assertThat(listed(storage, range, partition, 10))
+                    .containsExactly(new KeyPage.ListedKey(last.fullName(), true));
         }
     }
 

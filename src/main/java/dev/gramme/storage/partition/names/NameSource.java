@@ -1,0 +1,28 @@
+package dev.gramme.storage.partition.names;
+
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.model.version.Visibility;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The sorted names of a memtable or a run, as one page walks over them. Calls never go back in its direction. */
+public interface NameSource {
+    /**
+     * What a source has stored under a name.
+     *
+     * @param visibility without regard to the current time
+     * @param digest of the state; only used for records
+     * @param state reads the state, which may cost a disk access
+     */
+    record Stored(Visibility visibility, long digest, Supplier<@Nullable VersionSet> state) {}
+
+    /** Returns the first name from this position on; null if there is none. It may leave out hidden names. */
+    byte @Nullable [] next(byte[] position);
+
+    /** Returns the entry of a name, even one that {@link #next} has left out; null if this source has none. */
+    @Nullable
+    Stored get(byte[] name);
+
+    /** How many entries this source has read so far. */
+    int entriesRead();
+}

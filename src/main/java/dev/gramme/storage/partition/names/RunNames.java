@@ -1,0 +1,109 @@
+package dev.gramme.storage.partition.names;
+
+import dev.gramme.model.request.KeyRange;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Visibility;
+import dev.gramme.storage.file.IndexKeys;
+import dev.gramme.storage.file.StateKeys;
+import dev.gramme.storage.run.EntryCursor;
+import dev.gramme.storage.run.Run;
+import dev.gramme.storage.run.RunEntry;
+import dev.gramme.storage.run.Section;
+import dev.gramme.storage.run.Snapshot;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/** The keys or the records of one run. It jumps to the end of each stretch of tombstones that the run has recorded. */
+final class RunNames implements NameSource {
+    /** Up to this distance, reading on is cheaper than finding a block and decompressing it. */
+    private static final int MAX_STEPS = 32;
+    /** The lookup of a stretch reads the file, so it waits for this many consecutive tombstones. */
+    private static final int HIDDEN_BEFORE_LOOKUP = 16;
+
+    private final Snapshot file;
+    private final Run run;
+    private final Section section;
+    private final String bucket;
+    private final Direction direction;
+
+    private @Nullable EntryCursor entries;
+    private @Nullable RunEntry current;
+    private byte[] currentName = {};
+    private int entriesRead;
+
+    private int consecutiveHidden;
+    /** Whether the stretch of the current tombstones was looked up. */
+    private boolean hasLookedUp;
+    /** The last name of the latest stretch that was found. */
+    private byte @Nullable [] stretchEnd;
+
+    RunNames(Snapshot file, Run run, Section section, KeyRange range) {
+        this.file = file;
+        this.run = run;
+        this.section = section;
+        this.bucket = range.bucket();
+        this.direction = Direction.of(range);
+    }
+
+    @Override
+    public byte @Nullable [] next(byte[] position) {
+        if (stretchEnd != null && !direction.hasPassed(stretchEnd, position)) {
+            return stretchEnd;
+        }
+        RunEntry entry = seek(position);
+        if (entry == null) {
+            return null;
+        }
+        if (consecutiveHidden < HIDDEN_BEFORE_LOOKUP || hasLookedUp) {
+            return currentName;
+        }
+        hasLookedUp = true;
+        byte[] key = run.endOfStretch(entry.key(), direction == Direction.BACKWARDS);
+        stretchEnd = Arrays.copyOfRange(key, 1, key.length);
+        return stretchEnd;
+    }
+
+    @Override
+    public @Nullable Stored get(byte[] name) {
+        RunEntry entry = seek(direction.before(name));
+        if (entry == null || !Arrays.equals(currentName, name)) {
+            return null;
+        }
+        if (section == Section.RECORDS) {
+            return new Stored(entry.visibility(), entry.digest(), () -> file.state(entry));
+        }
+        return new Stored(
+                entry.visibility(),
+                0,
+                () -> file.read(
+                        StateKeys.of(new Key(bucket, IndexKeys.name(name).key()))));
+    }
+
+    @Override
+    public int entriesRead() {
+        return entriesRead;
+    }
+
+    private @Nullable RunEntry seek(byte[] position) {
+        for (int steps = 0;
+                entries == null || (current != null && direction.hasPassed(currentName, position));
+                steps++) {
+            if (entries == null || steps == MAX_STEPS) {
+                entries = run.cursor(section.key(position), direction == Direction.BACKWARDS);
+                consecutiveHidden = 0;
+            }
+            step(entries);
+        }
+        return current;
+    }
+
+    private void step(EntryCursor cursor) {
+        current = cursor.next();
+        if (current != null) {
+            currentName = current.name();
+            entriesRead++;
+            consecutiveHidden = current.visibility() == Visibility.HIDDEN ? consecutiveHidden + 1 : 0;
+            hasLookedUp &= consecutiveHidden >= HIDDEN_BEFORE_LOOKUP;
+        }
+    }
+}

@@ -1,0 +1,22 @@
+/**
+ * Reads the pages of listings, at a cost that does not depend on how many keys were deleted. {@link KeyPageScan} merges
+ * the names in a partition's memtable and runs.
+ *
+ * <p>A name is <em>hidden</em> if its key was deleted, has expired or was purged. Tombstones stay among the live names
+ * for a day, so the first item of a queue may lie behind millions of them. A page skips them in two ways:
+ *
+ * <ul>
+ *   <li>Each run stores where it has long <em>stretches</em> of tombstones ({@link RunNames}). Within a stretch, only
+ *       another source can have a value. Stretches help from the first page on, also after a restart.
+ *   <li>That leaves tombstones in the memtable, deleted values that no merge has dropped yet, and expired values. The
+ *       first page that passes them remembers their range as a <em>gap</em> ({@link Gaps}), so a queue pays for each of
+ *       them once.
+ * </ul>
+ *
+ * <p>Neither changes which names an owner lists. A name that only a stale owner lists still loses against the others'
+ * tombstone, because the coordinator reads each key on which the pages differ.
+ */
+@NullMarked
+package dev.gramme.storage.partition.names;
+
+import org.jspecify.annotations.NullMarked;
