@@ -9,11 +9,11 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.antientropy.MerkleTrees;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.replica.BulkStore;
-import dev.gramme.protocol.replica.ReplicaStore;
 import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.protocol.replica.UnreadableFiles;
 import dev.gramme.sim.disk.DiskContents;
 import dev.gramme.sim.disk.QuickEvents;
+import dev.gramme.storage.due.SearchingStore;
 import dev.gramme.testing.generators.ReferenceTrees;
 import dev.gramme.testing.generators.StatePages;
 import java.util.ArrayList;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param slowReads null if the loops read for themselves, which takes no time
  */
-public record SimStore(SimNode node, @Nullable SlowReads slowReads) implements ReplicaStore {
+public record SimStore(SimNode node, @Nullable SlowReads slowReads) implements SearchingStore {
     public SimStore(SimNode node) {
         this(node, null);
     }

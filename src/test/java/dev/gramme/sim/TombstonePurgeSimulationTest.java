@@ -29,6 +29,7 @@ class TombstonePurgeSimulationTest {
         "tombstone purges beside restored disk images, KEY_COLLECTED",
         "tombstone purges beside restored disk images, COLLECTION_UNKNOWN_HERE",
         "values expire, KEY_COLLECTED",
+        "values expire, VALUE_RECLAIMED",
         "tombstone purges while nodes join and leave, KEY_COLLECTED",
         "tombstone purges at high latency, KEY_COLLECTED",
         "tombstone purges at high latency, RANGE_PULLED",

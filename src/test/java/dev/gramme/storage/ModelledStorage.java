@@ -12,6 +12,7 @@ import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Register;
+import dev.gramme.model.version.Stub;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.model.version.Visibility;
@@ -158,6 +159,11 @@ final class ModelledStorage implements AutoCloseable {
                         .filter(key -> Visibility.of(model.get(key), NOW) == Visibility.HIDDEN)
                         .toList(),
                 purgeCandidates());
+        assertEquals(
+                model.keySet().stream()
+                        .filter(key -> Stub.firstExpiry(model.get(key)) <= NOW)
+                        .toList(),
+                expiredValues());
         storage.engine.stores.states().trees().unload(0);
         storage.merkleTrees().build(0);
         assertEquals(
@@ -187,10 +193,23 @@ final class ModelledStorage implements AutoCloseable {
     }
 
     List<Key> purgeCandidates() {
+        return search(after -> storage.store().purgeCandidates(0, after, 4_096, 32, NOW));
+    }
+
+    List<Key> expiredValues() {
+        return search(after -> storage.store().expiredValues(0, after, 1 << 20, 64, NOW));
+    }
+
+    private List<Key> search(Function<Key, ReplicaStore.Candidates> pageAfter) {
         List<Key> found = new ArrayList<>();
         Key after = null;
         do {
-            ReplicaStore.Candidates page = storage.store().purgeCandidates(0, after, 4_096, 128, NOW);
+            ReplicaStore.Candidates page = pageAfter.apply(after);
+            page.entries()
+                    .forEach(entry -> assertEquals(
+                            Stub.inPlaceOfExpired(model.get(entry.key()), NOW),
+                            Stub.inPlaceOfExpired(entry.state(), NOW)));
+            page.keep().run();
             page.entries().forEach(entry -> found.add(entry.key()));
             after = page.last();
         } while (after != null);

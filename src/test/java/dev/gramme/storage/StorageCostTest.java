@@ -198,6 +198,34 @@ class StorageCostTest {
                 .isLessThan(10);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {200, 20_000})
+    void expired_values_share_the_reads_of_their_blocks_and_large_ones_are_not_read(int bytes) {
+        IntStream.range(0, 200)
+                .forEach(i -> node.put(ModelledStorage.key(i), node.noise(bytes).withExpiry(ModelledStorage.NOW)));
+        node.flush();
+
+        assertThat(node.reads(() -> assertThat(node.expiredValues()).hasSize(200)))
+                .isLessThan(50);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_batch_caches_no_state_that_was_replaced_during_its_read(boolean isFlushed) {
+        Key key = ModelledStorage.key(1);
+        node.put(key, node.noise(200));
+        node.flush();
+        Runnable keep = node.storage.store().fetchAll(0, List.of(key));
+        node.purge(key);
+        if (isFlushed) {
+            node.flush();
+        }
+
+        keep.run();
+
+        assertThat(node.storage.store().read(0, key)).isEqualTo(VersionSet.EMPTY);
+    }
+
     @Test
     void the_search_for_expired_items_reads_no_items() {
         long now = ModelledStorage.NOW / 1_000;

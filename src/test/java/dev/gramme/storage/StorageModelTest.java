@@ -9,6 +9,7 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Register;
+import dev.gramme.model.version.Stub;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.model.version.Visibility;
 import java.io.IOException;
@@ -121,6 +122,11 @@ class StorageModelTest {
             }
             switch (node.random.nextInt(8)) {
                 case 0 -> node.purge(key);
+                case 3 -> {
+                    if (!before.isEmpty()) {
+                        node.set(key, Stub.inPlaceOfExpired(before, ModelledStorage.NOW));
+                    }
+                }
                 case 1 -> node.set(key, before.put(CausalContext.EMPTY, node.version(content(node))));
                 case 2 -> node.set(key, Register.promising(before, new Ballot(1 + node.random.nextInt(1_000), 1, 0)));
                 default -> node.put(key, content(node));
@@ -131,7 +137,9 @@ class StorageModelTest {
     private static Content content(ModelledStorage node) {
         return switch (node.random.nextInt(16)) {
             case 0, 1 -> Content.delete();
-            case 2, 3 -> node.noise(10).withExpiry(ModelledStorage.NOW + node.random.nextInt(3) - 1);
+            case 2, 3 ->
+                node.noise(List.of(10, 300, 17_000).get(node.random.nextInt(3)))
+                        .withExpiry(ModelledStorage.NOW + node.random.nextInt(3) - 1);
             case 4 -> node.noise(16_300 + node.random.nextInt(200));
             case 5 -> Content.value(Bytes.utf8("text ".repeat(node.random.nextInt(8_000))), "text/plain");
             default -> node.noise(node.random.nextInt(2_000));

@@ -46,7 +46,8 @@ public final class ContentHeaders {
         if (CommandCodec.isReserved(type)) {
             throw ProblemKind.BAD_HEADER.failed(
                     type + " is a type that only the nodes themselves write",
-                    "Send a document as application/json, to a bucket with the conflictPolicy merge.");
+                    "Choose another type. Send a document as application/json, to"
+                            + " a bucket with the conflictPolicy merge.");
         }
         return type;
     }

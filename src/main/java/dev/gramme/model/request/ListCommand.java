@@ -25,8 +25,10 @@ public sealed interface ListCommand {
      * answers, so the list may be outdated.
      *
      * @param attribute holds an item's time to live
+     * @param writerDelayMillis by how much the loop should delay writers, because expiry can't keep up with them
      */
-    record ExpiredItems(int partition, KeyRange range, int limit, String attribute, long wallMillis)
+    record ExpiredItems(
+            int partition, KeyRange range, int limit, String attribute, long wallMillis, int writerDelayMillis)
             implements ListCommand {}
 
     /**

@@ -82,6 +82,11 @@ public record Content(
         return contentType.equals(DOCUMENT);
     }
 
+    /** Whether this is the {@link Stub} of an expired value. */
+    public boolean isStub() {
+        return expiresMillis != 0 && value.isEmpty() && contentType.startsWith(Stub.TYPE);
+    }
+
     /** Returns the content codings of the value in the order in which they were applied; empty if there are none. */
     public String encoding() {
         return metadata.getOrDefault(ENCODING, "");
@@ -106,13 +111,16 @@ public record Content(
 
     /** Returns 32 bits that differ for most other values and for a delete; never 0. */
     int valueDigest() {
-        int digest = (int) Hashes.ofWrite(tombstone, value).getValue();
+        int digest = isStub()
+                ? Stub.valueDigest(this)
+                : (int) Hashes.ofWrite(tombstone, value).getValue();
         return digest == 0 ? 1 : digest;
     }
 
     /** Whether both have the same value, or both are deletes. Type and metadata do not matter. */
     public boolean hasSameValue(Content other) {
-        return tombstone == other.tombstone && value.equals(other.value);
+        return tombstone == other.tombstone
+                && (isStub() || other.isStub() ? valueDigest() == other.valueDigest() : value.equals(other.value));
     }
 
     private static int compareInOrder(Collection<String> a, Collection<String> b) {
@@ -132,8 +140,8 @@ public record Content(
         return ORDER.compare(this, other);
     }
 
-    /** Whether the value has expired at {@code wallMillis}. */
+    /** Whether the value has expired at {@code wallMillis}. A stub has expired at any time. */
     public boolean isExpired(long wallMillis) {
-        return expiresMillis != 0 && expiresMillis <= wallMillis;
+        return expiresMillis != 0 && (expiresMillis <= wallMillis || isStub());
     }
 }

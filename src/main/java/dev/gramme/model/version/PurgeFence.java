@@ -9,8 +9,8 @@ package dev.gramme.model.version;
  *
  * <p>A fence begins with a time, which lets a restore tell whether a backup is recent enough. A purge forgets only
  * tombstones that were written before the time of its fence, and its fence is newer than any that its leader has heard
- * of. So every tombstone that was ever purged up to a fence is older than the time of that fence. If a partition has
- * more than one purge a second, the times of its fences run ahead of the clock, which does no harm.
+ * of. So every tombstone that was ever purged up to a fence is older than the time of that fence. That time may be a
+ * little ahead of the clock.
  *
  * @param value the form in messages, files and JSON: seconds since 1970, followed by {@link #UNIQUE_BITS} bits
  */

@@ -36,8 +36,8 @@ public record Version(Dot dot, long time, Content content, boolean contiguous) {
             .thenComparing(Version::contiguous);
 
     /**
-     * Returns the preferred one of two versions with the same dot. If the two differ and neither is a renewal, one of
-     * them was damaged.
+     * Returns the preferred one of two versions with the same dot. If the two differ and neither is a renewal or a
+     * {@link Stub}, one of them was damaged.
      */
     Version preferred(Version other) {
         return SAME_DOT_ORDER.compare(this, other) >= 0 ? this : other;

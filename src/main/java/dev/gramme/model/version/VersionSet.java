@@ -75,6 +75,10 @@ public record VersionSet(
         return values.size() == siblings.size() ? siblings : Collections.unmodifiableList(values);
     }
 
+    public boolean hasStubs() {
+        return siblings.stream().anyMatch(sibling -> sibling.content().isStub());
+    }
+
     /** Returns the highest hybrid logical time among the siblings; 0 if there are none. */
     public long latestTime() {
         long latest = 0;
@@ -239,8 +243,8 @@ public record VersionSet(
     }
 
     /**
-     * Whether the same dot names different versions in the two states. Apart from a renewed expiry, that happens only
-     * if one of the versions was damaged.
+     * Whether the same dot names different versions in the two states. Apart from a renewed expiry or a stub, that
+     * happens only if one of the versions was damaged.
      */
     public boolean contradicts(VersionSet other) {
         // States of a strong key from different ballots may differ under one dot without any damage.
@@ -259,6 +263,9 @@ public record VersionSet(
     }
 
     private static boolean areAltered(Version one, Version other) {
+        if (one.content().isStub() != other.content().isStub()) {
+            return !Stub.of(one).isRenewalOf(Stub.of(other));
+        }
         return !one.equals(other) && !one.isRenewalOf(other);
     }
 
@@ -273,7 +280,7 @@ public record VersionSet(
         List<Version> renewed = new ArrayList<>(siblings.size());
         for (Version sibling : siblings) {
             long before = sibling.content().expiresMillis();
-            boolean lengthens = before != 0 && before > wallMillis && before < expiresMillis;
+            boolean lengthens = before != 0 && !sibling.content().isExpired(wallMillis) && before < expiresMillis;
             renewed.add(lengthens ? sibling.withExpiry(expiresMillis) : sibling);
         }
         return new VersionSet(context, renewed, replaced);

@@ -17,7 +17,7 @@ public enum Visibility {
 
     /**
      * Returns an answer that does not depend on the clock, and so can be stored with the state. It is
-     * {@link #UNCERTAIN} if any sibling has an expiry.
+     * {@link #UNCERTAIN} if any sibling other than a stub has an expiry.
      */
     public static Visibility of(VersionSet state) {
         return of(state, 0);
@@ -32,7 +32,7 @@ public enum Visibility {
         boolean isAnyOther = false;
         for (Version sibling : state.siblings()) {
             Content content = sibling.content();
-            if (wallMillis == 0 && content.expiresMillis() != 0) {
+            if (wallMillis == 0 && content.expiresMillis() != 0 && !content.isStub()) {
                 return UNCERTAIN;
             }
             boolean isValue = !content.tombstone() && !content.isExpired(wallMillis);

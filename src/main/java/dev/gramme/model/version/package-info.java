@@ -61,6 +61,8 @@
  * brings the value back. The next write replaces the expired version, even if the client has not seen it. The new state
  * says so, and all replicas drop the version for the same reason.
  *
+ * <p>Some minutes later, each owner frees the value's bytes and keeps only a {@link Stub}.
+ *
  * <p>A renewal ({@link VersionSet#renewed}) gives the same version a later expiry, under the same
  * dot, and a merge keeps the later one. So a renewal can't bring back a deleted value or create a sibling.
  *

@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>A context covers dots that its version vector can't express.
  *   <li>A context has long ranges of such dots, a key has a sort key, or a state has a register.
  *   <li>A document has appended list elements, or a register has a transaction's lock or unpublished changes.
+ *   <li>A state has the stub of an expired value.
  * </ol>
  *
  * @param states whether the keys have states; otherwise they have only digests
@@ -37,11 +38,12 @@ import org.jspecify.annotations.Nullable;
  */
 public record BackupPage(boolean states, List<Message.KeyState> keyStates, boolean complete) {
     /** The newest format. */
-    public static final int FORMAT = 4;
+    public static final int FORMAT = 5;
 
     private static final int FORMAT_WITHOUT_DOTS = 1;
     private static final int FORMAT_WITHOUT_RANGES = 2;
     private static final int FORMAT_WITHOUT_LISTS = 3;
+    private static final int FORMAT_WITHOUT_STUBS = 4;
 
     private static final int CHECKSUM_BYTES = 4;
 
@@ -80,12 +82,15 @@ public record BackupPage(boolean states, List<Message.KeyState> keyStates, boole
 
     /** Returns the oldest format that can express the states. */
     private int format() {
+        if (keyStates.stream().anyMatch(each -> each.state().hasStubs())) {
+            return FORMAT;
+        }
         int format = FORMAT_WITHOUT_DOTS;
         for (Message.KeyState each : keyStates) {
             if (DocumentState.hasLists(each.state())
                     || Register.of(each.state()).lock() != null
                     || !Register.of(each.state()).changes().isEmpty()) {
-                return FORMAT;
+                return FORMAT_WITHOUT_STUBS;
             }
             CausalContext context = each.state().context();
             format = Math.max(

@@ -18,6 +18,7 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.PurgeFence;
+import dev.gramme.model.version.Stub;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.Optional;
@@ -63,10 +64,10 @@ public final class CommandCodec {
 
     private CommandCodec() {}
 
-    /** Whether a content type, in any spelling, marks a patch or a stored document. No client's value may have it. */
+    /** Whether a content type marks a patch, a stored document or a stub. No client's value may have it. */
     public static boolean isReserved(String contentType) {
         if (!contentType.regionMatches(true, 0, RESERVED, 0, RESERVED.length())) {
-            return false;
+            return contentType.startsWith(Stub.TYPE);
         }
         String type = contentType.split(";", 2)[0].strip();
         return type.equalsIgnoreCase(Content.DOCUMENT) || type.equalsIgnoreCase(PATCH);

@@ -154,6 +154,9 @@ public final class Formats {
     /** Asking the owners of a partition whether they know of a purge. */
     public static final int PURGE_WITNESSES = 16;
 
+    /** No new message, but stubs of expired values, for which older versions compute another digest. */
+    public static final int STUBS = 16;
+
     /** Bucket properties that are stored under a tag. */
     public static final int TAGGED_PROPERTIES = 16;
 

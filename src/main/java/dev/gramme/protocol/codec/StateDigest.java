@@ -11,6 +11,7 @@ import dev.gramme.model.version.Hashes;
 import dev.gramme.model.version.KeyLock;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.ReplacedWrites;
+import dev.gramme.model.version.Stub;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import java.util.Map;
@@ -91,6 +92,9 @@ public final class StateDigest {
     private static long with(long before, Content content, int flags) {
         long hash = mix(before + (flags | (content.tombstone() ? TOMBSTONE : 0)));
         hash = mix(hash ^ content.expiresMillis());
+        if (content.isStub()) {
+            return withStub(hash, content);
+        }
         hash = with(hash, content.value());
         hash = with(hash, content.idempotencyKey());
         hash = mix(hash ^ content.contentType().hashCode());
@@ -101,11 +105,23 @@ public final class StateDigest {
         return hash;
     }
 
+    /** Gives the same result as the whole value. */
+    private static long withStub(long before, Content stub) {
+        long hash = with(with(before, Stub.valueBytes(stub), Stub.checksum(stub)), stub.idempotencyKey());
+        for (int hashCode : Stub.hashCodes(stub)) {
+            hash = mix(hash ^ hashCode);
+        }
+        return hash;
+    }
+
     private static long with(long hash, Bytes bytes) {
         if (bytes.isEmpty()) {
             return mix(hash);
         }
-        long crc = Integer.toUnsignedLong(Hashes.crc32c(bytes.array(), bytes.size()));
-        return mix(hash ^ ((long) bytes.size() << Integer.SIZE | crc));
+        return with(hash, bytes.size(), Hashes.crc32c(bytes.array(), bytes.size()));
+    }
+
+    private static long with(long hash, int size, int crc) {
+        return mix(hash ^ ((long) size << Integer.SIZE | Integer.toUnsignedLong(crc)));
     }
 }

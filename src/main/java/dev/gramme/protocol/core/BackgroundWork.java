@@ -11,7 +11,7 @@ public enum BackgroundWork {
     RANGES_TAKEN,
     /** Builds Merkle trees, compares them with other owners', and repairs what differs, for either side. */
     EXCHANGES,
-    /** Looks for old tombstones, and purges them. */
+    /** Purges old tombstones, and frees the bytes of expired values. */
     PURGES,
     /** Delivers hints to their owners. */
     HINTS,

@@ -102,6 +102,8 @@ public enum MetricEvent {
     COLLECTION_GIVEN_UP,
     /** Purged a key that had only tombstones at all owners. */
     KEY_COLLECTED,
+    /** Freed the bytes of an expired value before its purge. */
+    VALUE_RECLAIMED,
     /** Heard of a purge that this node has not promised: its disk is another one, or an older one. */
     COLLECTION_UNKNOWN_HERE,
     /** This node has missed a purge that the other owners did not confirm, and has kept its data. */

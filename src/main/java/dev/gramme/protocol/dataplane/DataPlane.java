@@ -139,7 +139,7 @@ public final class DataPlane {
      * last request.
      */
     public int requestsInFlight() {
-        return parts.coordinator.requestsInFlight();
+        return parts.coordinator.requestsInFlight() + parts.writerDelay.heldAnswers();
     }
 
     /**
@@ -186,12 +186,18 @@ public final class DataPlane {
             return;
         }
         switch (event) {
-            case DataEvent.Put put -> parts.coordinator.put(put.request(), put.command(), context);
+            case DataEvent.Put put -> {
+                parts.writerDelay.putBegins(put.request(), put.command(), context);
+                parts.coordinator.put(put.request(), put.command(), context);
+            }
             case DataEvent.PutTogether batch ->
                 parts.coordinator.together(() -> batch.puts().forEach(put -> dispatch(put, context, out)));
             case DataEvent.Renew renew -> parts.coordinator.renew(renew.request(), renew.renewal(), context);
             case DataEvent.Get get -> parts.coordinator.get(get.request(), get.command(), context);
-            case DataEvent.ListPage list -> parts.coordinator.list(list.request(), list.command(), context);
+            case DataEvent.ListPage list -> {
+                parts.writerDelay.listed(list.command(), context);
+                parts.coordinator.list(list.request(), list.command(), context);
+            }
             case DataEvent.Explain explain ->
                 parts.explainOperation.explain(explain.request(), explain.key(), context, out);
             case DataEvent.BackUp backUp ->
@@ -266,7 +272,7 @@ public final class DataPlane {
         reportCaughtUp(out);
         List<DataEffect> unbundled = out.take();
         foreground.eventEnds(unbundled, context.nanos());
-        List<DataEffect> done = parts.bundles.bundle(unbundled, isBundle);
+        List<DataEffect> done = parts.bundles.bundle(parts.writerDelay.apply(unbundled, context.nanos()), isBundle);
         for (int i = 0; i < done.size(); i++) {
             if (done.get(i) instanceof DataEffect.Persist write) {
                 done.set(i, beforeWrite(write, context));
@@ -286,6 +292,9 @@ public final class DataPlane {
         parts.purge.written(record, context);
         parts.loads.written(record);
         parts.snapshot.beforeWrite(record);
+        if (parts.expiredValues.storesStubs(write.writeId())) {
+            return write;
+        }
         return new DataEffect.Persist(write.writeId(), parts.outbox.extend(write.writeId(), record, context));
     }
 

@@ -2,6 +2,7 @@ package dev.gramme.protocol.dataplane;
 
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Ballot;
+import dev.gramme.model.version.Content;
 import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Register;
@@ -13,6 +14,7 @@ import dev.gramme.protocol.coordinator.dispatch.Coordinator;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.IncompletePartitions;
 import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.core.UnreadableException;
 import dev.gramme.protocol.core.reads.DiskReads;
 import dev.gramme.protocol.core.reads.ReadLane;
 import dev.gramme.protocol.hints.Hints;
@@ -122,6 +124,7 @@ final class LocalPurgeStore implements PurgeStore {
             int partition,
             @Nullable Key after,
             int maxBytes,
+            int maxKeys,
             long ageMillis,
             EventContext event,
             Consumer<@Nullable Page> then) {
@@ -130,7 +133,12 @@ final class LocalPurgeStore implements PurgeStore {
         reads.readPage(
                 partition,
                 ReadLane.BACKGROUND,
-                () -> store.purgeCandidates(partition, after, maxBytes, MIN_ENTRY_BYTES, wallMillis - ageMillis),
+                () -> store.purgeCandidates(
+                        partition,
+                        after,
+                        maxBytes,
+                        Math.clamp(maxBytes / MIN_ENTRY_BYTES, 1, maxKeys),
+                        wallMillis - ageMillis),
                 event,
                 (scanned, at) -> {
                     Page page = purgeable(scanned, wallMillis, ageMillis);
@@ -139,12 +147,40 @@ final class LocalPurgeStore implements PurgeStore {
                             : page.keys().stream().map(KeyDigest::key).toList();
                     reads.load(keys, at, loaded -> then.accept(page));
                 },
-                at -> purgeableKeys(partition, after, maxBytes, ageMillis, at, then));
+                at -> purgeableKeys(partition, after, maxBytes, maxKeys, ageMillis, at, then));
+    }
+
+    @Override
+    public void load(int partition, List<KeyDigest> keys, EventContext event, Consumer<EventContext> then) {
+        List<Key> missing = keys.stream()
+                .map(KeyDigest::key)
+                .filter(key -> event.cluster().partitionOf(key) == partition && !store.isInMemory(partition, key))
+                .toList();
+        if (missing.isEmpty()) {
+            then.accept(event);
+            return;
+        }
+        DiskReads reads = event.out().reads();
+        reads.readPage(
+                partition,
+                ReadLane.BACKGROUND,
+                () -> store.fetchAll(partition, missing),
+                event,
+                (keep, at) -> {
+                    try {
+                        keep.get().run();
+                    } catch (UnreadableException alreadyReported) {
+                        // The keys that can't be read are not confirmed.
+                    }
+                    reads.load(missing, at, then);
+                },
+                at -> reads.load(missing, at, then));
     }
 
     private @Nullable Page purgeable(Supplier<ReplicaStore.Candidates> scanned, long wallMillis, long ageMillis) {
         try {
             ReplicaStore.Candidates page = scanned.get();
+            page.keep().run();
             return purgeable(page.entries(), page.last(), wallMillis, ageMillis);
         } catch (StoreBrokenException e) {
             // The store itself reports what is broken.
@@ -214,7 +250,7 @@ final class LocalPurgeStore implements PurgeStore {
     private static boolean isPurgeable(VersionSet state, long millis) {
         for (Version version : state.siblings()) {
             boolean over = HybridLogicalClock.millis(version.time()) <= millis
-                    && (version.content().tombstone() || version.content().isExpired(millis));
+                    && (version.content().tombstone() || hadExpired(version.content(), millis));
             if (!over) {
                 return false;
             }
@@ -223,6 +259,11 @@ final class LocalPurgeStore implements PurgeStore {
         Register register = Register.of(state);
         boolean isDecided = register.isAtRest() || register.accepted().equals(Ballot.NONE);
         return !state.siblings().isEmpty() && isDecided && register.lock() == null && promisedMillis(state) <= millis;
+    }
+
+    /** Unlike {@link Content#isExpired}, this also goes by the time for a stub, which must recognise retries. */
+    private static boolean hadExpired(Content content, long millis) {
+        return content.expiresMillis() != 0 && content.expiresMillis() <= millis;
     }
 
     private static long latestMillis(VersionSet state) {

@@ -31,6 +31,8 @@ import dev.gramme.protocol.damage.CopyWitness;
 import dev.gramme.protocol.dataplane.reads.KeyLoads;
 import dev.gramme.protocol.dataplane.reads.ParkedEvents;
 import dev.gramme.protocol.dataplane.reads.PlaneReads;
+import dev.gramme.protocol.dataplane.reclaim.ExpiredValues;
+import dev.gramme.protocol.dataplane.reclaim.WriterDelay;
 import dev.gramme.protocol.hints.Hints;
 import dev.gramme.protocol.index.IndexUpkeep;
 import dev.gramme.protocol.outbox.Outbox;
@@ -80,6 +82,8 @@ final class PlaneComponents {
     final PartitionHandoffs partitionHandoffs;
     final PartitionFences fences;
     final TombstonePurge purge;
+    final ExpiredValues expiredValues;
+    final WriterDelay writerDelay;
     private final BulkCopies bulkCopies;
     private final BadSectorRepair badSectors;
     private final CopyWitness witness;
@@ -157,6 +161,15 @@ final class PlaneComponents {
                 fences,
                 budgets.of(BackgroundWork.PURGES),
                 topology);
+        this.expiredValues = new ExpiredValues(
+                self,
+                loopPartitions,
+                settings.purges().stubAfterMillis(),
+                store,
+                incompletePartitions,
+                coordinator,
+                budgets.of(BackgroundWork.PURGES));
+        this.writerDelay = new WriterDelay(expiredValues.pace(), purge.pace());
 
         // Anti-entropy, hinted handoff and transfers.
         LocalStores stores = new LocalStores(replica, store, hints, dots, incompletePartitions);
@@ -235,10 +248,11 @@ final class PlaneComponents {
      *
      * <p>The order matters. The outbox has an entry for each write that indexes, change streams or the sweep have yet
      * to process. It and these consumers must run before the tick writes any state, or they could drop an entry that
-     * such a write has just renewed. The indexes are the first task that may write states.
+     * such a write has just renewed. The indexes are the first task that may write states, apart from stubs.
      */
     private Tasks tasksInOrder() {
         return new Tasks()
+                .add(expiredValues::tick, expiredValues::isBusy)
                 .add(requests::tick, requests::isBusy)
                 .add(parked::tick, parked::isBusy)
                 .add(outbox::tick, outbox::isScanning)
@@ -246,7 +260,8 @@ final class PlaneComponents {
                 .add(notices::tick, notices::isBusy)
                 .add(indexes::tick, indexes::isBusy)
                 .add(this::readExpiredValues)
-                .add(coordinator::tick, () -> coordinator.requestsInFlight() > 0)
+                .add(expiredValues::readStrongValues)
+                .add(coordinator::tick, () -> coordinator.requestsInFlight() + writerDelay.heldAnswers() > 0)
                 .add(bulkCopies::tick, bulkCopies::isBusy)
                 .add(partitionHandoffs::tick, partitionHandoffs::isBusy)
                 .add(exchanges::tick, exchanges.initiator()::isBusy)

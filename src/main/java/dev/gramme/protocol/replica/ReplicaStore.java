@@ -1,6 +1,5 @@
 package dev.gramme.protocol.replica;
 
-import dev.gramme.model.item.ItemExpiry;
 import dev.gramme.model.request.BucketPage;
 import dev.gramme.model.request.KeyPage;
 import dev.gramme.model.request.KeyRange;
@@ -28,6 +27,12 @@ public interface ReplicaStore {
      * @throws StoreBrokenException if the partition's store can't be read or a state fails its checksum
      */
     VersionSet read(int partition, Key key);
+
+    /** Returns the digest of the key's state, if possible without reading its values; 0 if there is no state. */
+    default long digest(int partition, Key key) {
+        VersionSet state = read(partition, key);
+        return state.isEmpty() ? 0 : StateDigest.of(state);
+    }
 
     /** Returns {@link StateDigest#of} the state. A store may know it, if it has just read this state. */
     default long digestOf(int partition, VersionSet state) {
@@ -78,6 +83,11 @@ public interface ReplicaStore {
         return new Fetched(0, () -> {});
     }
 
+    /** Reads small states in key order, on any thread. The loop runs the result, as {@link Candidates#keep}. */
+    default Runnable fetchAll(int partition, List<Key> keys) {
+        return () -> {};
+    }
+
     /**
      * The smallest size that counts for an entry of a page. Each key is looked up and merged within one event, while
      * clients wait for the loop. So a page of 256 KiB has at most 256 keys, not thousands.
@@ -119,42 +129,28 @@ public interface ReplicaStore {
     }
 
     /**
-     * A page of a search that skips most keys. It may have keys that are not wanted, or none at all.
+     * A page of a search that skips most keys. It may have keys that are not wanted, or none at all. Values that had
+     * expired by the time of the search may come as stubs.
      *
      * @param last the key behind which the search continues; null at its end
+     * @param keep for the loop to run: it caches those of the states that are still current
      */
-    record Candidates(List<Entry> entries, @Nullable Key last) {}
+    record Candidates(List<Entry> entries, @Nullable Key last, Runnable keep) {}
 
     /**
      * Looks for old tombstones. As {@link #scan}, but may leave out each key that had a live value at
      * {@code wallMillis}, or was written later.
      */
-    default Candidates purgeCandidates(
-            int partition, @Nullable Key after, int maxBytes, int minEntryBytes, long wallMillis) {
-        Page page = scan(partition, after, null, maxBytes, minEntryBytes);
-        boolean isLast = page.complete() || page.entries().isEmpty();
-        return new Candidates(
-                page.entries(), isLast ? null : page.entries().getLast().key());
-    }
+    Candidates purgeCandidates(int partition, @Nullable Key after, int maxBytes, int maxKeys, long wallMillis);
+
+    /** Like {@link #purgeCandidates}, for the values that had expired by {@code wallMillis} and can become stubs. */
+    Candidates expiredValues(int partition, @Nullable Key after, int maxBytes, int maxKeys, long wallMillis);
 
     /**
      * Looks for expired items of a DynamoDB table, whose time of expiry is in {@code attribute}. As {@link #list}
      * without states, but may leave out each item that is not due by {@code wallMillis}.
      */
-    default KeyPage expiryCandidates(int partition, KeyRange range, int maxKeys, String attribute, long wallMillis) {
-        KeyPage page = list(partition, range, maxKeys, true, wallMillis);
-        List<KeyPage.ListedKey> due = new ArrayList<>();
-        for (KeyPage.ListedKey listed : page.keys()) {
-            VersionSet state = listed.state() instanceof VersionSet ofRecord
-                    ? ofRecord
-                    : readUncached(
-                            partition, new Key(range.bucket(), listed.name().key()));
-            if (ItemExpiry.possibleTimes(range.bucket(), state).getOrDefault(attribute, Long.MAX_VALUE) <= wallMillis) {
-                due.add(new KeyPage.ListedKey(listed.name(), false));
-            }
-        }
-        return new KeyPage(due, page.last());
-    }
+    KeyPage expiryCandidates(int partition, KeyRange range, int maxKeys, String attribute, long wallMillis);
 
     /**
      * Returns a page of the keys of {@code partition} in this range, in its order. It holds at most {@code maxKeys},

@@ -24,13 +24,17 @@ import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.catalogue.TableAgreement;
+import dev.gramme.protocol.core.FanOut;
 import dev.gramme.protocol.core.InternalClient;
+import dev.gramme.protocol.core.pace.ReclaimPace;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -43,25 +47,46 @@ import org.jspecify.annotations.Nullable;
  * from their owners, confirms with a majority that the table still has expiry enabled, and deletes the items on the
  * condition that they are still expired.
  *
- * <p>It sends one request at a time, and leaves anything that fails to the next search, which {@link TableUpkeep}
- * starts.
+ * <p>It works on several partitions at once, and on more when its {@link ReclaimPace} tells it to hurry. The items of a
+ * page are handled concurrently, so that they share fsyncs. Anything that fails is left to the next search, which
+ * {@link TableUpkeep} starts.
  */
 final class ExpiryScan {
-    private static final int PAGE_ITEMS = 1_000;
+    private static final int PAGE_ITEMS = 256;
+    private static final int PARTITIONS_AT_ONCE = 2;
+    private static final int HURRIED_PARTITIONS_AT_ONCE = 8;
+
+    /** A page ends when its items have this size, so that they are still cached when they are removed. */
+    private static final int PAGE_BYTES = 1 << 20;
+
+    /** The least size that is assumed for an item in flight. It allows 128 removals of a page at once. */
+    private static final int MIN_ITEM_BYTES = 16 << 10;
+
+    /** Searching a full page of the index costs about as much as reading so many items. */
+    private static final int READS_PER_FULL_PAGE = 1_000;
+
+    /** A search that removes an item for so many reads has wasted none. */
+    private static final int READS_PER_REMOVAL = 20;
+
+    private record Removal(ItemCall call, long sizeBytes) {}
 
     private final String id;
     private final TableAgreement.Node node;
     private final Supplier<ClusterView> view;
     private final InternalClient client;
+    private final ReclaimPace pace;
     private final LongConsumer done;
     private final List<Integer> partitions;
     private final Iterator<BucketProperties> buckets;
 
     private long reads;
+    private long removed;
+    /** The removals that {@link #pace} has not heard of yet. */
+    private int uncounted;
 
     /**
      * @param id of this search and no other
-     * @param done receives the number of pages and items that were read
+     * @param done receives the number of pages and items that were read in vain
      */
     ExpiryScan(
             NodeId self,
@@ -69,11 +94,13 @@ final class ExpiryScan {
             TableAgreement.Node node,
             Supplier<ClusterView> view,
             InternalClient client,
+            ReclaimPace pace,
             LongConsumer done) {
         this.id = id;
         this.node = node;
         this.view = view;
         this.client = client;
+        this.pace = pace;
         this.done = done;
         ClusterView atStart = view.get();
         this.partitions = IntStream.range(0, atStart.ring().partitions())
@@ -95,11 +122,11 @@ final class ExpiryScan {
             Table table = expiringTableIn(bucket);
             if (bucket != null && table != null) {
                 // The timer supplies the current time, and keeps the stack from growing with the number of tables.
-                client.after(0, now -> new TableScan(bucket, table, now).nextPartition());
+                client.after(0, now -> new TableScan(bucket, table, now).beginPartitions());
                 return;
             }
         }
-        done.accept(reads);
+        done.accept(Math.max(0, reads - READS_PER_REMOVAL * removed));
     }
 
     /** Returns null unless the bucket holds a table with a time to live. Most others are not even parsed. */
@@ -115,16 +142,15 @@ final class ExpiryScan {
     }
 
     /**
-     * Carries out the steps of one removal, each a read or a write whose outcome yields the next step, and runs {@code
-     * then} whether or not it has succeeded. The first step is always a request, so the removals of a page do not
-     * recurse.
+     * Carries out the steps of one removal, each a read or a write whose outcome yields the next step, and tells
+     * {@code then} whether it has succeeded. The first step is always a request, as {@link FanOut} demands.
      */
-    private void run(Supplier<ItemStep> next, Runnable then) {
+    private void run(Supplier<ItemStep> next, Consumer<Boolean> then) {
         ItemStep step;
         try {
             step = next.get();
         } catch (Refusal renewedOrUnavailable) {
-            then.run();
+            then.accept(false);
             return;
         }
         switch (step) {
@@ -136,7 +162,7 @@ final class ExpiryScan {
                 client.put(
                         put.command().withOptions(inSite(put.command().options())),
                         (outcome, now) -> run(() -> put.then().apply(outcome), then));
-            case ItemStep.Done removed -> then.run();
+            case ItemStep.Done last -> then.accept(true);
         }
     }
 
@@ -152,61 +178,89 @@ final class ExpiryScan {
         private final Iterator<Integer> partitionsLeft = partitions.iterator();
 
         /** The time of the last listing. */
-        private long wallMillis;
+        private Now listed;
+
+        private int partitionsInProgress;
+        /** Whether the table's definition could not be confirmed. */
+        private boolean isGivenUp;
 
         TableScan(BucketProperties bucket, Table table, Now now) {
-            this.wallMillis = now.confirmedMillis();
+            this.listed = now;
             this.bucket = bucket;
             this.table = table;
             this.attribute = Objects.requireNonNull(table.timeToLive());
         }
 
-        void nextPartition() {
-            if (partitionsLeft.hasNext()) {
+        void beginPartitions() {
+            int most = pace.isHurried(listed.nanos()) ? HURRIED_PARTITIONS_AT_ONCE : PARTITIONS_AT_ONCE;
+            while (partitionsInProgress < most && partitionsLeft.hasNext() && mayGoOn()) {
+                partitionsInProgress++;
                 list(partitionsLeft.next(), KeyRange.all(bucket.bucket()).in(bucket));
-            } else {
+            }
+            if (partitionsInProgress == 0) {
                 nextTable();
             }
         }
 
+        private void endPartition() {
+            partitionsInProgress--;
+            beginPartitions();
+        }
+
         private void list(int partition, KeyRange range) {
+            // An item expires when its second is over.
+            long dueMillis = listed.confirmedMillis() - 1_000;
             client.list(
-                    new ListCommand.ExpiredItems(partition, range, PAGE_ITEMS, attribute, wallMillis),
+                    new ListCommand.ExpiredItems(
+                            partition, range, PAGE_ITEMS, attribute, dueMillis, pace.writerDelayMillis(listed.nanos())),
                     (outcome, now) -> {
-                        wallMillis = now.confirmedMillis();
-                        if (outcome instanceof ListOutcome.Keys page) {
-                            FullName last = page.last();
-                            reads += 1 + (last == null ? page.entries().size() : PAGE_ITEMS);
-                            Runnable nextPage =
-                                    last == null ? this::nextPartition : () -> list(partition, range.behind(last));
-                            read(page.entries().iterator(), new ArrayList<>(), nextPage);
+                        listed = now;
+                        pace.reclaimed(uncounted, now.nanos());
+                        uncounted = 0;
+                        if (outcome instanceof ListOutcome.Keys page && mayGoOn()) {
+                            reads += 1 + (page.last() == null ? page.entries().size() : READS_PER_FULL_PAGE);
+                            read(page, last -> list(partition, range.behind(last)));
                         } else {
-                            nextPartition();
+                            endPartition();
                         }
                     });
         }
 
-        /** Reads the listed items from their owners, and collects the removals of those that have expired. */
-        private void read(Iterator<ListOutcome.Entry> listed, List<ItemCall> removals, Runnable nextPage) {
-            if (!listed.hasNext()) {
-                confirmAndRemove(removals, nextPage);
-                return;
-            }
-            Key key = Key.of(
-                    bucket.bucket(), listed.next().name(), view.get().ring().partitions());
-            client.get(new GetCommand(key, ItemRouting.consistent(table, view.get())), (outcome, now) -> {
-                if (outcome instanceof GetOutcome.Read found) {
-                    removalOf(key, found).ifPresent(removals::add);
-                    read(listed, removals, nextPage);
-                } else {
-                    // The partition's other keys have the same owners, and each would wait for its timeout.
-                    confirmAndRemove(removals, this::nextPartition);
-                }
+        /** Reads the listed items from their owners, and then removes those that have expired. */
+        private void read(ListOutcome.Keys page, Consumer<FullName> listBehind) {
+            List<ListOutcome.Entry> entries = page.entries();
+            List<Removal> removals = new ArrayList<>();
+            List<Key> unread = new ArrayList<>();
+            BiConsumer<Integer, LongConsumer> readOne = (index, ended) -> {
+                Key key = Key.of(
+                        bucket.bucket(),
+                        entries.get(index).name(),
+                        view.get().ring().partitions());
+                client.get(new GetCommand(key, ItemRouting.consistent(table, view.get())), (outcome, now) -> {
+                    if (outcome instanceof GetOutcome.Read found) {
+                        int size = found.latestValue().size();
+                        removalOf(key, found)
+                                .ifPresent(call -> removals.add(new Removal(call, Math.max(size, MIN_ITEM_BYTES))));
+                        ended.accept(size);
+                    } else {
+                        // This ends the page. Its other keys have the same owners, and each would wait for its timeout.
+                        unread.add(key);
+                        ended.accept(PAGE_BYTES);
+                    }
+                });
+            };
+            FanOut.untilFull(entries.size(), 0, PAGE_BYTES, readOne, begun -> {
+                FullName last = begun < entries.size() ? entries.get(begun - 1).name() : page.last();
+                confirmAndRemove(
+                        removals,
+                        last == null || unread.size() > removals.size()
+                                ? this::endPartition
+                                : () -> listBehind.accept(last));
             });
         }
 
         private Optional<ItemCall> removalOf(Key key, GetOutcome.Read found) {
-            Condition expired = ItemExpiry.condition(attribute, wallMillis);
+            Condition expired = ItemExpiry.condition(attribute, listed.confirmedMillis());
             Item item = table.itemIn(found.latestValue());
             if (item == null || !expired.holdsFor(item)) {
                 return Optional.empty();
@@ -219,30 +273,34 @@ final class ExpiryScan {
             return Optional.of(new ItemCall(key, delete, idempotencyKey, /* mayBeRetry= */ false));
         }
 
-        private void confirmAndRemove(List<ItemCall> removals, Runnable nextPage) {
+        private void confirmAndRemove(List<Removal> removals, Runnable then) {
             if (removals.isEmpty()) {
-                remove(removals.iterator(), nextPage);
+                then.run();
                 return;
             }
             TableAgreement.refresh(node, client, bucket.bucket(), outcome -> {
-                if (outcome instanceof TableAgreement.Agreed) {
-                    remove(removals.iterator(), nextPage);
+                isGivenUp |= !(outcome instanceof TableAgreement.Agreed);
+                if (mayGoOn()) {
+                    FanOut.all(removals, Removal::sizeBytes, this::remove, then);
                 } else {
-                    nextTable();
+                    endPartition();
                 }
             });
         }
 
-        private void remove(Iterator<ItemCall> removals, Runnable nextPage) {
-            if (!isStillExpiring()) {
-                nextTable();
-            } else if (removals.hasNext()) {
-                ItemCall removal = removals.next();
-                boolean hasOlderOwners = ItemRouting.hasOlderOwners(removal.key(), view.get());
-                run(() -> ItemExpiry.begin(removal, hasOlderOwners), () -> remove(removals, nextPage));
-            } else {
-                nextPage.run();
-            }
+        private void remove(Removal removal, Runnable then) {
+            boolean hasOlderOwners = ItemRouting.hasOlderOwners(removal.call.key(), view.get());
+            run(() -> ItemExpiry.begin(removal.call, hasOlderOwners), isRemoved -> {
+                if (isRemoved) {
+                    removed++;
+                    uncounted++;
+                }
+                then.run();
+            });
+        }
+
+        private boolean mayGoOn() {
+            return !isGivenUp && isStillExpiring();
         }
 
         private boolean isStillExpiring() {

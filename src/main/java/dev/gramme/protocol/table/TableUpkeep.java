@@ -9,6 +9,7 @@ import dev.gramme.model.version.Now;
 import dev.gramme.protocol.catalogue.TableAgreement;
 import dev.gramme.protocol.core.InternalClient;
 import dev.gramme.protocol.core.LocalClient;
+import dev.gramme.protocol.core.pace.ReclaimPace;
 import dev.gramme.protocol.deletion.BackgroundDeletes;
 import java.util.Iterator;
 import java.util.List;
@@ -32,12 +33,12 @@ import java.util.function.Supplier;
 public final class TableUpkeep {
     public static final int DEFAULT_PAUSE_MILLIS = 5_000;
 
-    /** The search for expired items pauses this many times as long as it has worked. */
+    /** A search that finds few expired items pauses this many times as long as it has worked. */
     private static final int REST_FACTOR = 20;
 
     /**
      * A search may be slow only because it waits for other nodes, so its pause is also limited to this much for each
-     * page or item that it has read.
+     * page or item that it has read in vain.
      */
     private static final int MAX_REST_MILLIS_PER_READ = 5;
 
@@ -51,6 +52,7 @@ public final class TableUpkeep {
     private final long bootId;
 
     private long scans;
+    private ReclaimPace pace = new ReclaimPace(DEFAULT_PAUSE_MILLIS);
     /** The last bucket that {@link #finishChanges} has compared; empty to begin with the first again. */
     private String comparedUpTo = "";
 
@@ -70,11 +72,12 @@ public final class TableUpkeep {
         this.deletedTables = new DeletedTables(node, view, deletes);
     }
 
-    /** @param pauseMillis the least time between two runs of a task */
+    /** @param pauseMillis the usual time between two runs of a task */
     public void start(int pauseMillis) {
+        pace = new ReclaimPace(pauseMillis);
         repeat(this::finishChanges, pauseMillis);
         repeat(this::emptyDeletedTables, pauseMillis);
-        client.after(pauseMillis, now -> repeatScans(now, pauseMillis));
+        client.after(pauseMillis, this::repeatScans);
     }
 
     /** Runs each task once, in place of {@link #start}. */
@@ -86,11 +89,10 @@ public final class TableUpkeep {
         client.after(pauseMillis, now -> task.accept(() -> repeat(task, pauseMillis)));
     }
 
-    private void repeatScans(Now began, int pauseMillis) {
-        scan(reads -> client.after(pauseMillis, paused -> {
-            long tookMillis = TimeUnit.NANOSECONDS.toMillis(paused.nanos() - began.nanos()) - pauseMillis;
-            int leftMillis = Math.clamp(restMillis(tookMillis, reads) - pauseMillis, 0, Integer.MAX_VALUE);
-            client.after(leftMillis, rested -> repeatScans(rested, pauseMillis));
+    private void repeatScans(Now began) {
+        scan(wastedReads -> client.after(0, ended -> {
+            long restMillis = restMillis(TimeUnit.NANOSECONDS.toMillis(ended.nanos() - began.nanos()), wastedReads);
+            client.after(Math.clamp(restMillis, pace.endPass(), Integer.MAX_VALUE), this::repeatScans);
         }));
     }
 
@@ -100,7 +102,7 @@ public final class TableUpkeep {
 
     private void scan(LongConsumer done) {
         String id = self.name() + '/' + bootId + '/' + ++scans;
-        new ExpiryScan(self, id, node, view, client, done).nextTable();
+        new ExpiryScan(self, id, node, view, client, pace, done).nextTable();
     }
 
     /** Whether this node does the tasks for which one node is enough: it is partition 0's first writable owner. */

@@ -15,7 +15,8 @@
  *       definition from a majority. An item that was created after expiry was disabled is never removed.
  * </ol>
  *
- * <p>The scanning node's clock decides what has expired. If it is ahead, items expire early by that much.
+ * <p>The scanning node's confirmed time decides what has expired. A search that falls behind hurries, and in the end
+ * slows writers down ({@link dev.gramme.protocol.core.pace.ReclaimPace}).
  *
  * <h2>Deleted tables</h2>
  *

@@ -42,6 +42,11 @@ final class PartitionPurge {
         return lastKey;
     }
 
+    /** How many more keys the next round takes. */
+    int room() {
+        return PurgeRound.KEYS_PER_ROUND - candidates.size();
+    }
+
     /** Whether the last page was read. */
     boolean isRead() {
         return isRead;
@@ -59,7 +64,7 @@ final class PartitionPurge {
      * @return whether a round must follow
      */
     boolean add(PurgeStore.@Nullable Page page) {
-        int room = PurgeRound.KEYS_PER_ROUND - candidates.size();
+        int room = room();
         if (page == null) {
             lastKey = null;
         } else {
@@ -73,8 +78,12 @@ final class PartitionPurge {
         return !candidates.isEmpty() && (isRead || candidates.size() == PurgeRound.KEYS_PER_ROUND);
     }
 
-    /** @param highestFence the highest fence that the leader has heard of; this round gets a higher one */
-    void startRound(PurgeFence highestFence, PurgeRound.RequestSender sender, EventContext event) {
+    /** The fences are those of {@link PurgeRound#PurgeRound}. */
+    void startRound(
+            PurgeFence highestFence,
+            @Nullable PurgeFence previousFence,
+            PurgeRound.RequestSender sender,
+            EventContext event) {
         ClusterView view = event.cluster().view();
         round = new PurgeRound(
                 event.out().nextId(RequestOrigin.BACKGROUND),
@@ -83,7 +92,8 @@ final class PartitionPurge {
                 List.copyOf(candidates),
                 latestMillis,
                 isInternal,
-                highestFence);
+                highestFence,
+                previousFence);
         candidates.clear();
         latestMillis = 0;
         isInternal = true;

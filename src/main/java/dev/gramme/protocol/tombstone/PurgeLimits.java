@@ -26,6 +26,9 @@ public record PurgeLimits(long ageMillis, int passGapMillis, int pageGapMillis, 
      */
     private static final int SHARE_OF_QUEUE = 6;
 
+    private static final int MIN_STUB_AFTER_MILLIS = 2_000;
+    private static final int MAX_STUB_AFTER_MILLIS = 120_000;
+
     /** An age that nothing reaches: this node does not purge. */
     static final long NEVER = Long.MAX_VALUE / 4;
 
@@ -61,6 +64,11 @@ public record PurgeLimits(long ageMillis, int passGapMillis, int pageGapMillis, 
      */
     public boolean isOff() {
         return ageMillis == NEVER;
+    }
+
+    /** How long a value stays whole after its expiry. It is at least as long as a right clock may be ahead. */
+    public int stubAfterMillis() {
+        return Math.clamp(ageMillis / 4, MIN_STUB_AFTER_MILLIS, MAX_STUB_AFTER_MILLIS);
     }
 
     /**

@@ -4,12 +4,14 @@ import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.pace.ReclaimPace;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The background scan for tombstones that are old enough to be purged. A pass reads, page by page, the partitions whose
  * purges this node leads, and hands the keys to {@link PurgeRounds}. It pauses between passes, and also between pages
- * unless it is finding keys. Not thread-safe.
+ * unless it is finding keys. It yields to clients until its {@link ReclaimPace} tells it to hurry.
+ * Not thread-safe.
  */
 final class PurgePass {
     /** Pause after a member has said that it does not purge, which only a restart with another setting changes. */
@@ -17,6 +19,12 @@ final class PurgePass {
 
     /** Bytes of states that one step of a pass reads. */
     private static final int PAGE_BYTES = 64 << 10;
+
+    private static final int HURRIED_PAGE_BYTES = 512 << 10;
+
+    /** Even if a round has room for fewer, so that keys which must stay are passed quickly. */
+    private static final int MIN_PAGE_KEYS = 64;
+
     /** The assumed size of a partition's last page, which may be empty. */
     private static final int LAST_PAGE_BYTES = 8 << 10;
 
@@ -29,6 +37,7 @@ final class PurgePass {
     private final PurgeLimits limits;
     private final PurgeStore purgeStore;
     private final BackgroundBudget backgroundBudget;
+    private final ReclaimPace pace;
 
     /** The next partition of this pass. */
     private int partition;
@@ -55,6 +64,7 @@ final class PurgePass {
         this.limits = limits;
         this.purgeStore = purgeStore;
         this.backgroundBudget = backgroundBudget;
+        this.pace = new ReclaimPace(limits.passGapMillis());
         this.partition = loopPartitions.first();
     }
 
@@ -77,6 +87,16 @@ final class PurgePass {
     /** Whether there is much to purge. Then pages are read without a pause, so that purges keep pace with deletes. */
     boolean isFindingKeys() {
         return pagesWithoutKeys < QUIET_PAGES;
+    }
+
+    ReclaimPace pace() {
+        return pace;
+    }
+
+    void purged(int keys, EventContext event) {
+        if (isFindingKeys()) {
+            pace.reclaimed(keys, event.nanos());
+        }
     }
 
     /** A round has failed, so the pass returns to its normal pace. */
@@ -114,19 +134,21 @@ final class PurgePass {
             if (partition >= settled.partitions() && rounds.areAllRead()) {
                 partition = loopPartitions.first();
                 pagesWithoutKeys = QUIET_PAGES;
-                nextScanNanos = event.nanosIn(limits.passGapMillis());
+                nextScanNanos = event.nanosIn(pace.endPass());
             }
             return false;
         }
-        if (!backgroundBudget.isOpen(event.nanos())) {
+        boolean isHurried = pace.isHurried(event.nanos());
+        if (!isHurried && !backgroundBudget.isOpen(event.nanos())) {
             return false;
         }
-        int maxBytes = backgroundBudget.sliceBytes(PAGE_BYTES);
+        int maxBytes = isHurried ? HURRIED_PAGE_BYTES : backgroundBudget.sliceBytes(PAGE_BYTES);
         isReading = true;
         purgeStore.purgeableKeys(
                 next.partition,
                 next.lastKey(),
                 maxBytes,
+                Math.max(MIN_PAGE_KEYS, next.room()),
                 limits.ageMillis(),
                 event,
                 page -> scanned = new Scanned(next, maxBytes, page));
@@ -158,7 +180,10 @@ final class PurgePass {
         scanned = null;
         isReading = false;
         PurgeStore.Page page = taken.page;
-        backgroundBudget.used(page == null || page.last() == null ? LAST_PAGE_BYTES : taken.maxBytes, event.nanos());
+        if (!pace.isHurried(event.nanos())) {
+            backgroundBudget.used(
+                    page == null || page.last() == null ? LAST_PAGE_BYTES : taken.maxBytes, event.nanos());
+        }
         if (page != null) {
             pagesWithoutKeys = page.keys().isEmpty() ? Math.min(QUIET_PAGES, pagesWithoutKeys + 1) : 0;
         }

@@ -84,6 +84,7 @@ final class PurgeRound {
     private final long latestMillis;
     private final boolean isInternal;
     private final ClusterView view;
+    private final @Nullable PurgeFence previousFence;
     private Step step = Step.CONFIRMING;
 
     /** The highest fence that any node has named. The new one must exceed it. */
@@ -100,6 +101,7 @@ final class PurgeRound {
      * @param latestMillis the latest time at which one of the keys' versions was written
      * @param isInternal whether no client wrote any of the keys
      * @param highestFence the highest fence that the leader has heard of
+     * @param previousFence of a round that this leader has committed, and that no other round has followed
      */
     PurgeRound(
             long id,
@@ -108,7 +110,8 @@ final class PurgeRound {
             List<KeyDigest> keys,
             long latestMillis,
             boolean isInternal,
-            PurgeFence highestFence) {
+            PurgeFence highestFence,
+            @Nullable PurgeFence previousFence) {
         this.id = id;
         this.partition = partition;
         this.participantsHash = PurgeRoundNodes.hash(view);
@@ -118,6 +121,7 @@ final class PurgeRound {
         this.latestMillis = latestMillis;
         this.isInternal = isInternal;
         this.view = view;
+        this.previousFence = previousFence;
         this.highestFence = highestFence;
     }
 
@@ -131,6 +135,10 @@ final class PurgeRound {
 
     int keys() {
         return keys.size();
+    }
+
+    PurgeFence fence() {
+        return fence;
     }
 
     PurgeFence highestFence() {
@@ -242,11 +250,22 @@ final class PurgeRound {
             giveUp();
             return false;
         }
-        fence = highestFence.next(latestMillis, uniqueBits());
+        fence = nextFence();
         highestFence = fence;
         step = Step.OWNERS_PROMISING;
         finished.clear();
         return true;
+    }
+
+    /**
+     * Consecutive rounds of one leader share a second if they can. Otherwise the fences of a busy partition would run
+     * ahead of the clock, and with them the ballots of its strong keys, which can't be purged until they are old. The
+     * successor is as unique as the previous fence, because only this round may take it.
+     */
+    private PurgeFence nextFence() {
+        return highestFence.equals(previousFence) && latestMillis < highestFence.millis()
+                ? PurgeFence.of(highestFence.value() + 1)
+                : highestFence.next(latestMillis, uniqueBits());
     }
 
     /**

@@ -42,11 +42,14 @@ final class PurgeRounds {
     private final List<PartitionPurge> begun = new ArrayList<>();
 
     /**
-     * By partition, the highest fence seen at any member. A fence begins with a time in seconds, to which each round
-     * adds at least one. A single number for all partitions would therefore run ahead of the clock, and restores, which
+     * By partition, the highest fence seen at any member. A fence begins with a time in seconds, to which most rounds
+     * add at least one. A single number for all partitions would therefore run ahead of the clock, and restores, which
      * compare that time with a backup's, would refuse recent backups. Used only for lookups.
      */
     private final Map<Integer, PurgeFence> highestFences = new HashMap<>();
+
+    /** By partition, the fence of this leader's last round, until the next one begins. Used only for lookups. */
+    private final Map<Integer, PurgeFence> committedFences = new HashMap<>();
 
     /** The members that have purges disabled, and about which a warning was logged. */
     private final SortedSet<NodeId> notPurging = new TreeSet<>();
@@ -144,7 +147,7 @@ final class PurgeRounds {
         if (purge.add(page)) {
             PurgeFence highestFence =
                     highestFences.merge(purge.partition, fences.fence(purge.partition), PurgeFence::max);
-            purge.startRound(highestFence, sender, event);
+            purge.startRound(highestFence, committedFences.remove(purge.partition), sender, event);
             endIfOver(purge, event);
         } else if (purge.isRead()) {
             begun.remove(purge);
@@ -193,6 +196,8 @@ final class PurgeRounds {
             warnOnce(member);
         } else if (committed) {
             notPurging.clear();
+            committedFences.put(purge.partition, round.fence());
+            pass.purged(round.keys(), event);
             purge.endRound();
             if (purge.isRead()) {
                 begun.remove(purge);

@@ -70,6 +70,7 @@ public interface PurgeStore {
      *
      * @param after null for the first page
      * @param maxBytes about how many bytes of states to read
+     * @param maxKeys the most candidates to read
      * @param ageMillis how old a delete must be
      * @param then gets the page when its keys are in memory, at once or in a later event; null if the partition's store
      *     can't be read now
@@ -78,6 +79,7 @@ public interface PurgeStore {
             int partition,
             @Nullable Key after,
             int maxBytes,
+            int maxKeys,
             long ageMillis,
             EventContext event,
             Consumer<@Nullable Page> then);
@@ -89,6 +91,11 @@ public interface PurgeStore {
      */
     @Nullable
     Page purgeable(int partition, List<Key> keys, long wallMillis, long ageMillis);
+
+    /** Brings the keys into memory as a batch, and runs {@code then} at once or in a later event. */
+    default void load(int partition, List<KeyDigest> keys, EventContext event, Consumer<EventContext> then) {
+        then.accept(event);
+    }
 
     /** Whether the key may be purged, has a state with this digest, and holds it durably. */
     boolean isPurgeable(int partition, KeyDigest key, long wallMillis, long ageMillis);

@@ -11,11 +11,13 @@ import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.RequestOrigin;
+import dev.gramme.protocol.core.pace.ReclaimPace;
 import dev.gramme.protocol.message.PurgeReply;
 import dev.gramme.protocol.message.PurgeRequest;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +38,7 @@ public final class TombstonePurge {
     private final FenceJournal journal;
     private final PurgeParticipant participant;
     private final PurgeLimits limits;
+    private final PurgeStore purgeStore;
     private final PurgeRounds rounds;
     private final RecentDeletePurge recentDeletes;
     private final PurgePass pass;
@@ -68,6 +71,7 @@ public final class TombstonePurge {
         this.journal = new FenceJournal(self, purgeStore, fences, this::writeEnded);
         this.participant = new PurgeParticipant(self, purgeStore, fences, journal, limits, this::reply);
         this.limits = limits;
+        this.purgeStore = purgeStore;
         this.pass = new PurgePass(loopPartitions, limits, purgeStore, backgroundBudget);
         this.rounds = new PurgeRounds(self, purgeStore, fences, this::request, pass);
         this.recentDeletes = new RecentDeletePurge(rounds, limits, purgeStore, backgroundBudget);
@@ -81,6 +85,10 @@ public final class TombstonePurge {
     public static boolean isLeader(NodeId node, int partition, Ring ring) {
         List<NodeId> owners = ring.owners(partition);
         return !owners.isEmpty() && owners.getFirst().equals(node);
+    }
+
+    public ReclaimPace pace() {
+        return pass.pace();
     }
 
     /** Whether there is much to purge, so that this loop needs frequent ticks. */
@@ -175,7 +183,14 @@ public final class TombstonePurge {
     }
 
     public void handle(NodeId from, PurgeRequest request, EventContext event) {
-        run(event, () -> participant.handle(from, request, bootId, event));
+        Consumer<EventContext> handle = at -> run(at, () -> participant.handle(from, request, bootId, at));
+        if (request instanceof PurgeRequest.Ask ask
+                && ask.partition() < event.cluster().view().ring().partitions()
+                && event.cluster().owns(self, ask.partition())) {
+            purgeStore.load(ask.partition(), ask.keys(), event, handle);
+        } else {
+            handle.accept(event);
+        }
     }
 
     public void replied(NodeId from, PurgeReply reply, EventContext event) {

@@ -96,6 +96,7 @@ final class EventDescriptions {
                 "Read responses that were ignored because they were older than a purge of tombstones";
             case COLLECTION_COMMITTED -> "Purges of tombstones that this node led and completed";
             case COLLECTION_GIVEN_UP -> "Purges of tombstones that this node led and abandoned; they will be retried";
+            case VALUE_RECLAIMED -> "Expired values whose bytes this node has freed before their purge";
             case KEY_COLLECTED -> "Keys whose tombstones this node has purged";
             case PURGE_OVERRULED -> "Missed purges that too few owners confirmed, so that this node kept its data";
             case COLLECTION_UNKNOWN_HERE ->

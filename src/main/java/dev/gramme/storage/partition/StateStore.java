@@ -13,6 +13,7 @@ import dev.gramme.protocol.replica.UnreadableFiles;
 import dev.gramme.storage.CheckpointFile;
 import dev.gramme.storage.PromisedFences;
 import dev.gramme.storage.StorageSettings;
+import dev.gramme.storage.due.DueSearch;
 import dev.gramme.storage.file.MemtableEntry;
 import dev.gramme.storage.file.StateKeys;
 import dev.gramme.storage.memory.Cells;
@@ -21,7 +22,10 @@ import dev.gramme.storage.partition.PartitionMemtable.Layer;
 import dev.gramme.storage.partition.StateCache.Decoded;
 import dev.gramme.storage.partition.names.KeyPageScan;
 import java.util.Arrays;
+import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -229,6 +233,7 @@ public final class StateStore implements ReplicaStore {
      *
      * @throws StoreBrokenException if the partition's file can't be read
      */
+    @Override
     public long digest(int partition, Key key) {
         Decoded cached = caches.of(partition).get(partition, key);
         if (cached != null) {
@@ -274,15 +279,41 @@ public final class StateStore implements ReplicaStore {
     }
 
     @Override
-    public Candidates purgeCandidates(
-            int partition, @Nullable Key after, int maxBytes, int minEntryBytes, long wallMillis) {
-        return reader.search(
-                partition, memtable -> new PurgeSearch(memtable, after, maxBytes, minEntryBytes, wallMillis));
+    public Candidates purgeCandidates(int partition, @Nullable Key after, int maxBytes, int maxKeys, long wallMillis) {
+        return inBatch(partition, batch -> new DueSearch(batch, maxKeys, wallMillis).purgeCandidates(after, maxBytes));
+    }
+
+    @Override
+    public Candidates expiredValues(int partition, @Nullable Key after, int maxBytes, int maxKeys, long wallMillis) {
+        return inBatch(partition, batch -> new DueSearch(batch, maxKeys, wallMillis).expiredValues(after, maxBytes));
     }
 
     @Override
     public KeyPage expiryCandidates(int partition, KeyRange range, int maxKeys, String attribute, long wallMillis) {
-        return reader.search(partition, memtable -> new ExpirySearch(memtable, range, maxKeys, attribute, wallMillis));
+        return inBatch(partition, batch -> new DueSearch(batch, maxKeys, wallMillis).expiredItems(range, attribute));
+    }
+
+    @Override
+    public Runnable fetchAll(int partition, List<Key> keys) {
+        return inBatch(partition, batch -> batch.fetchAll(keys));
+    }
+
+    private <P> P inBatch(int partition, Function<BatchRead, P> read) {
+        int generation = generation(partition);
+        int revision = files.known().revision(partition);
+        BiConsumer<byte[], MemtableEntry> cacheIfCurrent = (record, entry) -> {
+            StateCache cache = caches.of(partition);
+            Layer top = memtables[partition].top();
+            // In this order, because a newer state leaves the memtable only after the revision has changed.
+            if (!top.hidesFile()
+                    && top.states().get(record, MemtableEntry.HEADER_BYTES) == null
+                    && KnownFiles.isSettled(revision)
+                    && files.known().revision(partition) == revision
+                    && generation(partition) == generation) {
+                cache.putEncoded(partition, StateKeys.key(record), entry);
+            }
+        };
+        return reader.search(partition, memtable -> file -> read.apply(new BatchRead(memtable, file, cacheIfCurrent)));
     }
 
     @Override

@@ -4,6 +4,7 @@ import dev.gramme.storage.file.StateFile;
 import dev.gramme.storage.file.StateFormat;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.Predicate;
 import org.h2.mvstore.Cursor;
@@ -114,7 +115,23 @@ final class BlockRun implements Run {
 
     @Override
     public @Nullable RunEntry find(byte[] key) {
-        RunEntry entry = has(Section.of(key)) ? blockOf(key).from(key).next() : null;
+        return has(Section.of(key)) ? find(key, blockOf(key)) : null;
+    }
+
+    /** @param lastBlocks the block that each run has read last, which is used again if it covers the key */
+    @Nullable
+    RunEntry find(byte[] key, Map<Run, Block> lastBlocks) {
+        if (!has(Section.of(key))) {
+            return null;
+        }
+        Block last = lastBlocks.get(this);
+        Block block = last != null && last.covers(key) ? last : blockOf(key);
+        lastBlocks.put(this, block);
+        return find(key, block);
+    }
+
+    private static @Nullable RunEntry find(byte[] key, Block block) {
+        RunEntry entry = block.from(key).next();
         return entry != null && Arrays.equals(entry.key(), key) ? entry : null;
     }
 

@@ -4,6 +4,7 @@ import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.item.ItemExpiry;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.HybridLogicalClock;
+import dev.gramme.model.version.Stub;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import java.nio.ByteBuffer;
@@ -15,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * purged, or the times at which an item of a DynamoDB table may expire. A partition's file stores them as an index, so
  * that the searches for such keys read no others.
  *
- * <p>The encoding is a list of pairs: a <em>cause</em> (4 bytes), which is {@link #PURGE} or a hash of bucket and
- * attribute, and a time (8 bytes, in milliseconds since the epoch).
+ * <p>The encoding is a list of pairs: a <em>cause</em> (4 bytes), which is {@link #PURGE}, {@link #STUB} or an odd
+ * hash of bucket and attribute, and a time (8 bytes, in milliseconds since the epoch).
  *
  * <p>A table may choose any attribute as its time to live at any moment. So an item has a deadline for each attribute
  * that looks like a time.
@@ -25,12 +26,15 @@ public final class Deadlines {
     /** The cause of the time at which all versions of a key are deleted or have expired. */
     public static final int PURGE = 0;
 
+    /** The cause of the first expiry among the values of a key that can become stubs. */
+    public static final int STUB = 2;
+
     /** For a key in a file of an earlier release, which has no deadlines. It is due at any time, for any cause. */
     static final byte[] UNKNOWN = {};
 
     /**
      * Causes are hashed into this many groups, and each sorted run of a file remembers the earliest deadline of each
-     * group, so that a search can skip the run. Purges have a group of their own.
+     * group, so that a search can skip the run. Purges have a group of their own, and stubs a further one.
      */
     private static final int GROUPS = 64;
 
@@ -58,6 +62,27 @@ public final class Deadlines {
         return new ByteWriter(16).int32(PURGE).int64(millis).toBytes().array();
     }
 
+    /** Returns null if no value of the key will become a stub. */
+    public static byte @Nullable [] ofStub(VersionSet state) {
+        long millis = Stub.firstExpiry(state);
+        return millis == Stub.NEVER
+                ? null
+                : new ByteWriter(16).int32(STUB).int64(millis).toBytes().array();
+    }
+
+    /** The bytes that precede the keys of the {@link #STUB} deadlines. No bucket's name begins with a zero. */
+    public static byte[] stubIndex() {
+        return Section.ITEM_TIMES.key(new byte[1]);
+    }
+
+    /** Returns the key of an entry in the index that begins with these bytes. */
+    public static byte[] key(byte[] index, byte[] name) {
+        return ByteBuffer.allocate(index.length + name.length)
+                .put(index)
+                .put(name)
+                .array();
+    }
+
     /** Returns null if no attribute looks like a time. */
     public static byte @Nullable [] ofItem(String bucket, VersionSet state) {
         ByteWriter out = new ByteWriter(32);
@@ -83,7 +108,11 @@ public final class Deadlines {
     }
 
     static int groupOf(int cause) {
-        return cause == PURGE ? 0 : 1 + Math.floorMod(cause, GROUPS - 1);
+        return switch (cause) {
+            case PURGE -> 0;
+            case STUB -> GROUPS;
+            default -> 1 + Math.floorMod(cause, GROUPS - 1);
+        };
     }
 
     /** Updates {@code earliest}, the earliest time of each {@linkplain #groupOf group}, with these deadlines. */

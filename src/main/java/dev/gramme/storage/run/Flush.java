@@ -45,6 +45,7 @@ final class Flush {
     private long addedWeight;
 
     private boolean hasPurgeTimes;
+    private boolean hasStubTimes;
     private boolean hasItems;
 
     private final PendingPages values;
@@ -75,6 +76,9 @@ final class Flush {
         run.addAll(entries(changes.byName(false), this::name));
         if (hasPurgeTimes) {
             run.addAll(entries(changes.byToken(), this::purgeTime));
+        }
+        if (hasStubTimes) {
+            run.addAll(entries(changes.byToken(), this::stubTime));
         }
         if (hasItems) {
             run.addAll(new MergingCursor(
@@ -186,6 +190,7 @@ final class Flush {
             sums[1] += (long) sign * state.bytes();
         }
         hasPurgeTimes |= state.visibility() != Visibility.VISIBLE;
+        hasStubTimes |= state.visibility() == Visibility.UNCERTAIN;
         hasItems |= key.bucket().startsWith(TableBuckets.PREFIX);
     }
 
@@ -212,6 +217,16 @@ final class Flush {
         }
         byte[] deadline = Deadlines.ofPurge(whole(record).state());
         return deadline == null ? RunEntry.removal(key, record) : RunEntry.plain(key, deadline);
+    }
+
+    private @Nullable RunEntry stubTime(byte[] record, MemtableEntry change) {
+        byte[] key = Deadlines.key(Deadlines.stubIndex(), record);
+        if (change.visibility() == Visibility.UNCERTAIN
+                && Deadlines.ofStub(whole(record).state()) instanceof byte[] deadline) {
+            return RunEntry.plain(key, deadline);
+        }
+        StateHeader replaced = changes.replaced(record);
+        return replaced == null || replaced.visibility() == Visibility.UNCERTAIN ? RunEntry.removal(key, record) : null;
     }
 
     private @Nullable RunEntry itemTimes(byte[] record, MemtableEntry change) {

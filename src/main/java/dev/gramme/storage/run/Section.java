@@ -20,7 +20,10 @@ public enum Section {
     NAMES,
     /** By token: for keys that are deleted or will expire, the time of that, for the purge of tombstones. */
     PURGE_TIMES,
-    /** By name: for items of DynamoDB tables, each attribute that looks like a time, and so may be a time to live. */
+    /**
+     * By name: for items of DynamoDB tables, each attribute that looks like a time, and so may be a time to live. Ahead
+     * of these, by token: the expiry of each value that will become a stub ({@link Deadlines#stubIndex}).
+     */
     ITEM_TIMES,
     /** By bucket: how much this run adds to the number of its keys with a value, and to their bytes. */
     BUCKETS,

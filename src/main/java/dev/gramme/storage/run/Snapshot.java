@@ -14,10 +14,14 @@ import dev.gramme.storage.file.StateFormat;
 import dev.gramme.storage.file.StateKeys;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -113,9 +117,27 @@ public final class Snapshot implements AutoCloseable {
 
     /** The newest entry with this key, which belongs to {@code record}; null if there is none, or if it was removed. */
     public @Nullable RunEntry find(byte[] key, byte[] record) {
+        return newest(record, run -> run.find(key));
+    }
+
+    public Lookups lookups() {
+        return new Lookups();
+    }
+
+    /** Finds the states of many keys, and keeps the last block of each run for the next one. Not thread-safe. */
+    public final class Lookups {
+        private final Map<Run, Block> lastBlocks = new HashMap<>();
+
+        public @Nullable RunEntry find(byte[] record) {
+            byte[] key = Section.keyOfState(record);
+            return newest(record, run -> run instanceof BlockRun blocks ? blocks.find(key, lastBlocks) : run.find(key));
+        }
+    }
+
+    private @Nullable RunEntry newest(byte[] record, Function<Run, @Nullable RunEntry> find) {
         long token = StateKeys.token(record);
         for (Run run : runs) {
-            RunEntry entry = run.mayContain(token) ? run.find(key) : null;
+            RunEntry entry = run.mayContain(token) ? find.apply(run) : null;
             if (entry != null) {
                 return entry.isRemoval() ? null : entry;
             }
@@ -132,6 +154,14 @@ public final class Snapshot implements AutoCloseable {
             case SPLIT -> SplitState.join(whole.value(), values);
             case OLD -> Objects.requireNonNull(oldTree).state(whole);
         });
+    }
+
+    /** As {@link #state}, but large values that had expired by {@code wallMillis} may come as stubs, unread. */
+    public VersionSet stateOrStubs(RunEntry entry, long wallMillis) {
+        Optional<VersionSet> stubs = entry.kind() == RunEntry.Kind.SPLIT
+                ? store.checked(() -> SplitState.stubs(entry.value(), wallMillis))
+                : Optional.empty();
+        return stubs.orElseGet(() -> state(entry));
     }
 
     /** As {@link #state}. The stored digest stays, so that the scrub still finds a state that does not match it. */

@@ -5,6 +5,7 @@ import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Register;
+import dev.gramme.model.version.Stub;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateCodec;
@@ -15,6 +16,7 @@ import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 
@@ -26,7 +28,8 @@ import java.util.function.Function;
  *
  * <p>The encoding has the header of the {@link MemtableEntry} (digest and visibility), the size of that whole entry (4
  * bytes), the number of parts, for each part a flag and the reference if it is large, and the state with empty bytes in
- * the place of the large parts.
+ * the place of the large parts. If stubs would make the state small, that form follows, so that expiry need not read
+ * the values.
  */
 final class SplitState {
     private static final int REFERENCES_AT = MemtableEntry.HEADER_BYTES + Integer.BYTES;
@@ -54,6 +57,12 @@ final class SplitState {
             }
         }
         StateCodec.write(out, withParts(state, parts.iterator()));
+        if (Stub.firstExpiry(state) != Stub.NEVER) {
+            VersionSet stubs = Stub.inPlaceOfExpired(state, Long.MAX_VALUE);
+            if (StateCodec.sizeHint(stubs) < LargeValues.MIN_BYTES) {
+                StateCodec.write(out, stubs);
+            }
+        }
         return new RunEntry(key, RunEntry.Kind.SPLIT, out.toBytes().array());
     }
 
@@ -74,6 +83,15 @@ final class SplitState {
         List<Bytes> parts = parts(state);
         references.forEach((part, reference) -> parts.set(part, values.read(reference)));
         return withParts(state, parts.iterator());
+    }
+
+    /** Returns the state with stubs, if that form is stored and all its values had expired by {@code wallMillis}. */
+    static Optional<VersionSet> stubs(byte[] split, long wallMillis) {
+        ByteReader in = reader(split);
+        readReferences(in);
+        boolean hasExpired = StateCodec.read(in).siblings().stream()
+                .allMatch(sibling -> sibling.content().expiresMillis() <= wallMillis);
+        return hasExpired && in.remaining() > 0 ? Optional.of(StateCodec.read(in)) : Optional.empty();
     }
 
     private static ByteReader reader(byte[] split) {

@@ -129,7 +129,10 @@ class ConversionTest {
         for (int partition = 0; partition < Release.PARTITIONS; partition++) {
             storage.merkleTrees().build(partition);
             contents.add(storage.merkleTrees().root(partition));
-            store.purgeCandidates(partition, null, Integer.MAX_VALUE, 1, Long.MAX_VALUE - 1).entries().stream()
+            store
+                    .purgeCandidates(partition, null, Integer.MAX_VALUE, Integer.MAX_VALUE, Long.MAX_VALUE - 1)
+                    .entries()
+                    .stream()
                     .filter(entry -> Visibility.of(entry.state(), Long.MAX_VALUE) == Visibility.HIDDEN)
                     .forEach(contents::add);
             if (release != Release.FIRST) {

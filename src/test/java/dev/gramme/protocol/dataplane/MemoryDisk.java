@@ -17,8 +17,8 @@ import dev.gramme.protocol.hints.Hints.Hint;
 import dev.gramme.protocol.message.KeyDigest;
 import dev.gramme.protocol.replica.DotSource;
 import dev.gramme.protocol.replica.IndexNotReadyException;
-import dev.gramme.protocol.replica.ReplicaStore;
 import dev.gramme.protocol.replica.StoreBrokenException;
+import dev.gramme.storage.due.SearchingStore;
 import dev.gramme.testing.generators.ReferenceTrees;
 import dev.gramme.testing.generators.StatePages;
 import java.util.ArrayList;
@@ -30,7 +30,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** One node's storage in memory: its states, hints and dots. */
-public final class MemoryDisk implements ReplicaStore, DotSource {
+public final class MemoryDisk implements SearchingStore, DotSource {
     public final SortedMap<Key, VersionSet> owned = new TreeMap<>();
     private final SortedMap<Integer, SortedMap<Key, VersionSet>> byPartition = new TreeMap<>();
     public final SortedMap<NodeId, SortedMap<Key, Hint>> hints = new TreeMap<>();

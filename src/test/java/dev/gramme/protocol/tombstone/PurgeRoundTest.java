@@ -29,7 +29,7 @@ class PurgeRoundTest {
 
     private static PurgeRound round(Ring ring) {
         return new PurgeRound(
-                1, P, Views.of(ring, new TreeMap<>()), List.of(new KeyDigest(KEY, 3)), 0, false, PurgeFence.NONE);
+                1, P, Views.of(ring, new TreeMap<>()), List.of(new KeyDigest(KEY, 3)), 0, false, PurgeFence.NONE, null);
     }
 
     @Test

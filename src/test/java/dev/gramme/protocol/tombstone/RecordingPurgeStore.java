@@ -107,6 +107,7 @@ final class RecordingPurgeStore implements PurgeStore, PartialEffects {
             int partition,
             @Nullable Key after,
             int maxBytes,
+            int maxKeys,
             long ageMillis,
             EventContext event,
             Consumer<@Nullable Page> then) {

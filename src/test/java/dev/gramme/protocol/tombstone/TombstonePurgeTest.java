@@ -10,12 +10,18 @@ import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.ring.FullName;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
+import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.PurgeFence;
+import dev.gramme.model.version.Register;
+import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.backup.BackupReply;
 import dev.gramme.protocol.backup.BackupSection;
@@ -98,6 +104,48 @@ class TombstonePurgeTest {
         // The first pass finds them too young. The second begins after two seconds, the third after four.
         alone.pass(3_500);
         assertEquals(keys, alone.count(MetricEvent.KEY_COLLECTED));
+    }
+
+    @Test
+    void many_rounds_do_not_take_the_fence_ahead_of_the_clock() {
+        int keys = tombstonesForRounds(8);
+        long writtenMillis = nodes.wallMillis();
+
+        nodes.pass(1_000);
+
+        assertEquals(3 * keys, nodes.count(MetricEvent.KEY_COLLECTED));
+        assertThat(nodes.disks.get(owners.getFirst()).purgedFence(partition).millis())
+                .isLessThanOrEqualTo(writtenMillis - AGE_MILLIS + 1_000);
+    }
+
+    @Test
+    void a_pass_that_falls_behind_no_longer_waits_for_its_budget() {
+        Gates gates = new Gates();
+        nodes.control = node -> gates;
+        nodes.ids.forEach(nodes::start);
+        nodes.diskMillis = 10;
+        int keys = tombstonesForRounds(4);
+        for (int i = 0; i < 200 && nodes.count(MetricEvent.KEY_COLLECTED) == 0; i++) {
+            nodes.pass(5);
+        }
+        assertThat(nodes.count(MetricEvent.KEY_COLLECTED)).isLessThan(3 * keys);
+
+        gates.gate(BackgroundWork.PURGES).open = false;
+        nodes.pass(1_000);
+
+        assertEquals(3 * keys, nodes.count(MetricEvent.KEY_COLLECTED));
+    }
+
+    /** Gives the owners old tombstones of records beneath one key, and returns their number. */
+    private int tombstonesForRounds(int rounds) {
+        int keys = rounds * PurgeRound.KEYS_PER_ROUND;
+        VersionSet deleted = Register.alone(new Version(
+                new Dot(7, 1), HybridLogicalClock.firstOf(nodes.wallMillis() - AGE_MILLIS), Content.delete()));
+        for (int i = 0; i < keys; i++) {
+            Key record = Key.of(KEY.bucket(), new FullName(KEY.name(), Bytes.utf8("r" + i)), nodes.ring.partitions());
+            owners.forEach(owner -> nodes.disks.get(owner).apply(new Mutation.SetState(partition, record, deleted)));
+        }
+        return keys;
     }
 
     @Test

@@ -19,6 +19,7 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
+import dev.gramme.model.version.Stub;
 import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.protocol.message.Shard;
 import dev.gramme.sim.NodeProcess;
@@ -173,7 +174,7 @@ public final class StreamedBucket {
                 .withW(w)
                 .withTimeoutMillis(1_000)
                 .withTtlSeconds(random.chance(0.1) ? 1 + random.below(6) : TimeToLive.BUCKET_DEFAULT);
-        Bytes json = Bytes.utf8("{\"n\":" + ++writes + "}");
+        Bytes json = Bytes.utf8("{\"n\":" + ++writes + "}" + " ".repeat(Stub.MIN_BYTES));
         Action action = random.chance(0.25)
                 ? new Action.Put(Content.delete())
                 : policy == ConflictPolicy.MERGE

@@ -17,6 +17,7 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
+import dev.gramme.model.version.Stub;
 import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.SimCluster;
@@ -175,7 +176,7 @@ public final class IndexedBucket {
         if (random.chance(0.85)) {
             order.put("due", random.pick(List.of(-3, 2, 10)));
         }
-        Bytes json = Bytes.utf8(order.encode());
+        Bytes json = Bytes.utf8(order.encode() + " ".repeat(Stub.MIN_BYTES));
         if (random.chance(0.2)) {
             return new Action.Put(Content.delete());
         }

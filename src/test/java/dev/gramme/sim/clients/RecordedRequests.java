@@ -10,6 +10,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Content;
+import dev.gramme.model.version.Stub;
 import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.engine.Timeline;
@@ -77,7 +78,10 @@ final class RecordedRequests {
     }
 
     static PutCommand command(Write write, RequestOptions options) {
-        Content content = write.delete() ? Content.delete() : Content.value(Bytes.utf8(write.name()), "text/plain");
+        // Most values that expire are large enough to become stubs.
+        String padding = " ".repeat(write.ttlSeconds() > 0 && write.number() % 4 != 0 ? Stub.MIN_BYTES : 0);
+        Content content =
+                write.delete() ? Content.delete() : Content.value(Bytes.utf8(write.name() + padding), "text/plain");
         return new PutCommand(
                 write.key(),
                 write.seen().context(),

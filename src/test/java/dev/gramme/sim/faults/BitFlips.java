@@ -69,6 +69,7 @@ final class BitFlips {
                     durable.partition(partition).entrySet()) {
                 VersionSet visible = node.disk().visible().state(record.getKey());
                 if (!record.getValue().values().isEmpty()
+                        && !record.getValue().hasStubs()
                         && !Entries.isHidden(record.getKey().bucket())
                         && visible.equals(record.getValue())) {
                     records.add(record);

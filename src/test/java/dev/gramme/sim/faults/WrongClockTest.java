@@ -19,9 +19,12 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Now;
+import dev.gramme.model.version.Stub;
 import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.protocol.core.Event;
+import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.tombstone.PurgeLimits;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
 import dev.gramme.sim.Tampering;
@@ -95,6 +98,21 @@ class WrongClockTest {
         writeAloneAndAhead(this::restart);
 
         assertThat(bucketsWithoutTea()).isEqualTo(isMutant ? List.of(PLAIN, Bucket.DOCUMENTS) : List.of());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_node_that_starts_alone_and_ahead_makes_no_stubs(boolean isMutant) {
+        start(isMutant ? new ClockMutants.TrustsUncheckedClock() : Tampering.NONE);
+        write(PLAIN, "tea".repeat(Stub.MIN_BYTES), FOR_A_DAY);
+        cutOff();
+        wrong.clock().jump(TWO_DAYS);
+        restart();
+
+        advance(PurgeLimits.DEFAULT.stubAfterMillis());
+
+        assertThat(cluster.metricEvents().containsKey(MetricEvent.VALUE_RECLAIMED))
+                .isEqualTo(isMutant);
     }
 
     @Test

@@ -23,7 +23,8 @@ public final class PurgedStates {
     public void record(Key key, VersionSet state, long wallMillis, long nowNanos) {
         byKey.computeIfAbsent(key, k -> new ArrayList<>()).add(new PurgedState(state, nowNanos));
         for (Version version : state.siblings()) {
-            if (!version.content().tombstone() && !version.content().isExpired(wallMillis)) {
+            long expiresMillis = version.content().expiresMillis();
+            if (!version.content().tombstone() && (expiresMillis == 0 || expiresMillis > wallMillis)) {
                 findings.add(key + " was purged with a live value: " + state + " at " + History.seconds(nowNanos));
             }
         }

@@ -8,10 +8,11 @@ import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.replica.ReplicaStore;
 import dev.gramme.protocol.replica.UnreadableFiles;
+import dev.gramme.storage.due.SearchingStore;
 import org.jspecify.annotations.Nullable;
 
 /** A store that does what another one does. Mutants override what they break. */
-class DelegatingStore implements ReplicaStore {
+class DelegatingStore implements SearchingStore {
     private final ReplicaStore store;
 
     DelegatingStore(ReplicaStore store) {

@@ -90,7 +90,8 @@ final class UpkeepMutants {
                                     items.range(),
                                     items.limit(),
                                     items.attribute(),
-                                    items.wallMillis() + 300_000)
+                                    items.wallMillis() + 300_000,
+                                    items.writerDelayMillis())
                             : command;
                     client.list(
                             early,

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SessionTables {
     private static final List<String> NAMES = List.of("strong", "writable", "strong-changing", "writable-changing");
-    private static final String DEFINITION = """
+    static final String DEFINITION = """
             {"Table":{"TableName":"%s","KeySchema":[{"AttributeName":"id"}],
               "AttributeDefinitions":[{"AttributeName":"id","AttributeType":"S"}]},
              "Tags":{"gramme:always-writable":"%s"}}""";

@@ -119,7 +119,7 @@ public class ExplainResource {
                 version.dot().toString(),
                 SiblingsBody.instant(version).toString(),
                 content.tombstone(),
-                content.contentType(),
+                content.isStub() ? "" : content.contentType(),
                 content.value().size(),
                 expires ? ContentHeaders.instant(content.expiresMillis()) : null,
                 expires ? content.isExpired(atMillis) : null);

@@ -55,7 +55,6 @@ final class EventKeys {
         return switch (message) {
             case Message.StatesPage page ->
                 page.entries().stream().map(Message.KeyState::key).toList();
-            case PurgeRequest.Ask ask -> ask.keys().stream().map(KeyDigest::key).toList();
             case PurgeRequest.Commit commit ->
                 commit.keys().stream().map(KeyDigest::key).toList();
             case IndexRequest request -> IndexUpkeep.keysReadBy(request, cluster);

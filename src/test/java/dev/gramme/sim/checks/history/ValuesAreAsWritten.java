@@ -2,6 +2,7 @@ package dev.gramme.sim.checks.history;
 
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.version.Content;
+import dev.gramme.model.version.Stub;
 import dev.gramme.model.version.Version;
 import dev.gramme.sim.history.FinalState;
 import dev.gramme.sim.history.History;
@@ -11,8 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Checks that every version in a read or a final state is equal to the version as it was first stored. Versions that
- * faulty memory altered before their checksum was made are exempt.
+ * Checks that every version in a read or a final state is equal to the version as it was first stored, or to
+ * its stub. Versions that faulty memory altered before their checksum was made are exempt.
  */
 public final class ValuesAreAsWritten implements Checker {
     @Override
@@ -36,22 +37,22 @@ public final class ValuesAreAsWritten implements Checker {
         return found;
     }
 
-    private static boolean isRenewed(VersionLedger.KnownVersion known, Version version, History history) {
-        long before = known.version().content().expiresMillis();
+    private static boolean isRenewed(Version written, Version version, History history) {
+        long before = written.content().expiresMillis();
         Content content = version.content();
         return before != 0
                 && content.expiresMillis() > before
                 && !history.writeOf(version).renewals().isEmpty()
-                && known.version()
-                        .equals(new Version(
-                                version.dot(), version.time(), content.withExpiry(before), version.contiguous()));
+                && written.equals(
+                        new Version(version.dot(), version.time(), content.withExpiry(before), version.contiguous()));
     }
 
     private static void check(List<Version> versions, String where, History history, List<String> found) {
         for (Version version : versions) {
             VersionLedger.KnownVersion known = history.ledger().require(version.dot());
-            if (!known.version().equals(version)
-                    && !isRenewed(known, version, history)
+            Version written = version.content().isStub() ? Stub.of(known.version()) : known.version();
+            if (!written.equals(version)
+                    && !isRenewed(written, version, history)
                     && !history.ledger().isAltered(version.dot())) {
                 found.add(known + " was written as " + known.version() + " and is " + version + ", " + where);
             }

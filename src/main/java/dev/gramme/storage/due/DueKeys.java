@@ -1,15 +1,13 @@
-package dev.gramme.storage.partition;
+package dev.gramme.storage.due;
 
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.storage.file.IndexKeys;
-import dev.gramme.storage.file.MemtableEntry;
-import dev.gramme.storage.memory.PackedMap;
 import dev.gramme.storage.run.Deadlines;
 import dev.gramme.storage.run.EntryCursor;
 import dev.gramme.storage.run.RunEntry;
-import dev.gramme.storage.run.Section;
-import dev.gramme.storage.run.Snapshot;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.NavigableSet;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -19,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds one page of a partition's keys whose {@linkplain Deadlines deadline} has passed: the time from which a key is
  * deleted or expired. The partition's file has an index of these times; for the recent writes in the memtable they are
- * computed from the states. It serves {@link PurgeSearch} and {@link ExpirySearch}. Call {@link #searchFile} first and
+ * computed from the states. It serves {@link DueSearch}. Call {@link #searchFile} first and
  * {@link #searchMemtable} second, so that the memtable's newer entries override those of the file. Either may end the
  * page early, when it has found or read enough.
  */
@@ -32,7 +30,7 @@ final class DueKeys {
     private final byte[] first;
     private final byte[] prefix;
     private final int maxKeys;
-    /** The kind of deadline to look for: a purge, or the expiry time in one attribute of a table. */
+    /** The kind of deadline to look for: a purge, a stub, or the expiry time in one attribute of a table. */
     private final int cause;
 
     private final long wallMillis;
@@ -48,14 +46,12 @@ final class DueKeys {
         this.wallMillis = wallMillis;
     }
 
-    void searchFile(@Nullable Snapshot file, Section section) {
-        if (file == null || !file.mayBeDue(cause, wallMillis)) {
-            return;
-        }
+    /** @param index the bytes with which the entries of the index begin, ahead of their keys */
+    void searchFile(SearchedPartition partition, byte[] index) {
         long bytes = 0;
-        EntryCursor entries = file.cursor(section.key(first), false);
-        for (RunEntry entry = entries.next(); entry != null; entry = entries.next()) {
-            byte[] key = entry.name();
+        EntryCursor entries = partition.deadlines(Deadlines.key(index, first), cause, wallMillis);
+        while (entries.next() instanceof RunEntry entry && IndexKeys.startsWith(entry.key(), index)) {
+            byte[] key = Arrays.copyOfRange(entry.key(), index.length, entry.key().length);
             bytes += KEY_BYTES + key.length + entry.value().length;
             if (!offer(key, entry.isRemoval() ? null : entry.value(), bytes)) {
                 return;
@@ -63,19 +59,14 @@ final class DueKeys {
         }
     }
 
-    /**
-     * @param entries of the memtable, from {@code first} on
-     * @param state returns an entry's state; null if it certainly has no deadline
-     */
-    void searchMemtable(
-            Iterable<PackedMap.Entry> entries,
-            Function<PackedMap.Entry, @Nullable MemtableEntry> state,
-            Function<VersionSet, byte @Nullable []> deadlines) {
+    /** @param changes from {@code first} on */
+    void searchMemtable(Iterator<SearchedPartition.Recent> changes, Function<VersionSet, byte @Nullable []> deadlines) {
         long bytes = 0;
-        for (PackedMap.Entry entry : entries) {
-            MemtableEntry newest = isInPage(entry.key()) ? state.apply(entry) : null;
-            bytes += KEY_BYTES + entry.key().length + (newest == null ? 0 : newest.bytes().length);
-            if (!offer(entry.key(), newest == null ? null : deadlines.apply(newest.state()), bytes)) {
+        while (changes.hasNext()) {
+            SearchedPartition.Recent change = changes.next();
+            VersionSet state = isInPage(change.key()) ? change.state().get() : null;
+            bytes += KEY_BYTES + change.key().length + (state == null ? 0 : StateCodec.sizeHint(state));
+            if (!offer(change.key(), state == null ? null : deadlines.apply(state), bytes)) {
                 return;
             }
         }

@@ -1,0 +1,108 @@
+package dev.gramme.storage.partition;
+
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.model.version.Visibility;
+import dev.gramme.storage.due.SearchedPartition;
+import dev.gramme.storage.file.MemtableEntry;
+import dev.gramme.storage.file.StateKeys;
+import dev.gramme.storage.memory.PackedMap;
+import dev.gramme.storage.run.EntryCursor;
+import dev.gramme.storage.run.RunEntry;
+import dev.gramme.storage.run.Snapshot;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads many keys of a partition on a reader thread, for stubs, purges and the expiry of tables. Neighbours share the
+ * read of their block. The small states then go into the loop's cache, so that neither the loop nor the next flush has
+ * to read them again.
+ */
+final class BatchRead implements SearchedPartition {
+    /** More would evict the first ones from a small cache. */
+    private static final int MAX_FETCHED_BYTES = 1 << 20;
+
+    private final RecentStates memtable;
+    private final @Nullable Snapshot file;
+    private final Snapshot.@Nullable Lookups lookups;
+    private final BiConsumer<byte[], MemtableEntry> cacheIfCurrent;
+    private final List<Map.Entry<byte[], MemtableEntry>> fetched = new ArrayList<>();
+    private long fetchedBytes;
+
+    BatchRead(RecentStates memtable, @Nullable Snapshot file, BiConsumer<byte[], MemtableEntry> cacheIfCurrent) {
+        this.memtable = memtable;
+        this.file = file;
+        this.lookups = file == null ? null : file.lookups();
+        this.cacheIfCurrent = cacheIfCurrent;
+    }
+
+    @Override
+    public EntryCursor deadlines(byte[] from, int cause, long wallMillis) {
+        return file != null && file.mayBeDue(cause, wallMillis) ? file.cursor(from, false) : EntryCursor.EMPTY;
+    }
+
+    @Override
+    public Iterator<Recent> recentByToken(byte[] firstRecord) {
+        return recent(
+                memtable.byToken().entries(firstRecord, false, MemtableEntry.HEADER_BYTES),
+                header -> new MemtableEntry(header.value()).visibility() == Visibility.VISIBLE
+                        ? null
+                        : recent(header.key()));
+    }
+
+    @Override
+    public Iterator<Recent> recentByName(byte[] firstName, boolean withSortKey) {
+        PackedMap names = withSortKey ? memtable.recordsByName() : memtable.keysByName();
+        return recent(
+                names.entries(firstName, false, PackedMap.WHOLE), name -> recent(RecentStates.recordIn(name.value())));
+    }
+
+    private static Iterator<Recent> recent(
+            Iterable<PackedMap.Entry> entries, Function<PackedMap.Entry, @Nullable VersionSet> state) {
+        return StreamSupport.stream(entries.spliterator(), false)
+                .map(entry -> new Recent(entry.key(), () -> state.apply(entry)))
+                .iterator();
+    }
+
+    private @Nullable VersionSet recent(byte[] record) {
+        MemtableEntry newest = memtable.get(record, PackedMap.WHOLE);
+        return newest == null ? null : newest.state();
+    }
+
+    @Override
+    public VersionSet read(byte[] record, long wallMillis) {
+        if (recent(record) instanceof VersionSet newest) {
+            return newest;
+        }
+        RunEntry entry = fetch(record);
+        return file == null || entry == null ? VersionSet.EMPTY : file.stateOrStubs(entry, wallMillis);
+    }
+
+    /** Reads the keys only for {@link #keep}, which it returns. */
+    Runnable fetchAll(List<Key> keys) {
+        for (int i = 0; i < keys.size() && fetchedBytes < MAX_FETCHED_BYTES; i++) {
+            fetch(StateKeys.of(keys.get(i)));
+        }
+        return this::keep;
+    }
+
+    private @Nullable RunEntry fetch(byte[] record) {
+        RunEntry entry = lookups == null ? null : lookups.find(record);
+        if (entry != null && entry.kind() == RunEntry.Kind.PLAIN) {
+            fetched.add(Map.entry(record, new MemtableEntry(entry.value())));
+            fetchedBytes += entry.value().length;
+        }
+        return entry;
+    }
+
+    @Override
+    public void keep() {
+        fetched.forEach(each -> cacheIfCurrent.accept(each.getKey(), each.getValue()));
+    }
+}
