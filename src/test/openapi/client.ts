@@ -91,6 +91,8 @@ export async function useAll(baseUrl: string): Promise<string> {
   check(diagnosis.data?.seenBy === "n1" && bundle.data?.top.keysHidden === true, "doctor");
   const ring = await client.GET("/v1/cluster/ring");
   const owners: string[] | undefined = ring.data?.owners[0];
+  await client.GET("/v1/ring");
+  await client.GET("/v1/ring/node");
   const load = await client.GET("/v1/cluster/load");
   const requests: number | undefined = load.data?.nodes[0]?.report?.allRequests;
   check(requests === 10, "load");

@@ -156,6 +156,7 @@ paths:
       parameters: &write-headers
         - {$ref: "#/components/parameters/context"}
         - {$ref: "#/components/parameters/idempotencyKey"}
+        - {$ref: "#/components/parameters/attempt"}
         - {$ref: "#/components/parameters/ifMatch"}
         - {$ref: "#/components/parameters/ifNoneMatch"}
         - {$ref: "#/components/parameters/ttl"}
@@ -175,6 +176,7 @@ paths:
         "400": {$ref: "#/components/responses/bad"}
         "408": {$ref: "#/components/responses/slow"}
         "409": {$ref: "#/components/responses/tooManySiblings"}
+        "410": {$ref: "#/components/responses/lateAttempt"}
         "412": {$ref: "#/components/responses/condition"}
         "413": {$ref: "#/components/responses/tooLarge"}
         "414": {$ref: "#/components/responses/keyTooLong"}
@@ -200,6 +202,7 @@ paths:
         concurrent writes. You can repeat it safely. Clients that were generated from an earlier release may call this operation `renew`.
       parameters: &patch-parameters
         - {$ref: "#/components/parameters/idempotencyKey"}
+        - {$ref: "#/components/parameters/attempt"}
         - {$ref: "#/components/parameters/ifMatch"}
         - {$ref: "#/components/parameters/ifNoneMatch"}
         - {$ref: "#/components/parameters/ttl"}
@@ -231,6 +234,7 @@ paths:
         "404": {$ref: "#/components/responses/notFound"}
         "408": {$ref: "#/components/responses/slow"}
         "409": {$ref: "#/components/responses/changeRefused"}
+        "410": {$ref: "#/components/responses/lateAttempt"}
         "412": {$ref: "#/components/responses/condition"}
         "413": {$ref: "#/components/responses/tooLarge"}
         "414": {$ref: "#/components/responses/keyTooLong"}
@@ -250,6 +254,7 @@ paths:
       parameters: &delete-parameters
         - {$ref: "#/components/parameters/context"}
         - {$ref: "#/components/parameters/idempotencyKey"}
+        - {$ref: "#/components/parameters/attempt"}
         - {$ref: "#/components/parameters/ifMatch"}
         - {$ref: "#/components/parameters/ifNoneMatch"}
       responses:
@@ -261,6 +266,7 @@ paths:
             Gramme-Siblings: *if-several
         "400": {$ref: "#/components/responses/bad"}
         "409": {$ref: "#/components/responses/tooManySiblings"}
+        "410": {$ref: "#/components/responses/lateAttempt"}
         "412": {$ref: "#/components/responses/condition"}
         "414": {$ref: "#/components/responses/keyTooLong"}
         "422": {$ref: "#/components/responses/keyReused"}
@@ -872,6 +878,34 @@ paths:
                 members:
                   - {id: n1, zone: default, weight: 100, bridge: "127.0.0.1:7801", http: "127.0.0.1:8081", liveness: up, standing: serving, writable: true, lastHeardMillis: 0, inRing: true, partitions: 154, partitionsAfter: 154, storedBytes: 1048576, ringVersion: 1, program: 0.4.0, problem: "", hints: 0}
                   - {id: n2, zone: default, weight: 100, bridge: "127.0.0.1:7802", http: "127.0.0.1:8082", liveness: down, standing: leaving-for-restart, writable: true, lastHeardMillis: 8312, inRing: true, partitions: 153, partitionsAfter: 153, storedBytes: 1048576, ringVersion: 1, program: 0.4.0, problem: "", hints: 41}
+        "503": {$ref: "#/components/responses/unavailable"}
+  /v1/ring:
+    get:
+      tags: [cluster]
+      operationId: clientRing
+      summary: Show the members' addresses and partitions, for clients that ask owners directly
+      description: |
+        Any access key may ask. If a request has the header `Gramme-Ring`, with any value, its response has `Gramme-Ring: TAG MILLIS`: the
+        `tag` of this ring, and the node's time, or 0 if that is not confirmed.
+      responses:
+        "200":
+          description: The settled ring, as this node sees it.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/ClientRing"}
+        "503": {$ref: "#/components/responses/unavailable"}
+  /v1/ring/node:
+    get:
+      tags: [cluster]
+      operationId: nodeRun
+      summary: Show which process answers at this address
+      description: Needs no access key, so that a client can check an address before it sends credentials there.
+      responses:
+        "200":
+          description: The `run` that `/v1/ring` lists for this member.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/NodeRun"}
         "503": {$ref: "#/components/responses/unavailable"}
   /v1/cluster/ring:
     get:
@@ -1491,6 +1525,7 @@ components:
     quorum: {name: quorum, in: query, schema: {type: string, enum: [sloppy, strict, local]}, description: "With sloppy, other nodes may take the place of owners that are down. With strict, only owners count, and r and w are majorities unless the request or the bucket sets them. With local, a majority of the owners in the contacted node's site is required, instead of r and w. The default is sloppy, unless the bucket sets local."}
     context: {name: Gramme-Context, in: header, schema: {type: string}, description: "The context from your last read or write of this key. The write replaces what it covers. You can send several contexts, separated by commas or in repeated headers."}
     idempotencyKey: {name: Idempotency-Key, in: header, schema: {type: string, maxLength: 255}, description: "A unique identifier of this write. A retry with the same identifier is applied only once and gets the original response. A different value with the same identifier is refused."}
+    attempt: {name: Gramme-Attempt, in: header, schema: {type: string}, description: "For a write that the client may hedge: the times of its first attempt, of its earliest second attempt, and of this attempt's deadline, in milliseconds since 1970 and separated by spaces. A copy that comes too late gets 410."}
     ttl: {name: Gramme-Ttl, in: header, schema: {type: string, pattern: "^([1-9][0-9]{0,8}|never)$"}, description: "The seconds until the value expires, 1 to 315360000, or never. The default is the bucket's ttlSeconds; without that, the value never expires. A read does not find an expired value.", example: "3600"}
     ifMatch: {name: If-Match, in: header, schema: {type: string}, description: "Writes only if the key has this ETag (best effort, unless the bucket is strong). The write replaces what the check found. With * and a Gramme-Context, it replaces what the context covers.", example: '"1f3a9c-2b"'}
     ifNoneMatch: {name: If-None-Match, in: header, schema: {type: string}, description: "With *, writes only if the key has no value (best effort, unless the bucket is strong).", example: "*"}
@@ -1511,6 +1546,11 @@ components:
     notOwner: {description: "This node does not own the partition in the settled ring, or its copy is incomplete.", content: *problem}
     deletesForgotten: {description: "The page has records for a bucket that does not have records enabled, or tombstones were purged since the backup, or are about to be, so the page may contain values that were deleted since. Nothing of the affected partition was restored.", content: *problem}
     slow: {description: The body took too long to arrive. Nothing was written., content: *problem}
+    lateAttempt:
+      description: This copy of a hedged write came too late, and has done nothing.
+      content:
+        application/problem+json:
+          schema: {$ref: "#/components/schemas/Problem"}
     tooManySiblings: {description: "The key has too many siblings, or the document does not allow the change. Nothing was written. For siblings: read the key, merge them, and write the result with the context of that read.", content: *problem}
     changeRefused: {description: "The document does not allow the change. Nothing was written.", content: *problem}
     condition: {description: The key does not meet the condition. Nothing was written., content: *problem}
@@ -1613,6 +1653,7 @@ components:
         context: {type: string}
         ifMatch: {type: string}
         ifNoneMatch: {type: string}
+        attempt: {type: string, description: "As the header Gramme-Attempt."}
         idempotencyKey: {type: string}
         bucketProperties: {type: object, additionalProperties: true, description: "Ignored. The first line of an export names its bucket's properties here."}
         resolve: {type: string, enum: [siblings, latest], description: "What a get returns if the key has siblings. The default is set by the bucket."}

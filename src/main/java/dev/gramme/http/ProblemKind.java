@@ -113,6 +113,10 @@ public enum ProblemKind {
             "In this bucket, PATCH only renews a value's expiry: leave the body out. To change the value, use PUT. To"
                     + " change parts of JSON documents with PATCH, set the bucket's conflictPolicy to merge, or use a"
                     + " strong bucket."),
+    LATE_ATTEMPT(
+            410,
+            "This attempt of a hedged write is too late",
+            "If no other attempt can have been applied, start over with new times or without Gramme-Attempt. Otherwise retry with a later deadline."),
     IDEMPOTENCY_KEY_REUSED(
             422,
             "The Idempotency-Key was used for another write",

@@ -90,6 +90,7 @@ public final class ProblemReply {
             case STORAGE_BROKEN -> ProblemKind.STORAGE_BROKEN;
             case TOO_MANY_SIBLINGS -> ProblemKind.TOO_MANY_SIBLINGS;
             case IDEMPOTENCY_KEY_REUSED -> ProblemKind.IDEMPOTENCY_KEY_REUSED;
+            case LATE_ATTEMPT -> ProblemKind.LATE_ATTEMPT;
             case CHANGE_REFUSED -> ProblemKind.CHANGE_REFUSED;
             case CONDITION_FAILED -> ProblemKind.PRECONDITION_FAILED;
             case LOCKED -> ProblemKind.OVERLOADED;

@@ -121,8 +121,13 @@ public class GrammeNode implements LocalNode {
                 running().parts.control.cluster().ring().topology());
     }
 
+    @Override
+    public boolean usesTls() {
+        return !certificates.forClients().isEmpty();
+    }
+
     String url() {
-        return (certificates.forClients().isEmpty() ? "http://" : "https://") + httpAddress();
+        return (usesTls() ? "https://" : "http://") + httpAddress();
     }
 
     /**

@@ -170,6 +170,8 @@ class ProbesTest {
             "/v1/cluster/doctor/bundle get",
             "/v1/cluster/members get",
             "/v1/cluster/ring get",
+            "/v1/ring get",
+            "/v1/ring/node get",
             "/v1/cluster/load get",
             "/v1/cluster/top get",
             "/v1/cluster/repair get post",

@@ -91,6 +91,8 @@ public final class Routes {
         declare("/v1/buckets", Map.of("GET", Need.READ));
         declare("/v1/buckets/{bucket}", Map.of("GET", Need.READ_SOME, "PUT", Need.ADMIN));
 
+        declare("/v1/ring", Map.of("GET", Need.ANY_KEY));
+        declare("/v1/ring/node", Map.of("GET", Need.NOTHING));
         declare("/v1/cluster/members", Map.of("GET", Need.METRICS));
         declare("/v1/cluster/status", Map.of("GET", Need.METRICS));
         declare("/v1/cluster/doctor", Map.of("GET", Need.METRICS));

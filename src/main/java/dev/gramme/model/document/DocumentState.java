@@ -188,6 +188,17 @@ public final class DocumentState {
                 : new Attempt(found.stamp().dot(), found.stamp().time(), found.digest() != digest(change));
     }
 
+    /** Returns a hybrid logical time after which {@link #find} knows every change. */
+    public long forgottenTime() {
+        RecentChanges changes = document.changes();
+        if (changes.forgotten().isEmpty()) {
+            return 0;
+        }
+        return changes.groups().isEmpty()
+                ? Long.MAX_VALUE
+                : changes.groups().getFirst().time();
+    }
+
     private static long keyHash(Action change) {
         return change.idempotencyKey().isEmpty() ? 0 : ReplacedWrite.hash(change.idempotencyKey());
     }

@@ -30,6 +30,8 @@ public enum Failure {
     LOCKED,
     /** The owners that can be reached have lost part of the key's partition. Since format 16. */
     DATA_LOST,
+    /** This copy of a hedged write could do harm: see {@link AttemptTimes}. Since format 16. */
+    LATE_ATTEMPT,
     /**
      * The request's {@link Reservation} has no room. Other nodes and clients see this as {@link #OVERLOADED}. It must
      * stay last, because it has no number on the wire.
@@ -49,6 +51,7 @@ public enum Failure {
                     IDEMPOTENCY_KEY_REUSED,
                     CHANGE_REFUSED,
                     CONDITION_FAILED,
+                    LATE_ATTEMPT,
                     LOCKED -> true;
             case UNAVAILABLE, TIMEOUT, OVERLOADED, STORAGE_FULL, STORAGE_BROKEN, DATA_LOST, NO_MEMORY -> false;
         };

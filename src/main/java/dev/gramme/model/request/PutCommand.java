@@ -3,6 +3,9 @@ package dev.gramme.model.request;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
+import dev.gramme.model.version.Version;
+import dev.gramme.model.version.VersionSet;
+import java.util.List;
 
 /**
  * A client's put, delete or patch: Dynamo's {@code put(key, context, object)}. The node that receives the request,
@@ -77,6 +80,26 @@ public record PutCommand(
     /** @param expiresMillis 0 for never */
     public PutCommand withRequestTime(long time, long expiresMillis) {
         return new PutCommand(key, seen, seenTime, action.withExpiry(expiresMillis), options, time, mode, memory);
+    }
+
+    /**
+     * Returns the command so that it also replaces the versions that a read has found. A hedged write spares those that
+     * may have come after it.
+     */
+    public PutCommand replacing(VersionSet found) {
+        AttemptTimes attempt = options.attempt();
+        List<Version> earlier = attempt == null ? found.siblings() : attempt.earlierVersions(found);
+        CausalContext all = earlier.size() == found.siblings().size()
+                ? seen.join(found.context())
+                : seen.withDots(earlier.stream().map(Version::dot).toList());
+        return laterThan(found).withSeen(all);
+    }
+
+    /** Returns the command so that it is dated after the versions that a read has found, with the same exception. */
+    public PutCommand laterThan(VersionSet found) {
+        AttemptTimes attempt = options.attempt();
+        long time = attempt == null ? found.latestTime() : attempt.latestEarlierTime(found);
+        return new PutCommand(key, seen, Math.max(seenTime, time), action, options, requestTime, mode, memory);
     }
 
     /** Returns the command with what a read has found. */

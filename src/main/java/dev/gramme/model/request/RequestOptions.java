@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param ttlSeconds the time to live of the value, see {@link TimeToLive}
  * @param preferred the owner that answered the client's read first, from its context. It is the first choice as
  *     coordinator of the write; null if unknown (DeCandia et al. 2007, 5)
+ * @param attempt null unless this is a write that its client may hedge
  */
 public record RequestOptions(
         int r,
@@ -21,7 +22,8 @@ public record RequestOptions(
         Quorum quorum,
         int timeoutMillis,
         int ttlSeconds,
-        @Nullable NodeId preferred) {
+        @Nullable NodeId preferred,
+        @Nullable AttemptTimes attempt) {
     public static final int DEFAULT_TIMEOUT_MILLIS = 5_000;
     public static final int MAX_TIMEOUT_MILLIS = 60_000;
     /**
@@ -43,25 +45,33 @@ public record RequestOptions(
     /** Reads from a majority of the owners, whatever the bucket's R is. */
     public static final RequestOptions FROM_MAJORITY = STRICT.withR(MAJORITY);
 
+    public RequestOptions(int r, int w, Quorum quorum, int timeoutMillis, int ttlSeconds, @Nullable NodeId preferred) {
+        this(r, w, quorum, timeoutMillis, ttlSeconds, preferred, null);
+    }
+
+    public RequestOptions withAttempt(@Nullable AttemptTimes times) {
+        return new RequestOptions(r, w, quorum, timeoutMillis, ttlSeconds, preferred, times);
+    }
+
     /** Whether only owners count, and no fallbacks. */
     public boolean strict() {
         return quorum.isStrict();
     }
 
     public RequestOptions withR(int replicas) {
-        return new RequestOptions(replicas, w, quorum, timeoutMillis, ttlSeconds, preferred);
+        return new RequestOptions(replicas, w, quorum, timeoutMillis, ttlSeconds, preferred, attempt);
     }
 
     public RequestOptions withW(int replicas) {
-        return new RequestOptions(r, replicas, quorum, timeoutMillis, ttlSeconds, preferred);
+        return new RequestOptions(r, replicas, quorum, timeoutMillis, ttlSeconds, preferred, attempt);
     }
 
     public RequestOptions withQuorum(Quorum other) {
-        return new RequestOptions(r, w, other, timeoutMillis, ttlSeconds, preferred);
+        return new RequestOptions(r, w, other, timeoutMillis, ttlSeconds, preferred, attempt);
     }
 
     public RequestOptions withTimeoutMillis(int millis) {
-        return new RequestOptions(r, w, quorum, millis, ttlSeconds, preferred);
+        return new RequestOptions(r, w, quorum, millis, ttlSeconds, preferred, attempt);
     }
 
     /** Returns the options with the timeout shortened by the time that the request has already taken. */
@@ -70,11 +80,11 @@ public record RequestOptions(
     }
 
     public RequestOptions withTtlSeconds(int seconds) {
-        return new RequestOptions(r, w, quorum, timeoutMillis, seconds, preferred);
+        return new RequestOptions(r, w, quorum, timeoutMillis, seconds, preferred, attempt);
     }
 
     public RequestOptions withPreferred(@Nullable NodeId owner) {
-        return new RequestOptions(r, w, quorum, timeoutMillis, ttlSeconds, owner);
+        return new RequestOptions(r, w, quorum, timeoutMillis, ttlSeconds, owner, attempt);
     }
 
     public RequestOptions withoutPreferred() {

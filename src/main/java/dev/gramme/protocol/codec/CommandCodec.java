@@ -4,6 +4,7 @@ import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.encoding.ContextCodec;
 import dev.gramme.model.request.Action;
+import dev.gramme.model.request.AttemptTimes;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.PutCommand;
@@ -22,6 +23,7 @@ import dev.gramme.model.version.Stub;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes a {@link PutCommand} and its {@link PutOutcome}, which travel when a put is forwarded to its coordinator.
@@ -109,6 +111,16 @@ public final class CommandCodec {
         if (format >= Formats.RANGES) {
             writeMode(out, command);
         }
+        if (format >= Formats.HEDGED_WRITES) {
+            writeAttempt(out, options.attempt());
+        }
+    }
+
+    private static void writeAttempt(ByteWriter out, @Nullable AttemptTimes attempt) {
+        out.flag(attempt != null);
+        if (attempt != null) {
+            out.int64(attempt.firstMillis()).int64(attempt.hedgeMillis()).int64(attempt.deadlineMillis());
+        }
     }
 
     /** Writes two optional parts: the result of a read, and the preconditions for a strong key. */
@@ -191,6 +203,10 @@ public final class CommandCodec {
             Preconditions.Tags noneMatch = StrongCodec.readTags(in);
             mode = new Preconditions(kind == WRITE_AND_RETURN || (kind == LOCK && in.flag("shown")), match, noneMatch);
             action = readStrongAction(in, kind, content);
+        }
+        if (format >= Formats.HEDGED_WRITES && in.flag("whether the write may be hedged")) {
+            options = options.withAttempt(
+                    new AttemptTimes(in.int64("the first attempt"), in.int64("the hedge"), in.int64("the deadline")));
         }
         return new PutCommand(key, allSeen, seenTime, action, options, requestTime, mode);
     }

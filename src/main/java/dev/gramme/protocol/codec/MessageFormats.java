@@ -219,7 +219,7 @@ final class MessageFormats {
                         ofContext(put.seen()),
                         when(put.options().quorum() == Quorum.LOCAL, Formats.SITES)),
                 ofAction,
-                ofMode,
+                max(ofMode, when(put.options().attempt() != null, Formats.HEDGED_WRITES)),
                 put.requestTime() != 0 ? Formats.DOTS : when(expires, Formats.EXPIRY));
     }
 
@@ -237,6 +237,7 @@ final class MessageFormats {
 
     private static int ofFailure(Failure failure) {
         return switch (failure) {
+            case LATE_ATTEMPT -> Formats.HEDGED_WRITES;
             case DATA_LOST -> Formats.LOST_PARTITIONS;
             case LOCKED -> Formats.TRANSACTIONS;
             case CONDITION_FAILED -> Formats.STRONG_BUCKETS;

@@ -4,6 +4,7 @@ import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.document.Change;
 import dev.gramme.model.document.DocumentState;
 import dev.gramme.model.document.RefusedChangeException;
+import dev.gramme.model.request.AttemptTimes;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.version.Bytes;
@@ -70,6 +71,7 @@ final class DocumentWriter {
         for (PutCommand command : commands) {
             earlier = earlierAttempt(command, document);
             if (earlier == null && keys.add(command.action().idempotencyKey())) {
+                refuseIfLate(command, document, before, event.now());
                 fresh.add(minter.withRequestTime(command, bucket, event.now()));
             } else {
                 event.out().count(MetricEvent.PUT_RETRY_COLLAPSED);
@@ -146,5 +148,14 @@ final class DocumentWriter {
                     "the idempotency key was already used for a different change of " + command.key());
         }
         return earlier;
+    }
+
+    private static void refuseIfLate(PutCommand command, DocumentState document, VersionSet before, Now now) {
+        if (command.options().attempt() instanceof AttemptTimes attempt) {
+            long forgottenTime = Math.min(document.forgottenTime(), before.latestTime());
+            attempt.objectionToChange(forgottenTime, now.wallMillis()).ifPresent(late -> {
+                throw new RefusedChangeException(Failure.LATE_ATTEMPT, late.reason());
+            });
+        }
     }
 }

@@ -1,6 +1,7 @@
 package dev.gramme.protocol.replica;
 
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.request.AttemptTimes;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.TimeToLive;
 import dev.gramme.model.version.Dot;
@@ -45,7 +46,9 @@ final class VersionMinter {
         if (command.requestTime() != 0) {
             return command;
         }
-        long time = clock.tickAfter(command.seenTime(), now.wallMillis());
+        long arrival = clock.tickAfter(command.seenTime(), now.wallMillis());
+        long time =
+                command.options().attempt() instanceof AttemptTimes attempt ? attempt.requestTime(arrival) : arrival;
         long asked = command.action().expiresMillis();
         long expires = asked != 0
                 ? asked
@@ -80,6 +83,9 @@ final class VersionMinter {
     long time(PutCommand command, VersionSet before, Now now) {
         long requestTime = command.requestTime();
         clock.observe(requestTime, now.wallMillis());
+        if (command.options().attempt() instanceof AttemptTimes attempt) {
+            return Math.max(requestTime, 1 + Math.max(command.seenTime(), attempt.latestEarlierTime(before)));
+        }
         boolean prompt = now.wallMillis() - HybridLogicalClock.millis(requestTime) <= PROMPT_MILLIS;
         return Math.max(requestTime, 1 + Math.max(command.seenTime(), prompt ? before.latestTime() : 0));
     }

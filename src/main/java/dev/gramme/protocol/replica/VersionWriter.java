@@ -94,6 +94,12 @@ final class VersionWriter {
         }
         NewState made = retried(command, before);
         if (made == null) {
+            Optional<Objection> late = Optional.ofNullable(command.options().attempt())
+                    .flatMap(attempt ->
+                            attempt.objection(before, policy, event.now().wallMillis()));
+            if (late.isPresent()) {
+                return new WriteResult.Refused(Failure.LATE_ATTEMPT, late.get().reason());
+            }
             CausalContext replaces =
                     policy == ConflictPolicy.SIBLINGS ? withExpired(command, before, event.now()) : command.seen();
             Optional<Objection> objection = SiblingLimits.objection(before, replaces, content, policy);

@@ -1,6 +1,7 @@
 package dev.gramme.protocol.strong;
 
 import dev.gramme.model.request.Action;
+import dev.gramme.model.request.AttemptTimes;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
@@ -151,7 +152,9 @@ final class StrongWrite extends Operation {
         if (proposer.refusalIfLost(request) instanceof PutOutcome.Failed lost) {
             return lost;
         }
-        return event.nanos() < lateNanos ? machine.carryOut(command) : machine.carryOutLate(command);
+        boolean isLateCopy = command.options().attempt() instanceof AttemptTimes attempt
+                && attempt.isLateForStrongKey(event.now().wallMillis());
+        return event.nanos() < lateNanos && !isLateCopy ? machine.carryOut(command) : machine.carryOutLate(command);
     }
 
     /** Whether the receiver of the answer may at once read other keys, as a listing does, and so need the disk. */

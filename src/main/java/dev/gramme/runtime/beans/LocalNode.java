@@ -11,6 +11,11 @@ public interface LocalNode {
 
     String clusterName();
 
+    /** Whether the address that the node advertises to clients needs HTTPS. */
+    default boolean usesTls() {
+        return false;
+    }
+
     /** The state of the node for health checks. It is available even while the node starts. */
     NodeState state();
 

@@ -176,6 +176,8 @@ class OpenApiTest {
         for (String path : List.of("members", "status", "ring", "load", "repair", "scrub", "losses")) {
             schemas.check("get", "/v1/cluster/" + path, ask("GET", "/v1/cluster/" + path));
         }
+        schemas.check("get", "/v1/ring", ask("GET", "/v1/ring"));
+        schemas.check("get", "/v1/ring/node", ask("GET", "/v1/ring/node"));
         schemas.check("get", "/v1/audit", ask("GET", "/v1/audit"));
         schemas.check("get", "/v1/backup", ask("GET", "/v1/backup"));
         schemas.check("get", "/v1/backup/{partition}", ask("GET", "/v1/backup/1"));

@@ -213,7 +213,8 @@ class FormatOneTest {
                         "CHANGE_REFUSED",
                         "CONDITION_FAILED",
                         "LOCKED",
-                        "DATA_LOST"),
+                        "DATA_LOST",
+                        "LATE_ATTEMPT"),
                 names(CommandCodec.FAILURES));
         assertEquals(List.of("SIBLINGS", "LAST_WRITE_WINS", "MERGE", "STRONG"), names(ConflictPolicy.values()));
         assertEquals(List.of("SERVING", "IDLE", "LEAVING_FOR_RESTART"), names(MemberDescriptor.Standing.values()));

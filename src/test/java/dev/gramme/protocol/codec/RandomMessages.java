@@ -12,6 +12,7 @@ import dev.gramme.model.bucket.Index;
 import dev.gramme.model.bucket.Indexes;
 import dev.gramme.model.bucket.TableDefinition;
 import dev.gramme.model.request.Action;
+import dev.gramme.model.request.AttemptTimes;
 import dev.gramme.model.request.BucketPage;
 import dev.gramme.model.request.ClientContext;
 import dev.gramme.model.request.Failure;
@@ -468,7 +469,8 @@ final class RandomMessages {
                 Quorum.values()[random.nextInt(Quorum.values().length)],
                 random.nextInt(60_000),
                 ttl,
-                nodeOrNone());
+                nodeOrNone(),
+                random.nextInt(4) == 0 ? new AttemptTimes(count(), count(), count()) : null);
         return new PutCommand(
                 key(),
                 causalContext(),

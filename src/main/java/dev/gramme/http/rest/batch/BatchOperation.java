@@ -6,6 +6,7 @@ import dev.gramme.http.KeyPath;
 import dev.gramme.http.ProblemException;
 import dev.gramme.http.ProblemKind;
 import dev.gramme.http.RestLimits;
+import dev.gramme.http.rest.AttemptHeader;
 import dev.gramme.http.rest.ContentHeaders;
 import dev.gramme.http.rest.ContextHeader;
 import dev.gramme.http.rest.JsonBody;
@@ -47,17 +48,26 @@ record BatchOperation(Kind kind, KvRequest request, Bytes value) {
 
     /** Fields that stand for a header. */
     private static final Map<String, String> HEADERS = Map.of(
-            "contentType", "Content-Type",
-            "context", ContextHeader.NAME,
-            "contentEncoding", "Content-Encoding",
-            "ttl", ContentHeaders.TTL,
-            "ifMatch", "If-Match",
-            "ifNoneMatch", "If-None-Match",
-            "idempotencyKey", IdempotencyKeys.HEADER);
+            "contentType",
+            "Content-Type",
+            "context",
+            ContextHeader.NAME,
+            "contentEncoding",
+            "Content-Encoding",
+            "ttl",
+            ContentHeaders.TTL,
+            "attempt",
+            AttemptHeader.NAME,
+            "ifMatch",
+            "If-Match",
+            "ifNoneMatch",
+            "If-None-Match",
+            "idempotencyKey",
+            IdempotencyKeys.HEADER);
 
     private static final String FIELDS =
             "op, bucket, key or keyBase64, sort or sortBase64, text, json or base64, contentType, contentEncoding, metadata, ttl or"
-                    + " expires, context, ifMatch, ifNoneMatch, idempotencyKey and resolve";
+                    + " expires, context, ifMatch, ifNoneMatch, idempotencyKey, attempt and resolve";
 
     /**
      * @param query of the batch's request: it holds for all operations

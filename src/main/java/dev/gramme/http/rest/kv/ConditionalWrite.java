@@ -5,11 +5,13 @@ import dev.gramme.http.Reply;
 import dev.gramme.http.rest.EntityTag;
 import dev.gramme.http.rest.RequestContext;
 import dev.gramme.model.document.DocumentState;
+import dev.gramme.model.request.AttemptTimes;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.RetriedWrite;
+import dev.gramme.model.text.Objection;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.VersionSet;
@@ -90,7 +92,8 @@ final class ConditionalWrite {
 
     /** Checks the conditions on an earlier read, and then writes. */
     Uni<Reply> check(PutCommand command, GetOutcome.Read read, Function<PutCommand, Uni<Reply>> write) {
-        if (buckets.properties(command.key().bucket()).policy() == ConflictPolicy.MERGE) {
+        ConflictPolicy policy = buckets.properties(command.key().bucket()).policy();
+        if (policy == ConflictPolicy.MERGE) {
             return checkDocument(command, read, write);
         }
         if (RetriedWrite.isKeyReused(command, read.versions())) {
@@ -109,6 +112,9 @@ final class ConditionalWrite {
                     .renew(retried.keeping(read))
                     .map(kept -> KvReplies.of(retried.outcome(kept, w), command, uri, contexts, done));
         }
+        if (command.options().attempt() instanceof AttemptTimes attempt) {
+            attempt.objection(read.versions(), policy, read.atMillis()).ifPresent(ConditionalWrite::refuseLate);
+        }
         conditions.check(read.visible().values());
         return write.apply(withSeen(command, read.versions()));
     }
@@ -121,7 +127,14 @@ final class ConditionalWrite {
         if (!conditions.isEmpty() && !DocumentState.remembers(read.replicaState(), command.action())) {
             conditions.check(EntityTag.named(read, ConflictPolicy.MERGE));
         }
-        return write.apply(withSeen(command, read.versions()).withFound(read));
+        if (command.options().attempt() instanceof AttemptTimes attempt) {
+            attempt.objectionToReplacing(read.versions(), read.atMillis()).ifPresent(ConditionalWrite::refuseLate);
+        }
+        // Each version holds the whole document, so even a hedged change can spare none of them.
+        CausalContext seen = isContextExact(command)
+                ? command.seen()
+                : command.seen().join(read.versions().context());
+        return write.apply(command.laterThan(read.versions()).withSeen(seen).withFound(read));
     }
 
     /**
@@ -133,9 +146,14 @@ final class ConditionalWrite {
      * Nothing then shows that the client has seen the other versions, so they must survive.
      */
     private PutCommand withSeen(PutCommand command, VersionSet versions) {
-        boolean isContextExact = conditions.namesNoValue() && !command.seen().isEmpty();
-        CausalContext seen = isContextExact ? command.seen() : command.seen().join(versions.context());
-        long time = Math.max(command.seenTime(), versions.latestTime());
-        return new PutCommand(command.key(), seen, time, command.action(), command.options());
+        return isContextExact(command) ? command.laterThan(versions) : command.replacing(versions);
+    }
+
+    private boolean isContextExact(PutCommand command) {
+        return conditions.namesNoValue() && !command.seen().isEmpty();
+    }
+
+    private static void refuseLate(Objection why) {
+        throw ProblemReply.of(Failure.LATE_ATTEMPT, why.reason()).toException();
     }
 }

@@ -3,6 +3,7 @@ package dev.gramme.http.rest.kv;
 import dev.gramme.http.AcceptHeader;
 import dev.gramme.http.Client;
 import dev.gramme.http.KeyPathFilter;
+import dev.gramme.http.rest.AttemptHeader;
 import dev.gramme.http.rest.RequestOptionsParser;
 import dev.gramme.model.access.Permission;
 import dev.gramme.model.request.RequestOptions;
@@ -50,6 +51,7 @@ public record KvRequest(
 
     /** Parses the query of a write: see {@link RequestOptionsParser#parse}. */
     RequestOptions options(Buckets buckets, @Nullable NodeId preferred) {
-        return RequestOptionsParser.parse(query, buckets.properties(key.bucket()), buckets.replicas(), preferred);
+        return RequestOptionsParser.parse(query, buckets.properties(key.bucket()), buckets.replicas(), preferred)
+                .withAttempt(AttemptHeader.of(headers, buckets));
     }
 }

@@ -1,0 +1,46 @@
+package dev.gramme.http.rest;
+
+import dev.gramme.http.IdempotencyKeys;
+import dev.gramme.http.ProblemKind;
+import dev.gramme.model.request.AttemptTimes;
+import dev.gramme.protocol.codec.Formats;
+import dev.gramme.runtime.beans.Buckets;
+import io.vertx.core.MultiMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Parses the header {@code Gramme-Attempt}, which carries the {@link AttemptTimes} of a write. */
+public final class AttemptHeader {
+    public static final String NAME = "Gramme-Attempt";
+
+    private static final Pattern TIMES = Pattern.compile("(\\d{1,18}) (\\d{1,18}) (\\d{1,18})");
+
+    private AttemptHeader() {}
+
+    /**
+     * Returns null if there is no such header.
+     *
+     * @throws ProblemException if it is not valid, or if some member would ignore it
+     */
+    public static @Nullable AttemptTimes of(MultiMap headers, Buckets buckets) {
+        String text = headers.get(NAME);
+        if (text == null) {
+            return null;
+        }
+        Matcher times = TIMES.matcher(text);
+        AttemptTimes attempt = times.matches()
+                ? new AttemptTimes(
+                        Long.parseLong(times.group(1)), Long.parseLong(times.group(2)), Long.parseLong(times.group(3)))
+                : null;
+        if (attempt == null || !attempt.isValid() || !headers.contains(IdempotencyKeys.HEADER)) {
+            throw ProblemKind.BAD_REQUEST.failed(
+                    NAME + " needs an Idempotency-Key, and three ascending times within a minute; it is '" + text + "'",
+                    "Send the times of the first attempt, the earliest hedge and the deadline, in milliseconds since 1970 and separated by spaces.");
+        }
+        buckets.view().objectionTo(NAME, Formats.HEDGED_WRITES).ifPresent(older -> {
+            throw ProblemKind.LATE_ATTEMPT.failed(older.reason());
+        });
+        return attempt;
+    }
+}
