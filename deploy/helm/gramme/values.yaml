@@ -10,12 +10,15 @@ image:
   # The image's user: 1001 in the native images, 185 in the JVM image. With null, the platform chooses one.
   user: 1001
 
-# These apply when the cluster is created. Do not change them afterwards.
+# Except for wantedReplicas, these apply when the cluster is created. Do not change them afterwards.
 cluster:
   name: kubernetes
   partitions: 256
-  # Copies of each key; null means 3. To change it later, use "gramme cluster replicas", and then update this.
+  # Copies of each key; null means 3. To change it later, set wantedReplicas.
   replicas: null
+  # Takes the place of replicas, and can be changed at any time. Fewer pods keep one copy each, and get more copies as
+  # the cluster grows. A lower number deletes copies.
+  wantedReplicas: null
 
 # Further settings of the nodes (docs/configuration.md), such as GRAMME_DYNAMODB: true.
 env:

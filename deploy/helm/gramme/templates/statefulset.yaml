@@ -1,5 +1,5 @@
-{{- if and (gt (int .Values.pods) 0) (lt (int .Values.pods) (.Values.cluster.replicas | default 3 | int)) -}}
-{{- fail "pods is less than cluster.replicas, so the cluster could not keep its copies: raise pods, or lower cluster.replicas" -}}
+{{- if and (gt (int .Values.pods) 0) (not .Values.cluster.wantedReplicas) (lt (int .Values.pods) (.Values.cluster.replicas | default 3 | int)) -}}
+{{- fail "pods is less than cluster.replicas, so the cluster could not keep its copies: raise pods, or set cluster.wantedReplicas, which adds copies as the cluster grows" -}}
 {{- end -}}
 apiVersion: apps/v1
 kind: StatefulSet
@@ -83,6 +83,9 @@ spec:
             - {name: GRAMME_SEEDS, value: "{{ include "gramme.name" . }}-nodes:{{ .Values.ports.bridge }}"}
             {{- end }}
             - {name: GRAMME_PARTITIONS, value: "{{ .Values.cluster.partitions }}"}
+            {{- with .Values.cluster.wantedReplicas }}
+            - {name: GRAMME_FOLLOW_REPLICAS, value: "{{ . }}"}
+            {{- end }}
             {{- with .Values.cluster.replicas }}
             - {name: GRAMME_REPLICAS, value: "{{ . }}"}
             {{- end }}

@@ -815,7 +815,7 @@ paths:
       tags: [buckets]
       operationId: putBucket
       summary: Set a bucket's properties
-      description: Omitted properties keep their values, even if another node changes them concurrently. The change reaches the other nodes shortly afterwards. The bucket of a DynamoDB table accepts no changes. A bucket can become strong only while it is empty and all members are up. `records` can be enabled once all members support it, and never disabled (409). `indexes` replaces all indexes of the bucket, and `droppedIndexes` in the response lists those that were dropped.
+      description: Omitted properties keep their values, even if another node changes them concurrently. The change reaches the other nodes shortly afterwards. The bucket of a DynamoDB table accepts no changes. A bucket can become strong only while it is empty and at most one member is down. `records` can be enabled once all members support it, and never disabled (409). `indexes` replaces all indexes of the bucket, and `droppedIndexes` in the response lists those that were dropped.
       requestBody:
         required: true
         content:

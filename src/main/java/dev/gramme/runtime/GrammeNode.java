@@ -1,6 +1,7 @@
 package dev.gramme.runtime;
 
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.text.Objection;
 import dev.gramme.protocol.controlplane.follow.FollowTimings;
 import dev.gramme.protocol.controlplane.follow.ProcessStage;
 import dev.gramme.protocol.controlplane.follow.StopWait;
@@ -8,6 +9,7 @@ import dev.gramme.runtime.beans.FollowedChange;
 import dev.gramme.runtime.beans.LocalNode;
 import dev.gramme.runtime.beans.NotReadyException;
 import dev.gramme.runtime.doctor.LocalDetails;
+import dev.gramme.runtime.follow.FollowLoop;
 import dev.gramme.runtime.log.RecentLog;
 import dev.gramme.runtime.metrics.LoadMeters;
 import dev.gramme.runtime.metrics.NodeMetrics;
@@ -253,6 +255,11 @@ public class GrammeNode implements LocalNode {
     @Override
     public Optional<String> rollback() {
         return running().parts.environment.marks().rollback();
+    }
+
+    @Override
+    public Optional<Objection> readyObstacle() {
+        return running().parts.following.flatMap(FollowLoop::readyObstacle);
     }
 
     @Override

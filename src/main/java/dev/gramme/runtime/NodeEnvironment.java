@@ -301,6 +301,9 @@ final class NodeEnvironment implements LoopEnvironment, AutoCloseable {
 
     @Override
     public void observed(MetricEvent metricEvent, long amount) {
+        if (metricEvent == MetricEvent.STRAY_WRITE_SAVED) {
+            reports().strayWriteSaved();
+        }
         metrics.observed(metricEvent, amount);
         // A transaction writes its values after its commit, so a backup at this moment might see only some of them.
         if (metricEvent == MetricEvent.TRANSACTION_COMMIT_STORED) {

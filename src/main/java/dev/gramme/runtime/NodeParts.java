@@ -122,7 +122,7 @@ final class NodeParts {
                 accessKeys.isSaved() ? accessKeys.table() : null,
                 onStop);
         if (settings.followed() != null) {
-            controlPlane.follow(FollowTimings.DEFAULT);
+            controlPlane.follow(FollowTimings.DEFAULT, settings.followedReplicas());
         }
         control = new ControlLoop(controlPlane, environment);
         storage.suspendActor();

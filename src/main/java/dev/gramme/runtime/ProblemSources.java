@@ -69,6 +69,7 @@ final class ProblemSources {
             problems.add(Rule.DATA_LOST.problem(AntiEntropy.DATA_LOST));
         }
         environment.marks().rollback().map(Rule.DISK_ROLLED_BACK::problem).ifPresent(problems::add);
+        environment.reports().strayWrites().map(Rule.STRAY_WRITES::problem).ifPresent(problems::add);
         antiEntropy.rebuild().obstacle().map(Rule.NODE_PROBLEM::problem).ifPresent(problems::add);
         problems.addAll(Rule.NODE_PROBLEM.problems(seeds.problems()));
         problems.addAll(Rule.MIXED_SETTINGS.problems(settingsWatch.problems()));

@@ -40,6 +40,7 @@ import org.jspecify.annotations.Nullable;
  * @param http the address of the REST API that this node announces to the others, host:port
  * @param announced the settings that are compared with those of the other nodes
  * @param followed where the node reads the wanted number of nodes; null without {@code --follow}
+ * @param followedReplicas the N that the ring should reach; 0 without {@code --follow-replicas}
  * @param partitions Q
  * @param replicas N of the first ring
  * @param zoneRoundTripMillis the round trip between zones; 0 if they share a local network
@@ -62,6 +63,7 @@ record ServerSettings(
         InitialMembership initialMembership,
         AnnouncedSettings announced,
         @Nullable SizeSource followed,
+        int followedReplicas,
         int partitions,
         int replicas,
         int zoneRoundTripMillis,
@@ -104,6 +106,7 @@ record ServerSettings(
                     config.get(Settings.FOLLOW)
                             .map(source -> SizeSource.of(source, self, System.getenv()))
                             .orElse(null),
+                    config.get(Settings.FOLLOW_REPLICAS).orElse(0),
                     config.get(Settings.PARTITIONS),
                     config.get(Settings.REPLICAS),
                     (int) config.get(Settings.ZONE_ROUND_TRIP).toMillis(),

@@ -146,7 +146,7 @@ class StrongBucketIT {
         TestNode other = cluster.node(proposer == cluster.node(1) ? 2 : 1);
         proposer.kill9();
         counter.awaitProgress();
-        assertThat(setBucket(other, "later", STRONG).body()).contains("only while all members are up", proposer.id());
+        assertThat(setBucket(other, "later", STRONG).statusCode()).isEqualTo(200);
         proposer.start().awaitReady();
         counter.awaitProgress();
 

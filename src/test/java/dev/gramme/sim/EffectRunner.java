@@ -72,7 +72,7 @@ final class EffectRunner {
             }
             case ControlEffect.BucketSet set -> process.answer(set);
             case ControlEffect.PublishAccessKeys publish -> process.note(publish);
-            case ControlEffect.AccessKeysCompared compared -> process.note(compared);
+            case ControlEffect.AccessKeysCompared compared -> process.answer(compared);
             case ControlEffect.Contact contact ->
                 cluster.network().contact(node.id(), contact.address(), contact.message());
             case ControlEffect.PublishPeers publish -> peers = publish.bridges();

@@ -93,6 +93,18 @@ public final class MemberScenarios {
                             Fault.PAUSE)
                     .withFaultSeconds(25));
 
+    static final Scenario MISSED_BUCKETS = Scenario.of(
+                    "a member misses new buckets", Fault.MISS_NEW_BUCKETS, Fault.DUPLICATE, Fault.REORDER)
+            .withNodes(3, 6)
+            .with(Workload.IDLE_KEYS)
+            .withFaultSeconds(1);
+
+    static final Scenario INTERRUPTED_SCALING = Scenario.of(
+                    "scaling is interrupted", Fault.INTERRUPT_SCALING, Fault.DUPLICATE, Fault.REORDER)
+            .withNodes(1, 1)
+            .with(Workload.IDLE_KEYS)
+            .withFaultSeconds(1);
+
     /** Clusters that span several data centres. */
     static final List<Scenario> SITES = List.of(
             twoSites("two sites"),

@@ -29,6 +29,7 @@ import dev.gramme.protocol.controlplane.ControlPlane;
 import dev.gramme.protocol.controlplane.admin.ClusterCommand;
 import dev.gramme.protocol.controlplane.admin.ClusterCommandOutcome;
 import dev.gramme.protocol.controlplane.admin.ClusterSnapshot;
+import dev.gramme.protocol.controlplane.admin.KeyComparison;
 import dev.gramme.protocol.controlplane.identity.HeldMessages;
 import dev.gramme.protocol.core.BackgroundWork;
 import dev.gramme.protocol.core.Effect;
@@ -114,6 +115,8 @@ public final class NodeProcess {
     /** By the number of the request, from 2 on. Nobody waits for the answers to number 1. */
     private final Map<Long, Consumer<ControlEffect.BucketSet>> bucketRequests = new HashMap<>();
 
+    private final Map<Long, Consumer<KeyComparison>> comparisons = new HashMap<>();
+    private boolean areBucketsWithheld;
     private long lastBucketRequest = 1;
     private long reportedForces;
     private boolean ended;
@@ -176,7 +179,7 @@ public final class NodeProcess {
         resolveSeeds();
         streams.begin();
         cluster.statefulSet().ifPresent(set -> {
-            control.follow(SimStatefulSet.TIMINGS);
+            control.follow(SimStatefulSet.TIMINGS, set.wantedReplicas());
             set.started(node, this);
         });
         for (int loop = CONTROL; loop < planes.size(); loop++) {
@@ -353,6 +356,25 @@ public final class NodeProcess {
     public void changeBuckets(LongFunction<ControlEvent> event, Consumer<ControlEffect.BucketSet> answer) {
         bucketRequests.put(++lastBucketRequest, answer);
         post(CONTROL, event.apply(lastBucketRequest));
+    }
+
+    /** Brings all members that answer up to date on the buckets. */
+    public void compareWithAll(Consumer<KeyComparison> answer) {
+        comparisons.put(++lastBucketRequest, answer);
+        post(new ControlEvent.CompareAccessKeys(lastBucketRequest, /* toAll= */ true));
+    }
+
+    void answer(ControlEffect.AccessKeysCompared compared) {
+        note(compared);
+        comparisons.remove(compared.request()).accept(compared.result());
+    }
+
+    /** Keeps changes of buckets from the data planes while {@code meanwhile} runs, as if gossip were slow. */
+    public void withholdBuckets(Runnable meanwhile) {
+        areBucketsWithheld = true;
+        meanwhile.run();
+        areBucketsWithheld = false;
+        postToDataPlanes(new DataEvent.BucketsChanged(node.buckets()));
     }
 
     void answer(ControlEffect.BucketSet set) {
@@ -570,6 +592,9 @@ public final class NodeProcess {
     }
 
     public void postToDataPlanes(DataEvent event) {
+        if (areBucketsWithheld && event instanceof DataEvent.BucketsChanged) {
+            return;
+        }
         for (int loop = 0; loop < planes.size(); loop++) {
             post(loop, event);
         }

@@ -194,7 +194,8 @@ public record Scenario(
      * Returns the scenario of a seed. Odd seeds run the named scenarios in turn, and even seeds run {@link #SWARM},
      * except for one in ten of them, which runs one of {@link MemberScenarios#SITES} or {@link
      * MemberScenarios#FEWER_COPIES}.
-     * One in twenty of them runs one of {@link MemberScenarios#PLACEMENT}.
+     * One in twenty of them runs one of {@link MemberScenarios#PLACEMENT}. As many run {@link
+     * MemberScenarios#MISSED_BUCKETS}, and half as many {@link MemberScenarios#INTERRUPTED_SCALING}.
      * Half of all seeds add background deletes, documents, strong keys, transactions, records and an index. The others
      * show a cluster without that traffic and without the upkeep of indexes, and take a third of the time.
      */
@@ -202,6 +203,10 @@ public record Scenario(
         Scenario scenario = seed % 2 == 0 ? SWARM : NAMED.get((int) Long.remainderUnsigned(seed / 2, NAMED.size()));
         if (seed % 40 == 10) {
             scenario = MemberScenarios.SITES.get((int) Long.remainderUnsigned(seed / 40, MemberScenarios.SITES.size()));
+        } else if (seed % 40 == 14) {
+            scenario = MemberScenarios.MISSED_BUCKETS;
+        } else if (seed % 80 == 34) {
+            scenario = MemberScenarios.INTERRUPTED_SCALING;
         } else if (seed % 40 == 24) {
             scenario = MemberScenarios.PLACEMENT.get(
                     (int) Long.remainderUnsigned(seed / 40, MemberScenarios.PLACEMENT.size()));
@@ -256,7 +261,7 @@ public record Scenario(
     }
 
     public boolean changesReplicas() {
-        return faults.contains(Fault.CHANGE_REPLICAS);
+        return faults.contains(Fault.CHANGE_REPLICAS) || faults.contains(Fault.INTERRUPT_SCALING);
     }
 
     boolean hasPods() {
@@ -314,7 +319,7 @@ public record Scenario(
 
     /** Returns whether the cluster starts with one node and others join before the clients start. */
     boolean growsBeforeClientsStart() {
-        return nodes.high() == 1 && !faults.contains(Fault.WIPE_FOUNDER);
+        return nodes.high() == 1 && !hasPods() && !faults.contains(Fault.WIPE_FOUNDER);
     }
 
     /**
@@ -341,7 +346,7 @@ public record Scenario(
                         MemberScenarios.FEWER_COPIES,
                         MemberScenarios.SITES,
                         MemberScenarios.PLACEMENT,
-                        List.of(SWARM))
+                        List.of(SWARM, MemberScenarios.MISSED_BUCKETS, MemberScenarios.INTERRUPTED_SCALING))
                 .flatMap(List::stream)
                 .filter(s -> s.name.equals(name))
                 .findFirst()
@@ -428,6 +433,7 @@ public record Scenario(
                 Fault.LAGGING_SITES,
                 Fault.LOSE_SITE,
                 Fault.DRAIN_IN_TURN,
+                Fault.MISS_NEW_BUCKETS,
                 Fault.FOREIGN_VOLUMES,
                 Fault.CHANGE_REPLICAS,
                 Fault.CHANGE_ZONE,

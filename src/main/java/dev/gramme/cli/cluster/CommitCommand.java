@@ -56,6 +56,10 @@ final class CommitCommand extends ClientCommand {
             }
         }
         Plan started = restClient.post("/v1/cluster/commit", new RingRequest.Commit(plan), Plan.class);
+        if (name != null) {
+            // A member may have gone down since the plan was reviewed.
+            started.warnings().forEach(warning -> output.remarks().println("WARNING: " + warning));
+        }
         long target = started.to().version();
         output.remarks().println("committed: the cluster is moving to ring " + target);
         if (!watch) {

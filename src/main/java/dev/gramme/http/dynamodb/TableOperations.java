@@ -2,6 +2,7 @@ package dev.gramme.http.dynamodb;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.gramme.http.NewStreams;
 import dev.gramme.http.dynamodb.request.Call;
 import dev.gramme.http.dynamodb.request.Input;
 import dev.gramme.http.dynamodb.request.Replies;
@@ -211,13 +212,14 @@ class TableOperations implements Operations {
         TableUpdate update = new TableUpdate(call.input());
         declared.checkEncryption(call.input());
         call.require(Permission.ADMIN, name, null);
-        // An update that enables a stream needs all members, both before the change and after it, so that all have
-        // heard of the stream when the client gets its answer.
+        // The members are asked again afterwards, so that they know of a new stream when the client gets its answer.
         Uni<?> updated = StreamSettings.viewIn(call.input()).isEmpty()
                 ? tables.update(call, name, Tables.notFound(name), update::applyTo)
-                : tables.requireAllMembers()
+                : tables.requireMembersForStream(name)
                         .chain(() -> beginStream(call, name, update))
-                        .call(tables::requireAllMembers);
+                        .chain(() -> tables.requireMembersForStream(name))
+                        .call(absent -> NewStreams.awaitLeases(
+                                absent, tables.requireByName(name).bucket()));
         return updated.chain(() ->
                         withBuilds(call, tables.requireByName(name), update.changesCapacity() ? "UPDATING" : "ACTIVE"))
                 .map(shown -> Replies.object().set(CHANGED, shown));

@@ -15,6 +15,8 @@ import dev.gramme.model.table.Refusal;
 import dev.gramme.model.table.StoredItems;
 import dev.gramme.model.table.Table;
 import dev.gramme.model.table.TableBuckets;
+import dev.gramme.model.text.Objection;
+import dev.gramme.protocol.catalogue.AbsentMembers;
 import dev.gramme.protocol.catalogue.TableAgreement;
 import dev.gramme.runtime.beans.AccessKeys;
 import dev.gramme.runtime.beans.Buckets;
@@ -232,17 +234,19 @@ class Tables {
                 });
     }
 
-    /**
-     * Fails unless all members answer. That is needed to begin a stream, because a member that has not heard of it
-     * would take writes that the stream never shows.
-     */
-    Uni<?> requireAllMembers() {
-        return keys.compare(/* toAll= */ true).invoke(compared -> {
-            if (!compared.others().isEmpty()) {
+    /** Brings the members up to date, and fails if the absent ones could take writes that a new stream never shows. */
+    Uni<AbsentMembers> requireMembersForStream(String name) {
+        return keys.compare(/* toAll= */ true).map(compared -> {
+            AbsentMembers absent = new AbsentMembers(compared.others(), buckets.view());
+            Optional<Objection> objection =
+                    absent.objectionToStream(requireByName(name).bucket());
+            if (objection.isPresent()) {
                 throw new Refusal(
                         Refusal.Kind.UNAVAILABLE,
-                        "A stream can begin only while all members are up. Not heard from: " + compared.others());
+                        "A new stream needs more members: " + objection.get().reason()
+                                + ". Start them, or remove them from the ring");
             }
+            return absent;
         });
     }
 

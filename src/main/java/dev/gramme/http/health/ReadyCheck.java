@@ -3,6 +3,7 @@ package dev.gramme.http.health;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.text.Objection;
 import dev.gramme.protocol.antientropy.RebuildStatus;
 import dev.gramme.protocol.message.NodeLoad;
 import dev.gramme.runtime.beans.AntiEntropy;
@@ -32,6 +33,8 @@ import org.eclipse.microprofile.health.Readiness;
  *   <li>A majority has confirmed its ring, which requests with a strict quorum need.
  *   <li>In a new cluster, the other members have finished starting. After a restart, they have delivered their hints.
  * </ul>
+ *
+ * <p>With {@code --follow}, it also waits for as long as the size leaves out members that its majorities need.
  *
  * <p>From then on the other nodes no longer matter. Their death must not take the nodes that still serve out of the
  * load balancer.
@@ -89,6 +92,8 @@ public class ReadyCheck implements HealthCheck {
             answer.withData("rebuild", rebuild.progress());
         }
         rebuild.obstacle().ifPresent(obstacle -> answer.withData("waitingFor", obstacle));
+        Optional<Objection> missingPods = serving ? Optional.empty() : node.readyObstacle();
+        missingPods.ifPresent(obstacle -> answer.withData("waitingFor", obstacle.reason()));
         return answer.withData("r", defaults.r())
                 .withData("w", defaults.w())
                 .withData("inRing", inRing)
@@ -101,6 +106,7 @@ public class ReadyCheck implements HealthCheck {
                         && !ring.cluster().disputes().isShutOut()
                         && state.live()
                         && !state.draining()
+                        && missingPods.isEmpty()
                         && isServing(reachesQuorums, view, quorums)
                         && rebuild.isDone())
                 .build();

@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 public record ChangeStream(boolean isHistory, int shards, long id) {
     public static final int MAX_SHARDS = 64;
 
+    /** For how long a member that has missed the beginning of a history may still propose writes without events. */
+    public static final int LEASE_MILLIS = 3_000;
+
     /** How long events can be read. */
     public static final int KEPT_SECONDS = 86_400;
 

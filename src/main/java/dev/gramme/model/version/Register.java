@@ -69,6 +69,16 @@ public record Register(
         return new VersionSet(CausalContext.of(version.dot()), List.of(version));
     }
 
+    /** Whether a proposer has made the state. Otherwise its versions, if any, come from plain writes. */
+    public static boolean isProposed(VersionSet state) {
+        return state.register() != null && !state.register().accepted.equals(Ballot.NONE);
+    }
+
+    /** Whether the state has a value that no proposer has written or adopted. */
+    public static boolean hasPlainValue(VersionSet state) {
+        return !isProposed(state) && !state.values().isEmpty();
+    }
+
     /** Whether no proposal is known to be in progress. */
     public boolean isAtRest() {
         return accepted.equals(promised);

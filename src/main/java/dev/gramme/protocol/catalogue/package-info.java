@@ -6,7 +6,7 @@
  * <p>Any node may set the properties of a plain bucket, also during a network partition. Each property is a
  * last-writer-wins register of its own (Shapiro et al. 2011), so a change touches only the properties that it names.
  * Records and strong consistency can't be turned off again, so they need no order either. A bucket becomes strong only
- * while all members confirm it.
+ * if the members that do not confirm it are too few for a quorum ({@link AbsentMembers}).
  *
  * <h2>Tables need consensus</h2>
  *

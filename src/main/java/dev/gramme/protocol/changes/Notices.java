@@ -184,8 +184,12 @@ public final class Notices implements OutboxConsumer {
      */
     private boolean isNews(ChangeStream stream, VersionSet before, VersionSet after) {
         if (stream.isHistory()) {
-            return UnsentChanges.areIn(after)
-                    && !Register.of(after).changes().equals(Register.of(before).changes());
+            // The publisher's read makes the owners adopt a stray write, which adds its change.
+            return Register.hasPlainValue(after)
+                    || (UnsentChanges.areIn(after)
+                            && !Register.of(after)
+                                    .changes()
+                                    .equals(Register.of(before).changes()));
         }
         // A strong key (one with a register) may get a new tombstone without a delete, from a Paxos promise or a
         // refused write.

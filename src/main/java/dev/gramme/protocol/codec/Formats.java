@@ -142,6 +142,15 @@ public final class Formats {
     /** The question whether an owner's copy of a partition is complete and readable. */
     public static final int WITNESSES = 16;
 
+    /** No message of its own: such members refuse or save the plain writes that reach a strong bucket. */
+    public static final int STRAY_WRITES = 16;
+
+    /** The time of the bucket's stream, in a Prepare. */
+    public static final int HISTORY_LEASES = 16;
+
+    /** The N that a pod wants, in polls. */
+    public static final int FOLLOWED_REPLICAS = 16;
+
     /** Asking whether a copy is intact, and the answers of owners that have lost data. */
     public static final int LOST_PARTITIONS = 16;
 

@@ -62,7 +62,7 @@ final class MessageFormats {
     static int of(VoteRequest m) {
         return switch (m) {
             case VoteRequest.Look look -> FIRST;
-            case VoteRequest.Prepare prepare -> FIRST;
+            case VoteRequest.Prepare prepare -> when(prepare.streamTime() != 0, Formats.HISTORY_LEASES);
             case VoteRequest.Accept accept -> max(ofLists(accept.state()), ofRegister(accept.state()));
             case VoteRequest.AcceptDelta accept -> Formats.DELTAS;
         };

@@ -128,7 +128,9 @@ final class MessageTypes {
                 .withLaterFormats(MessageFormats::ofBuckets),
         row(9, Message.Refusal.class, Formats.FIRST, MEMBERS)
                 .codec(GossipCodec::writeRefusal, GossipCodec::readRefusal),
-        row(60, Message.PodPoll.class, Formats.FOLLOWING, MEMBERS).codec(PodCodec::write, PodCodec::read),
+        row(60, Message.PodPoll.class, Formats.FOLLOWING, MEMBERS)
+                .codec(PodCodec::write, PodCodec::read)
+                .withLaterFormats(PodCodec::formatOf),
         row(64, Message.ClockRequest.class, Formats.CLOCKS, MEMBERS)
                 .codec(ClockCodec::writeRequest, ClockCodec::readRequest),
         row(65, Message.ClockReply.class, Formats.CLOCKS, MEMBERS).codec(ClockCodec::writeReply, ClockCodec::readReply),

@@ -2,6 +2,7 @@ package dev.gramme.protocol.codec;
 
 import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.model.ring.Ring;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.PodStatus;
 
@@ -15,15 +16,18 @@ final class PodCodec {
 
     private PodCodec() {}
 
-    static void write(ByteWriter out, Message.PodPoll poll) {
+    static void write(ByteWriter out, int format, Message.PodPoll poll) {
         PodStatus status = poll.sender();
         out.int64(poll.round()).flag(poll.isAnswer());
         // An unknown size is -1, and a count can't be negative, so sizes are shifted by one.
         out.count(status.size() - PodStatus.UNKNOWN_SIZE).u8(status.stage().ordinal());
         out.flag(status.hasRing()).flag(status.isComplete()).int64(status.freeBytes());
+        if (format >= Formats.FOLLOWED_REPLICAS) {
+            out.count(status.wantedReplicas());
+        }
     }
 
-    static Message.PodPoll read(ByteReader in) {
+    static Message.PodPoll read(ByteReader in, int format) {
         return new Message.PodPoll(
                 in.int64("a round"),
                 in.flag("an answer"),
@@ -32,6 +36,11 @@ final class PodCodec {
                         FieldCodec.readConstant(in, "stage", STAGES),
                         in.flag("a ring"),
                         in.flag("complete"),
-                        in.int64("free bytes")));
+                        in.int64("free bytes"),
+                        format >= Formats.FOLLOWED_REPLICAS ? in.count("N", Ring.MAX_REPLICAS) : 0));
+    }
+
+    static int formatOf(Message.PodPoll poll) {
+        return poll.sender().wantedReplicas() == 0 ? Formats.FOLLOWING : Formats.FOLLOWED_REPLICAS;
     }
 }

@@ -24,6 +24,7 @@ final class StrongCodec {
     private static final int PREPARE = 1;
     private static final int ACCEPT = 2;
     private static final int ACCEPT_DELTA = 3;
+    private static final int PREPARE_WITH_STREAM = 4;
     /** An actor and a counter of one byte. */
     private static final int MIN_DOT_BYTES = 9;
 
@@ -33,6 +34,11 @@ final class StrongCodec {
         FieldCodec.writeKey(out.varint(request.id()), request.key()).varint(request.ring());
         switch (request) {
             case VoteRequest.Look look -> out.u8(LOOK).int64(look.knownDigest());
+            case VoteRequest.Prepare prepare
+            when prepare.streamTime() != 0 ->
+                writeBallot(out.u8(PREPARE_WITH_STREAM), prepare.ballot())
+                        .int64(prepare.knownDigest())
+                        .int64(prepare.streamTime());
             case VoteRequest.Prepare prepare ->
                 writeBallot(out.u8(PREPARE), prepare.ballot()).int64(prepare.knownDigest());
             case VoteRequest.Accept accept -> StateCodec.write(out.u8(ACCEPT), accept.state());
@@ -47,7 +53,10 @@ final class StrongCodec {
         int step = in.u8("the step of a vote");
         return switch (step) {
             case LOOK -> new VoteRequest.Look(id, key, ring, in.int64("known digest"));
-            case PREPARE -> new VoteRequest.Prepare(id, key, ring, readBallot(in), in.int64("known digest"));
+            case PREPARE -> new VoteRequest.Prepare(id, key, ring, readBallot(in), in.int64("known digest"), 0);
+            case PREPARE_WITH_STREAM ->
+                new VoteRequest.Prepare(
+                        id, key, ring, readBallot(in), in.int64("known digest"), in.int64("the time of a stream"));
             case ACCEPT -> new VoteRequest.Accept(id, key, ring, StateCodec.read(in));
             case ACCEPT_DELTA -> new VoteRequest.AcceptDelta(id, key, ring, StateDeltas.read(in));
             default -> throw in.malformed("unknown step of a vote " + step);

@@ -133,6 +133,10 @@ final class ControlMessageHandler implements MembershipEffects {
         return tables;
     }
 
+    boolean isFetchingBuckets() {
+        return tables.isFetchingBuckets(now.nanos());
+    }
+
     KeyAgreement keyAgreement() {
         return keyAgreement;
     }
@@ -285,6 +289,7 @@ final class ControlMessageHandler implements MembershipEffects {
     private void noteRing(NodeId from, Gossip gossip) {
         if (ring.isConfirmedBy(gossip.ringHash())) {
             ringConfirmation.usesSameRing(from);
+            tables.ringConfirmed(now.nanos());
         }
     }
 

@@ -113,9 +113,11 @@ public final class ControlPlane {
     /**
      * Makes the ring follow the number of pods in this node's Kubernetes StatefulSet, as {@link
      * ControlEvent.PodObserved} reports it. Call it before the first event.
+     *
+     * @param wantedReplicas the N to reach; 0 to leave N alone
      */
-    public void follow(FollowTimings timings) {
-        sizeFollowing.begin(timings);
+    public void follow(FollowTimings timings, int wantedReplicas) {
+        sizeFollowing.begin(timings, wantedReplicas);
     }
 
     /**

@@ -16,6 +16,7 @@ import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.RingSnapshot;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -45,6 +46,9 @@ final class MetadataSync {
      * way. Also the time after a change here, because members publish a table only when it is on their disk.
      */
     private static final long EXCHANGE_INTERVAL_NANOS = 200_000_000L;
+
+    /** Ends the wait for a catalogue that changes so often that no digest ever matches. */
+    private static final long MAX_FETCH_NANOS = 3_000_000_000L;
 
     /** Marks the digest of a member that has the same tables, but may have forgotten access keys with its disk. */
     private static final long MAY_LACK_KEYS = 0x5DEECE66D1CE4E5BL;
@@ -77,6 +81,12 @@ final class MetadataSync {
 
     /** The members whose access keys this node has received. */
     private final SortedSet<NodeId> accessKeysFrom = new TreeSet<>();
+
+    /** Whether any member has had the same catalogue since this node started. */
+    private boolean hasMatchedBuckets;
+
+    /** When a member first confirmed the ring; null before. */
+    private @Nullable Long confirmedNanos;
 
     private final KeyAgreement keyAgreement;
 
@@ -199,6 +209,7 @@ final class MetadataSync {
         }
         accessKeysFrom.add(from);
 
+        hasMatchedBuckets = true;
         keyAgreement.sameKeys(from, isOurs(gossip.bucketsHash()));
         return true;
     }
@@ -216,6 +227,15 @@ final class MetadataSync {
         long ofBuckets = digest ^ accessKeys.hash();
         return ofBuckets == buckets.hash()
                 || (hasOlderMembers() && ofBuckets == buckets.older().hash());
+    }
+
+    void ringConfirmed(long nowNanos) {
+        confirmedNanos = Objects.requireNonNullElse(confirmedNanos, nowNanos);
+    }
+
+    /** Whether this node has just found the other members, and may lack buckets that were set while it was down. */
+    boolean isFetchingBuckets(long nowNanos) {
+        return !hasMatchedBuckets && confirmedNanos != null && nowNanos - confirmedNanos < MAX_FETCH_NANOS;
     }
 
     /** A member has answered a ping. If it has the same keys, that counts towards {@link KeyAgreement}'s majority. */

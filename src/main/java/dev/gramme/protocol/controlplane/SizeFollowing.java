@@ -13,7 +13,6 @@ import dev.gramme.protocol.message.Message;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,8 +34,8 @@ final class SizeFollowing implements SizeFollower.Out {
         this.ring = ring;
     }
 
-    void begin(FollowTimings timings) {
-        follower = new SizeFollower(settings.self(), settings.bootId(), timings);
+    void begin(FollowTimings timings, int wantedReplicas) {
+        follower = new SizeFollower(settings.self(), settings.bootId(), timings, wantedReplicas);
     }
 
     List<ControlEffect> observed(PodObservation observation, ControlMessageHandler messages, Now now) {
@@ -47,8 +46,7 @@ final class SizeFollowing implements SizeFollower.Out {
         }
         if (observation.isTerminating() && messages.admission().disputes().isShutOut()) {
             // The members will neither take this pod's data nor give it a turn.
-            return List.of(new ControlEffect.Followed(
-                    new FollowDecision(RingStep.NONE, /* mayStop= */ true, Optional.empty(), List.of())));
+            return List.of(new ControlEffect.Followed(FollowDecision.STOP));
         }
         Objects.requireNonNull(follower).observed(observation, cluster(messages), now.nanos(), this);
         return takeEffects();
@@ -72,7 +70,7 @@ final class SizeFollowing implements SizeFollower.Out {
     public void decided(FollowDecision decision) {
         // If the node was given a list of members, that list makes the first ring.
         if (decision.ring() instanceof RingStep.Create create && settings.initial() == null) {
-            ring.adoptFirst(Claim.first(settings.partitions(), settings.replicas(), create.members()));
+            ring.adoptFirst(Claim.first(settings.partitions(), create.replicas(), create.members()));
         }
         effects.add(new ControlEffect.Followed(decision));
     }

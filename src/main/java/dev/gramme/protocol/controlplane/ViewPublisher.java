@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The view also says whether the ring is <em>current</em>, which means that a majority of the members has confirmed
  * it since this node started and none reports a later one. It says the same for the members of this node's site alone.
- * Only the former also needs a confirmed time.
+ * Only the former also needs a confirmed time, and the buckets that were set while this node was down.
  */
 final class ViewPublisher {
     private final ControlSettings settings;
@@ -96,8 +96,11 @@ final class ViewPublisher {
         SortedMap<NodeId, Liveness> liveness = members.livenessForRouting();
         // Proposers delete expired values and forget old requests, so strict requests also wait for the time.
         boolean knowsTime = time.isConfirmed() || topology.settled().members().size() <= 1;
-        boolean current =
-                ringConfirmation.isCurrent(topology, records.values()) && rollbackCheck.isPassed() && knowsTime;
+        boolean knowsBuckets = view.isCurrent() || !messages.isFetchingBuckets();
+        boolean current = ringConfirmation.isCurrent(topology, records.values())
+                && rollbackCheck.isPassed()
+                && knowsTime
+                && knowsBuckets;
         boolean isSameTopology = topology.equals(view.topology());
         sites = isSameTopology ? sites : sitesOf(topology);
         sites = sites.confirmed(ringConfirmation.isCurrentInSite(topology, records.values(), sites)

@@ -67,11 +67,15 @@ public record ClusterState(ClusterView view, Catalogue buckets, PurgeFences purg
 
     /** Returns how concurrent writes of the key are resolved. Three hidden system buckets are always strong. */
     public ConflictPolicy policy(Key key) {
-        return key.bucket().equals(Catalogue.AGREEMENTS)
-                        || key.bucket().equals(ChangeStream.PAGES)
-                        || key.bucket().equals(Catalogue.TRANSACTIONS)
+        return isAlwaysStrong(key)
                 ? ConflictPolicy.STRONG
                 : bucket(key.bucket()).policy();
+    }
+
+    public static boolean isAlwaysStrong(Key key) {
+        return key.bucket().equals(Catalogue.AGREEMENTS)
+                || key.bucket().equals(ChangeStream.PAGES)
+                || key.bucket().equals(Catalogue.TRANSACTIONS);
     }
 
     public boolean hasStrongBuckets() {

@@ -57,6 +57,8 @@ public enum MetricEvent {
     REPLICA_WRITE_CHANGED_NOTHING,
     /** Found two different versions with the same id: a fault that no checksum detects has altered one of them. */
     VERSION_ALTERED,
+    /** A plain write to a strong key was copied to the lost-and-found bucket. */
+    STRAY_WRITE_SAVED,
     ACTOR_RENEWED,
     MEMBER_DOWN,
     MEMBER_UP,

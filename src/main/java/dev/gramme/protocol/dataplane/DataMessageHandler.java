@@ -90,7 +90,8 @@ final class DataMessageHandler {
                 coordinator.together(() -> requests.all().forEach(each -> received(from, each, context, out)));
             case Message.KeyRequest request -> {
                 if (!coordinator.isDuplicate(from, request)
-                        && ringAccess.admits(from, request, context.cluster().view(), out)) {
+                        && ringAccess.admits(from, request, context.cluster().view(), out)
+                        && StaleCatalogueGuard.admits(from, request, context)) {
                     handle(from, request, context);
                 }
             }

@@ -10,12 +10,14 @@ package dev.gramme.protocol.message;
  * @param hasRing whether it knows a ring yet
  * @param isComplete whether it is in the ring, and is not rebuilding a lost disk
  * @param freeBytes the free space on its disk
+ * @param wantedReplicas its {@code --follow-replicas}; 0 if it has none
  */
-public record PodStatus(int size, Stage stage, boolean hasRing, boolean isComplete, long freeBytes) {
+public record PodStatus(
+        int size, Stage stage, boolean hasRing, boolean isComplete, long freeBytes, int wantedReplicas) {
     public static final int UNKNOWN_SIZE = -1;
 
     public PodStatus withStage(Stage next) {
-        return new PodStatus(size, next, hasRing, isComplete, freeBytes);
+        return new PodStatus(size, next, hasRing, isComplete, freeBytes, wantedReplicas);
     }
 
     /** The order of the constants is part of the wire format. */

@@ -22,8 +22,18 @@ public sealed interface VoteRequest extends Message.KeyRequest {
      */
     record Look(long id, Key key, long ring, long knownDigest) implements VoteRequest {}
 
-    /** Asks the owner to accept no lower ballot from now on, and for its state unless that has the digest. */
-    record Prepare(long id, Key key, long ring, Ballot ballot, long knownDigest) implements VoteRequest {}
+    /**
+     * Asks the owner to accept no lower ballot from now on, and for its state unless that has the digest.
+     *
+     * @param streamTime when the bucket's stream was last set, as far as the proposer knows; 0 if never
+     */
+    record Prepare(long id, Key key, long ring, Ballot ballot, long knownDigest, long streamTime)
+            implements VoteRequest {
+
+        public Prepare forOlderMembers() {
+            return new Prepare(id, key, ring, ballot, knownDigest, 0);
+        }
+    }
 
     /** Asks the owner to accept a state, at the ballot that the state itself carries. */
     record Accept(long id, Key key, long ring, VersionSet state) implements VoteRequest {}

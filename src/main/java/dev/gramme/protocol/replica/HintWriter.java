@@ -50,11 +50,11 @@ final class HintWriter {
             return pointer ? VersionSet.EMPTY : state;
         }
         if (!existing.isEmpty()) {
-            return existing.mergeAndRemember(state).applyPolicy(policy);
+            return StrayWrites.mergeHints(existing, state).applyPolicy(policy);
         }
         return pointer
                 ? VersionSet.EMPTY
-                : stateView.owned(partition, key).mergeAndRemember(state).applyPolicy(policy);
+                : StrayWrites.mergeHints(stateView.owned(partition, key), state).applyPolicy(policy);
     }
 
     /**
@@ -132,8 +132,11 @@ final class HintWriter {
                 mutations.add(setHint(partition, key, recipient, state, pointerSuffices, clusterState.policy(key)));
                 out.count(MetricEvent.HINT_STORED);
             } else if (!pointer) {
-                VersionSet merged = stateMerger.absorb(stateView.owned(partition, key), key, state, clusterState, out);
-                mutations.add(new Mutation.SetState(partition, key, merged));
+                VersionSet held = stateView.owned(partition, key);
+                Mutation.SetState merged =
+                        new Mutation.SetState(partition, key, stateMerger.absorb(held, key, state, clusterState, out));
+                mutations.add(merged);
+                mutations.addAll(StrayWrites.save(self, merged, List.of(held, state), clusterState, out));
             }
         }
         mutations.add(new Mutation.DropHint(partition, key, owner));

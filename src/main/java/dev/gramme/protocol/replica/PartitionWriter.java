@@ -25,10 +25,12 @@ import org.jspecify.annotations.Nullable;
  * <p>Callers wait for the returned write ids before they report the states as stored.
  */
 public final class PartitionWriter {
+    private final NodeId self;
     private final PendingStateView stateView;
     private final StateMerger stateMerger;
 
-    PartitionWriter(PendingStateView stateView, StateMerger stateMerger) {
+    PartitionWriter(NodeId self, PendingStateView stateView, StateMerger stateMerger) {
+        this.self = self;
         this.stateView = stateView;
         this.stateMerger = stateMerger;
     }
@@ -94,10 +96,12 @@ public final class PartitionWriter {
             Key key = entry.key();
             VersionSet owned = stateView.owned(partition, key);
             VersionSet merged = stateMerger.absorb(owned, key, entry.state(), clusterState, out);
+            Mutation.SetState change = new Mutation.SetState(partition, key, merged);
+            mutations.addAll(StrayWrites.save(self, change, List.of(owned, entry.state()), clusterState, out));
             if (owned.equals(merged) && stateView.isStored(key, null)) {
                 waitFor(key, null);
             } else {
-                mutations.add(new Mutation.SetState(partition, key, merged));
+                mutations.add(change);
             }
         }
 

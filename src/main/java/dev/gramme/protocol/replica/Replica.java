@@ -27,6 +27,7 @@ import dev.gramme.protocol.core.WriteResult;
 import dev.gramme.protocol.message.ListReply;
 import dev.gramme.protocol.message.ListRequest;
 import dev.gramme.protocol.message.ReplicaStatus;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -89,7 +90,7 @@ public final class Replica implements LocalReplica {
 
     /** Returns the writer that merges many keys of a partition at once into this replica. */
     public PartitionWriter partitionWriter() {
-        return new PartitionWriter(stateView, stateMerger);
+        return new PartitionWriter(self, stateView, stateMerger);
     }
 
     /** Returns the writer that restores states from a backup into this replica, with hints for the other owners. */
@@ -303,13 +304,19 @@ public final class Replica implements LocalReplica {
         Effects out = event.out();
         VersionSet owned = stateView.owned(partition, key);
         VersionSet merged = stateMerger.absorb(owned, key, state, event.cluster(), out);
+        Mutation.SetState change = new Mutation.SetState(partition, key, merged);
+        List<Mutation> strays = StrayWrites.save(self, change, List.of(owned, state), event.cluster(), out);
         // Nothing is new. The caller must still wait if an earlier write of this state is not durable yet.
-        if (owned.equals(merged) && pointer == null && stateView.isStored(key, null)) {
+        if (owned.equals(merged) && pointer == null && strays.isEmpty() && stateView.isStored(key, null)) {
             out.count(MetricEvent.REPLICA_WRITE_CHANGED_NOTHING);
             return stateView.pendingWrite(key, null);
         }
-        Mutation change = new Mutation.SetState(partition, key, merged);
-        return stateView.write(pointer == null ? List.of(change) : List.of(change, pointer), out);
+        List<Mutation> record = new ArrayList<>(strays);
+        record.add(change);
+        if (pointer != null) {
+            record.add(pointer);
+        }
+        return stateView.write(record, out);
     }
 
     /** Merges what a read has found, unless tombstones were purged meanwhile. The client has its answer already. */

@@ -35,6 +35,10 @@ import org.jspecify.annotations.Nullable;
  * Changes of documents and renewals of an expiry take the same path.
  */
 final class VersionWriter {
+    /** Refuses a plain write to a state with a register, which would lose this node's votes. */
+    private static final WriteResult STRONG = new WriteResult.Refused(
+            Failure.UNAVAILABLE, "this node has not heard yet that the bucket is strong: try again");
+
     private final PendingStateView stateView;
     private final HintWriter hints;
     private final StateMerger stateMerger;
@@ -82,10 +86,8 @@ final class VersionWriter {
         BucketProperties bucket = event.cluster().bucket(key.bucket());
         ConflictPolicy policy = bucket.policy();
         VersionSet before = held(target);
-        // Only keys of strong buckets have a register.
         if (before.register() != null) {
-            return new WriteResult.Refused(
-                    Failure.UNAVAILABLE, "this node has not heard yet that the bucket is strong: try again");
+            return STRONG;
         }
         if (before.isKeyReused(content)) {
             return new WriteResult.Refused(
@@ -127,6 +129,9 @@ final class VersionWriter {
         VersionSet before = first.mode() instanceof WriteMode.AfterRead found
                 ? heldWith(found.state(), target, event)
                 : held(target);
+        if (before.register() != null) {
+            return STRONG;
+        }
         try {
             NewState changed = documents.change(commands, bucket, before, target.isOwned(), event);
             return written(changed, /* siblings= */ 1, target, bucket.policy(), fence, event.out());
@@ -147,6 +152,9 @@ final class VersionWriter {
         long expires = TimeToLive.expiresMillis(renewal.options().ttlSeconds(), bucketTtlSeconds, now.latestMillis());
         VersionSet renewed = renewal.replicaState().renewed(expires, now.wallMillis());
         VersionSet after = heldWith(renewed, target, event);
+        if (after.register() != null) {
+            return STRONG;
+        }
         int siblings =
                 after.resolve(policy).unexpired(now.wallMillis()).siblings().size();
         Version latest = latest(renewed, now);

@@ -10,10 +10,10 @@ import dev.gramme.model.version.Invariants;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.codec.StateDeltas;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.core.ClusterState;
-import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.IncompletePartitions;
 import dev.gramme.protocol.core.Mutation;
@@ -27,6 +27,8 @@ import dev.gramme.protocol.message.VoteRequest;
 import dev.gramme.protocol.replica.DotSource;
 import dev.gramme.protocol.replica.PendingStateView;
 import dev.gramme.protocol.replica.StoreBrokenException;
+import dev.gramme.protocol.replica.StrayWrites;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -163,9 +165,9 @@ public final class Acceptor {
         if (after == null) {
             return new Cast(Vote.withoutBase(request.id(), ballot), null, null);
         }
-        return lacksHistory(request, after, cluster)
+        return lacksHistory(from, request, after, cluster)
                 ? abstain(request, ReplicaStatus.NOT_OWNER)
-                : grant(request, status, partition, held, after, event.out());
+                : grant(request, status, partition, held, after, event);
     }
 
     /** Returns null if the request has a delta from another state. */
@@ -195,13 +197,16 @@ public final class Acceptor {
     /**
      * Whether the proposer has yet to hear of the bucket's history, which must have every change. The proposer records
      * changes for it in the state, along with the stream's id, and later streams have higher ids. Accepting a state
-     * with a lower id would leave a gap in the stream.
+     * with a lower id would leave a gap in the stream. For a Prepare, see {@link HistoryLeases}.
      */
-    private static boolean lacksHistory(VoteRequest request, VersionSet after, ClusterState cluster) {
-        return (request instanceof VoteRequest.Accept || request instanceof VoteRequest.AcceptDelta)
-                && cluster.buckets().hasAny(Catalogue.Kind.STREAMED)
-                && UnsentChanges.streamOf(after)
-                        < UnsentChanges.historyOf(cluster.bucket(request.key().bucket()));
+    private static boolean lacksHistory(NodeId from, VoteRequest request, VersionSet after, ClusterState cluster) {
+        if (request instanceof VoteRequest.Look || !cluster.buckets().hasAny(Catalogue.Kind.STREAMED)) {
+            return false;
+        }
+        long history = UnsentChanges.historyOf(cluster.bucket(request.key().bucket()));
+        return request instanceof VoteRequest.Prepare prepare
+                ? prepare.streamTime() < history && cluster.view().understands(from, Formats.HISTORY_LEASES)
+                : UnsentChanges.streamOf(after) < history;
     }
 
     /**
@@ -224,7 +229,12 @@ public final class Acceptor {
 
     /** Stores the state after the vote, unless it is stored already, and returns the vote. */
     private Cast grant(
-            VoteRequest request, ReplicaStatus status, int partition, VersionSet held, VersionSet after, Effects out) {
+            VoteRequest request,
+            ReplicaStatus status,
+            int partition,
+            VersionSet held,
+            VersionSet after,
+            EventContext event) {
         Key key = request.key();
         checkBallots(Register.of(held), Register.of(after));
         WriteId writeId;
@@ -240,7 +250,11 @@ public final class Acceptor {
                         ? accept.delta()
                         : StateDeltas.between(held, after);
             }
-            writeId = stateView.write(List.of(new Mutation.SetState(partition, key, after, delta)), out);
+            Mutation.SetState voted = new Mutation.SetState(partition, key, after, delta);
+            List<Mutation> record =
+                    new ArrayList<>(StrayWrites.save(self, voted, List.of(held), event.cluster(), event.out()));
+            record.add(voted);
+            writeId = stateView.write(record, event.out());
         } else {
             return abstain(request, ReplicaStatus.STORAGE_FULL);
         }

@@ -55,6 +55,7 @@ public final class LocalProposer implements Proposer {
     private final LaggingOwners laggingOwners;
     private final PacedWrites pacedWrites;
     private final VoteLatency voteLatency = new VoteLatency();
+    private final HistoryLeases historyLeases = new HistoryLeases();
 
     /** The round in progress for each key. Used only for lookups. */
     private final Map<Key, Round> rounds = new HashMap<>();
@@ -85,6 +86,10 @@ public final class LocalProposer implements Proposer {
 
     VoteLatency voteLatency() {
         return voteLatency;
+    }
+
+    HistoryLeases historyLeases() {
+        return historyLeases;
     }
 
     @Override

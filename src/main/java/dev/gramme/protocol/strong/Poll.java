@@ -93,6 +93,9 @@ final class Poll {
             if (brief != null && view.understands(owner, Formats.DELTAS)) {
                 sentDelta.add(owner);
                 event.out().send(owner, brief, deadlineNanos);
+            } else if (request instanceof VoteRequest.Prepare prepare
+                    && !view.understands(owner, Formats.HISTORY_LEASES)) {
+                event.out().send(owner, prepare.forOlderMembers(), deadlineNanos);
             } else {
                 event.out().send(owner, request, deadlineNanos);
             }

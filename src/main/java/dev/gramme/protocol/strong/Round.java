@@ -1,5 +1,7 @@
 package dev.gramme.protocol.strong;
 
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.BucketProperty;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
@@ -14,6 +16,7 @@ import dev.gramme.protocol.coordinator.Operation;
 import dev.gramme.protocol.coordinator.Wait;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.UnsentChanges;
 import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.core.WriteWaiter;
 import dev.gramme.protocol.message.Message;
@@ -35,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>Prepare: ask the owners for their promises and states. This is left out if this node made the last proposal,
- *       because the promises for that one still hold.
+ *       because the promises for that one still hold, and if it has a {@linkplain HistoryLeases lease}.
  *   <li>Accept: carry out the waiting commands on the latest of those states, and ask the owners to accept the result.
  *       Of a large state, only a delta is sent. An owner that lacks its base says so, and gets the whole state.
  *   <li>Answer the clients. Commands that have come in the meantime get the next round.
@@ -94,6 +97,8 @@ final class Round extends Operation {
     /** The ballot of the latest poll. */
     private Ballot lastBallot = Ballot.NONE;
 
+    private long pollOpenedNanos;
+
     Round(List<StrongWrite> writes, LocalProposer proposer, EventContext event, CoordinatorContext context) {
         super(writes.getFirst().partition, event);
         this.key = writes.getFirst().command().key();
@@ -141,7 +146,9 @@ final class Round extends Operation {
         Register register = Register.of(own);
         // This node "leads" if it has proposed the state that it holds, and has promised no rival anything since. Then
         // the owners' promises still hold, and it skips the Prepare.
-        if (acceptor.leads(own) && !highest.isAbove(register.accepted())) {
+        if (acceptor.leads(own)
+                && !highest.isAbove(register.accepted())
+                && proposer.historyLeases().covers(key, event.nanos())) {
             propose(majority, register.accepted().next(), own, event);
         } else {
             prepare(majority, own, event);
@@ -159,7 +166,10 @@ final class Round extends Operation {
         Ballot ballot = new Ballot(time, acceptor.actor(), /* step= */ 0);
         VersionSet promised = Register.promising(own, ballot);
         event.out().count(MetricEvent.STRONG_PREPARED);
-        VoteRequest prepare = new VoteRequest.Prepare(id, key, majority.ring(), ballot, StateDigest.of(promised));
+        BucketProperties bucket = event.cluster().bucket(key.bucket());
+        long streamTime = Math.max(UnsentChanges.historyOf(bucket), bucket.timeOf(BucketProperty.CHANGES));
+        VoteRequest prepare =
+                new VoteRequest.Prepare(id, key, majority.ring(), ballot, StateDigest.of(promised), streamTime);
         Poll asked = new Poll(majority, prepare, ballot, context.self(), promised);
         if (open(Phase.PREPARING, asked, event) != null) {
             asked.send(/* delta= */ null, lastDeadlineNanos(), event);
@@ -180,7 +190,9 @@ final class Round extends Operation {
                 majority.size(),
                 acceptor::mint,
                 event.now().wallMillis());
-        while (outcomes.size() < Math.min(writes.size(), MAX_COMMANDS) && !machine.isFull()) {
+        while (outcomes.size() < Math.min(writes.size(), MAX_COMMANDS)
+                && !machine.isFull()
+                && writes.get(outcomes.size()).isCoveredByLease()) {
             StrongWrite next = writes.get(outcomes.size());
             // If the write can wait, awaitsTrim hands it back to the LocalProposer until the key is trimmed.
             if (machine.isCrowded() && next.awaitsTrim(event)) {
@@ -228,6 +240,7 @@ final class Round extends Operation {
         phase = next;
         poll = asked;
         lastBallot = asked.ballot();
+        pollOpenedNanos = event.nanos();
         timers.pollOpened(event);
         // A new ballot always changes the state, so there is a write to wait for.
         event.out().await(Objects.requireNonNull(cast.writeId()), new OwnVote(lastBallot, vote, event.nanos()));
@@ -356,6 +369,9 @@ final class Round extends Operation {
         boolean hasOwnVote = asked.ballot().actor() == acceptor.actor();
         // Whether the poll needs a step: it is won or lost, or the silent owners are to be asked again.
         boolean isDue = asked.isWon() || asked.isLost() || timers.isRepeatDue(event);
+        if (asked.isWon()) {
+            proposer.historyLeases().pollWon(key, pollOpenedNanos);
+        }
         if (hasOwnVote && asked.isWon() && phase == Phase.ACCEPTING) {
             asked.checkDecided();
             lateOwners.addAll(asked.silentOnDelta());

@@ -95,6 +95,12 @@ public final class StrongKeyMachine {
         this.current = versionOf(latest);
         this.lock = Register.of(latest).lock();
         this.unsent = new UnsentChanges(latest, bucket);
+        if (latest.register() != null && Register.hasPlainValue(latest)) {
+            // This proposal adopts a stray write, which a history must show like any other.
+            Version stray = current;
+            current = versionOf(VersionSet.EMPTY);
+            change(stray, /* isExpiry= */ false);
+        }
         deleteIfExpired();
     }
 

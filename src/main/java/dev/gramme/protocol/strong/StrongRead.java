@@ -139,7 +139,7 @@ final class StrongRead extends Operation {
 
     /**
      * Reads this node's state, and returns whether it may be the answer. It can't if this node abstains, has promised a
-     * higher ballot than it has accepted, or holds an expired value.
+     * higher ballot than it has accepted, or holds a value that has expired or has yet to be adopted.
      */
     private boolean readOwnState(EventContext event) {
         NodeId self = context.self();
@@ -148,6 +148,7 @@ final class StrongRead extends Operation {
         // Clocks differ, so an expired value must be deleted before a client hears that it is gone.
         if (!cast.vote().isGranted()
                 || !Register.of(own).isAtRest()
+                || Register.hasPlainValue(own)
                 || StrongKeyMachine.versionOf(own)
                         .content()
                         .isExpired(event.now().wallMillis())) {

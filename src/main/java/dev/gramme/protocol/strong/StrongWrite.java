@@ -35,6 +35,7 @@ final class StrongWrite extends Operation {
      */
     private final long lateNanos;
 
+    private final long arrivedNanos;
     private final long waitsForHistoryUntilNanos;
 
     /**
@@ -70,6 +71,7 @@ final class StrongWrite extends Operation {
         this.mayHaveActed = mayHaveActed;
         this.context = context;
         this.proposer = proposer;
+        this.arrivedNanos = event.nanos();
         this.lateNanos = event.nanosIn(Proposer.FRESH_MILLIS);
         this.patientUntilNanos = event.nanosIn(waitMillis());
         this.waitsForHistoryUntilNanos = Math.min(
@@ -116,6 +118,10 @@ final class StrongWrite extends Operation {
         return !(action instanceof Action.Repeatable)
                 || action instanceof Action.Lock
                 || action instanceof Action.Restore;
+    }
+
+    boolean isCoveredByLease() {
+        return proposer.historyLeases().covers(command.key(), arrivedNanos);
     }
 
     boolean mayWaitForHistory(EventContext event) {

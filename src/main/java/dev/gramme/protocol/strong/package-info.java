@@ -53,6 +53,12 @@
  * <p>A backup is not such a copy, because its ballots may come from another cluster. A restore is a command like any
  * write, and {@link RestoredVersions} decides it.
  *
+ * <h2>Members that have missed a change of the bucket</h2>
+ *
+ * <p>A member that takes a strong bucket for a plain one gets no help from the others, and what it writes alone is a
+ * {@linkplain dev.gramme.protocol.replica.StrayWrites stray write}. {@link HistoryLeases} keep one that has missed the
+ * beginning of a history from proposing.
+ *
  * <h2>Lost disks</h2>
  *
  * <p>An owner whose partition is incomplete does not vote. It becomes complete by comparing the partition with all

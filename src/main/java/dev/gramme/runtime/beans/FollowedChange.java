@@ -7,7 +7,7 @@ import java.util.List;
  * nodes join and leave automatically to match a wanted number of nodes.
  *
  * @param source where that number was read: a file, or {@code statefulset/NAME}
- * @param plan the id of the committed set of changes
+ * @param plan the id of the committed set of changes; empty if a change was withdrawn
  * @param changes such as "join gramme-3"
  */
 public record FollowedChange(String source, String plan, List<String> changes) {}

@@ -1,6 +1,7 @@
 package dev.gramme.runtime.beans;
 
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.text.Objection;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -27,6 +28,11 @@ public interface LocalNode {
 
     /** Describes a recent rollback of this node's disk, and what to do about it. */
     default Optional<String> rollback() {
+        return Optional.empty();
+    }
+
+    /** With {@code --follow}, why a node that has just started must not become ready. */
+    default Optional<Objection> readyObstacle() {
         return Optional.empty();
     }
 

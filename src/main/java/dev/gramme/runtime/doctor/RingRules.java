@@ -27,6 +27,19 @@ final class RingRules {
         }
     }
 
+    /** A ring of one member is left alone, because it has no place for a second copy. */
+    static void singleCopies(Evidence evidence, Findings findings) {
+        RingHead ring = evidence.status().ring();
+        int members = ring.members().size();
+        if (ring.replicas() == 1 && members > 1) {
+            findings.add(
+                    List.of(),
+                    "Each key has a single copy, although the ring has " + members + " members",
+                    "The loss of any disk loses data. Run `gramme cluster replicas " + Math.min(members, 3)
+                            + "` and commit it, or with `--follow`, set `--follow-replicas 3`.");
+        }
+    }
+
     /** The members that are down although the change in progress needs them. */
     private static List<String> blockers(Evidence evidence) {
         RingChange change = evidence.status().change();

@@ -30,6 +30,8 @@ public enum Rule {
     MERGES_BEHIND(Level.WARNING, DiskRules::mergesBehind),
     MEMBER_NOT_RESPONDING(Level.WARNING, MemberRules::notResponding),
     UNDER_REPLICATED(Level.WARNING, RingRules::tooFewMembers),
+    SINGLE_COPIES(Level.WARNING, RingRules::singleCopies),
+    STRAY_WRITES(Level.WARNING, new ReportedProblems("Plain writes to strong buckets were found on %s")),
     HOT_KEY(Level.WARNING, KeyRules::hot),
     MANY_SIBLINGS(Level.WARNING, KeyRules::manySiblings),
     WRONG_CLOCK(Level.WARNING, new ReportedProblems("The clock is not trusted on %s")),

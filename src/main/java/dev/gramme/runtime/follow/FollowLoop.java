@@ -1,20 +1,24 @@
 package dev.gramme.runtime.follow;
 
+import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.text.Objection;
 import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.protocol.controlplane.admin.ClusterCommand;
+import dev.gramme.protocol.controlplane.admin.ClusterCommandOutcome;
 import dev.gramme.protocol.controlplane.admin.RingPlan;
 import dev.gramme.protocol.controlplane.follow.FollowDecision;
 import dev.gramme.protocol.controlplane.follow.PodObservation;
 import dev.gramme.protocol.controlplane.follow.RingStep;
 import dev.gramme.protocol.controlplane.follow.WantedSize;
 import dev.gramme.protocol.message.PodStatus;
+import dev.gramme.protocol.message.StagedChange;
 import dev.gramme.runtime.beans.FollowedChange;
 import dev.gramme.runtime.loops.ControlLoop;
 import dev.gramme.runtime.metrics.NodeMetrics;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -48,6 +52,7 @@ public final class FollowLoop implements AutoCloseable {
     private volatile int size = PodStatus.UNKNOWN_SIZE;
     private volatile FollowDecision decision = FollowDecision.NONE;
     private volatile Optional<Objection> ringObstacle = Optional.empty();
+    private volatile Optional<Objection> readyObstacle = Objection.of("this node has not read the size yet");
 
     // Only the control loop uses these two.
     private boolean isCommitting;
@@ -86,15 +91,41 @@ public final class FollowLoop implements AutoCloseable {
             LOG.info(describeWait(next.stopObstacle().get()));
         }
         decision = next;
+        readyObstacle = next.readyObstacle();
         switch (next.ring()) {
             case RingStep.None ignored -> blockedBy(Optional.empty());
             case RingStep.Create ignored -> blockedBy(Optional.empty());
             case RingStep.Blocked blocked -> blockedBy(Objection.of(blocked.reason()));
             case RingStep.Commit commit -> commit(commit.command(), audit);
+            case RingStep.Withdraw withdraw -> withdraw(withdraw.joining(), audit);
         }
     }
 
     private void commit(ClusterCommand.Follow command, Consumer<FollowedChange> audit) {
+        administer(command, outcome -> {
+            RingPlan plan = Objects.requireNonNull(outcome.plan());
+            audit.accept(new FollowedChange(
+                    source.toString(),
+                    plan.id(),
+                    plan.changes().stream().map(FollowLoop::describe).toList()));
+            plan.warnings().forEach(warning -> LOG.warnf("plan %s: %s", plan.id(), warning));
+        });
+    }
+
+    private static String describe(StagedChange change) {
+        return change.kind().name().toLowerCase(Locale.ROOT) + " "
+                + (change.kind() == StagedChange.Kind.REPLICAS ? change.replicas() : change.node());
+    }
+
+    private void withdraw(List<NodeId> joining, Consumer<FollowedChange> audit) {
+        List<String> changes =
+                joining.stream().map(pod -> "withdraw join " + pod).toList();
+        administer(
+                new ClusterCommand.Cancel(),
+                outcome -> audit.accept(new FollowedChange(source.toString(), "", changes)));
+    }
+
+    private void administer(ClusterCommand command, Consumer<ClusterCommandOutcome> ifAccepted) {
         if (isCommitting || System.nanoTime() - nextCommitNanos < 0) {
             return;
         }
@@ -103,13 +134,8 @@ public final class FollowLoop implements AutoCloseable {
             isCommitting = false;
             nextCommitNanos = System.nanoTime() + RETRY_NANOS;
             blockedBy(Objection.fromText(outcome.refusal()));
-            RingPlan plan = outcome.plan();
-            if (plan != null) {
-                List<String> changes = plan.changes().stream()
-                        .map(change -> change.kind().name().toLowerCase(Locale.ROOT) + " " + change.node())
-                        .toList();
-                audit.accept(new FollowedChange(source.toString(), plan.id(), changes));
-                plan.warnings().forEach(warning -> LOG.warnf("plan %s: %s", plan.id(), warning));
+            if (outcome.refusal().isEmpty()) {
+                ifAccepted.accept(outcome);
             }
         });
     }
@@ -132,6 +158,11 @@ public final class FollowLoop implements AutoCloseable {
     /** Notes that the process has received SIGTERM. */
     public void terminate() {
         isTerminating = true;
+    }
+
+    /** See {@link FollowDecision#readyObstacle}. */
+    public Optional<Objection> readyObstacle() {
+        return readyObstacle;
     }
 
     public boolean mayStop() {

@@ -183,7 +183,8 @@ public final class ControlLoop implements RingAdmin, AutoCloseable {
      */
     public void compareAccessKeys(boolean toAll, Consumer<KeyComparison> done) {
         if (!loop.hasRoom()) {
-            done.accept(new KeyComparison(/* isMajority= */ false, List.of()));
+            done.accept(new KeyComparison(
+                    /* isMajority= */ false, List.copyOf(view().topology().members())));
             return;
         }
         loop.execute(() -> ask(request -> new ControlEvent.CompareAccessKeys(request, toAll), done));

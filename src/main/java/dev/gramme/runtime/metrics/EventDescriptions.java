@@ -58,6 +58,7 @@ final class EventDescriptions {
                 "Requests of clients and other nodes that waited because their key was not in memory";
             case REPLICA_WRITE -> "Writes that this node received as a replica";
             case REPLICA_WRITE_CHANGED_NOTHING -> "Writes that this node received as a replica and already had";
+            case STRAY_WRITE_SAVED -> "Plain writes to strong buckets that this node copied to gramme.lost-and-found";
             case VERSION_ALTERED -> "Versions of which two replicas held different contents; one copy was damaged";
             case ACTOR_RENEWED -> "Times that this node took a new actor because it may have forgotten writes";
             case MEMBER_DOWN -> "Times that this node marked another member as down";

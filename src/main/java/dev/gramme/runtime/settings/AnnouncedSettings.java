@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * that they can warn the operator of differences.
  *
  * @param weight the node's relative capacity; null unless {@code --weight} was given
- * @param replicas N; null unless {@code --replicas} was given
+ * @param replicas N; null unless {@code --replicas} was given without {@code --follow-replicas}
  * @param shared the settings that should be the same on all nodes, by flag. Equal values have equal texts
  */
 @RegisterForReflection
@@ -40,7 +40,10 @@ public record AnnouncedSettings(
         return new AnnouncedSettings(
                 zone,
                 config.get(Settings.WEIGHT).orElse(null),
-                config.isGiven(Settings.REPLICAS) ? config.get(Settings.REPLICAS) : null,
+                config.isGiven(Settings.REPLICAS)
+                                && config.get(Settings.FOLLOW_REPLICAS).isEmpty()
+                        ? config.get(Settings.REPLICAS)
+                        : null,
                 shared);
     }
 

@@ -60,6 +60,11 @@ public record InitialMembership(
                 zone.equals(Settings.NO_ZONE) ? zone : RingMember.UNKNOWN_ZONE);
         int weight = config.get(Settings.WEIGHT).orElse(RingMember.DEFAULT_WEIGHT);
         ConfiguredMember alone = new ConfiguredMember(new RingMember(self, zone, weight), advertised.toString());
+        if (config.get(Settings.FOLLOW_REPLICAS).isPresent()
+                && config.get(Settings.FOLLOW).isEmpty()) {
+            throw new StartRefusedException(
+                    "--follow-replicas needs --follow. Without it, use --replicas for a new cluster, or 'gramme cluster replicas'");
+        }
         if (listed.isEmpty() && seeds.isEmpty() && config.get(Settings.FOLLOW).isPresent()) {
             throw new StartRefusedException("--follow needs --seeds, through which the nodes find each other");
         }

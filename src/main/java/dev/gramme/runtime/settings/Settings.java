@@ -94,6 +94,12 @@ public final class Settings {
             "Join and leave the ring automatically, to match the size of a StatefulSet (statefulset/NAME) or the number"
                     + " in a file. Needs --seeds, and node ids that count from 0, such as gramme-0.");
 
+    public static final Setting<Optional<Integer>> FOLLOW_REPLICAS = optional(
+            "follow-replicas",
+            number(1, Ring.MAX_REPLICAS),
+            "With --follow, the number of copies of each key (N) to reach. A smaller cluster keeps one copy on each node,"
+                    + " and raises N as it grows. Takes the place of --replicas.");
+
     /** The zone of nodes without a configured one. */
     public static final String NO_ZONE = "default";
 

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import dev.gramme.it.harness.DynamoDb;
 import dev.gramme.model.access.Permission;
-import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.table.Item;
 import dev.gramme.model.table.Value;
 import java.net.URI;
@@ -262,13 +261,13 @@ class StreamsTest {
     }
 
     @Test
-    void only_the_beginning_of_a_stream_needs_all_members() {
+    void only_the_beginning_of_a_stream_is_refused_if_the_silent_members_could_write_alone() {
         dynamo.create(table("shop", "id:S"));
         create("bank", "KEYS_ONLY");
-        dynamo.silentMembers = List.of(new NodeId("n3"));
+        dynamo.silentMembers = List.of(dynamo.node().id());
 
         dynamo.send("UpdateTable", "{TableName:'shop', " + enabled("KEYS_ONLY") + "}")
-                .fails(503, "ServiceUnavailable", "Not heard from: [n3]");
+                .fails(503, "ServiceUnavailable", "could decide some keys alone");
         dynamo.send("UpdateTable", "{TableName:'bank', StreamSpecification:{StreamEnabled:false}}")
                 .isOk();
 

@@ -248,7 +248,7 @@ final class RandomMessages {
             case 36 ->
                 switch (random.nextInt(4)) {
                     case 0 -> new VoteRequest.Look(number(), key(), number(), number());
-                    case 1 -> new VoteRequest.Prepare(number(), key(), number(), ballot(), number());
+                    case 1 -> new VoteRequest.Prepare(number(), key(), number(), ballot(), number(), number());
                     case 2 ->
                         new VoteRequest.AcceptDelta(
                                 number(),
@@ -300,7 +300,8 @@ final class RandomMessages {
                                 PodStatus.Stage.values()[random.nextInt(4)],
                                 random.nextBoolean(),
                                 random.nextBoolean(),
-                                number()));
+                                number(),
+                                random.nextInt(4)));
             case 55 ->
                 random.nextBoolean()
                         ? new Message.ClockRequest(number())

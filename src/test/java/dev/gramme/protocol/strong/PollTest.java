@@ -20,7 +20,7 @@ class PollTest {
     private static final NodeId C = new NodeId("c");
     private static final Key KEY = Key.of("bucket", "key");
     private static final Ballot BALLOT = new Ballot(1, 7, 0);
-    private static final VoteRequest PREPARE = new VoteRequest.Prepare(1, KEY, 1, BALLOT, 0);
+    private static final VoteRequest PREPARE = new VoteRequest.Prepare(1, KEY, 1, BALLOT, 0, 0);
     private static final VoteRequest ACCEPT = new VoteRequest.Accept(1, KEY, 1, VersionSet.EMPTY);
 
     @Test

@@ -62,6 +62,10 @@ class RulesTest {
                 cluster.replicas = 5;
                 yield "3 members for 5 replicas";
             }
+            case SINGLE_COPIES -> {
+                cluster.replicas = 1;
+                yield "a single copy, although the ring has 3 members";
+            }
             case HOT_KEY -> {
                 cluster.keyWritesPerSecond = 9_000;
                 yield "carts/ann gets 90% of all writes";
@@ -97,6 +101,7 @@ class RulesTest {
             }
             case DISK_DAMAGE,
                     DISK_ROLLED_BACK,
+                    STRAY_WRITES,
                     MIXED_SETTINGS,
                     CERTIFICATE_EXPIRING,
                     WRONG_CLOCK,

@@ -173,6 +173,10 @@ public enum Fault {
     STALL_PODS,
     /** The API server gives stale sizes, or none. */
     FLAKY_API,
+    /** One pod becomes three, a joining pod dies, and the set is stopped while it shrinks. */
+    INTERRUPT_SCALING,
+    /** A bucket becomes strong and streams begin while a member is cut off and takes writes. Named scenarios only. */
+    MISS_NEW_BUCKETS,
     /** An operator who sees only readiness gives each node an empty disk in turn. Named scenarios only. */
     DRAIN_IN_TURN,
     /** N goes from 1 to 3, 6, 3 and 1, and some of these changes are cancelled first. Named scenarios only. */
@@ -190,7 +194,7 @@ public enum Fault {
 
     /** With any of these, the cluster follows a StatefulSet. Named scenarios only. */
     public static final List<Fault> OF_PODS =
-            List.of(SCALE_PODS, DELETE_PODS, EVICT_PODS, CRASH_PODS, STALL_PODS, FLAKY_API);
+            List.of(SCALE_PODS, DELETE_PODS, EVICT_PODS, CRASH_PODS, STALL_PODS, FLAKY_API, INTERRUPT_SCALING);
 
     private final String stream;
 

@@ -235,6 +235,8 @@ public final class FaultInjector {
                     LAGGING_SITES,
                     LOSE_SITE,
                     DRAIN_IN_TURN,
+                    INTERRUPT_SCALING,
+                    MISS_NEW_BUCKETS,
                     FOREIGN_VOLUMES,
                     TRUNCATE_FILES,
                     CHANGE_REPLICAS,

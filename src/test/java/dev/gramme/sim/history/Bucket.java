@@ -6,6 +6,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.protocol.index.Entries;
+import dev.gramme.protocol.replica.StrayWrites;
 
 /** The buckets of every simulation, one for each conflict policy. */
 public final class Bucket {
@@ -20,6 +21,15 @@ public final class Bucket {
 
     private static final String INDEXED = "orders.";
     private static final String STREAMED = "feed.";
+
+    /** Becomes strong, with a history, while a member is cut off. */
+    public static final String LATE_STRONG = STREAMED + "late-strong";
+
+    /** Is strong, and gets a history while a member is cut off. */
+    public static final String LATE_HISTORY = STREAMED + "late-history";
+
+    /** Gets a stream of keys while a member is cut off. */
+    public static final String LATE_PLAIN = STREAMED + "late-plain";
 
     private Bucket() {}
 
@@ -37,12 +47,15 @@ public final class Bucket {
     public static boolean isAboutIndexes(Key key) {
         return key.bucket().startsWith(INDEXED)
                 || key.bucket().startsWith(STREAMED)
+                || key.bucket().equals(StrayWrites.BUCKET)
                 || Entries.isHidden(key.bucket())
                 || key.bucket().startsWith(TableBuckets.PREFIX);
     }
 
     public static boolean isStrong(Key key) {
         return key.bucket().equals(STRONG)
+                || key.bucket().equals(LATE_STRONG)
+                || key.bucket().equals(LATE_HISTORY)
                 || key.bucket().equals(Catalogue.AGREEMENTS)
                 || (key.bucket().startsWith(TableBuckets.PREFIX) && key.bucket().endsWith("s"))
                 || key.bucket().equals(ChangeStream.PAGES)

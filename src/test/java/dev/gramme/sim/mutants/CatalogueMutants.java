@@ -14,8 +14,11 @@ import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.protocol.core.Effect;
 import dev.gramme.protocol.core.Event;
 import dev.gramme.protocol.core.LocalClient;
+import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.dataplane.DataEffect;
 import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.replica.StrayWrites;
 import dev.gramme.protocol.strong.StrongKeyMachine;
 import dev.gramme.sim.Tampering;
 import dev.gramme.sim.clients.ForwardingClient;
@@ -100,6 +103,29 @@ final class CatalogueMutants {
                                     m.accessKeys(),
                                     m.provenance()))
                     : effect;
+        }
+    }
+
+    /** A node drops a plain write that meets an agreed value. */
+    static final class DropsStrayWrites implements Tampering {
+        @Override
+        public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
+            return effects.stream()
+                    .map(effect -> effect instanceof DataEffect.Persist write
+                            ? new DataEffect.Persist(
+                                    write.writeId(),
+                                    write.mutations().stream()
+                                            .map(DropsStrayWrites::withoutCopy)
+                                            .toList())
+                            : effect)
+                    .toList();
+        }
+
+        private static Mutation withoutCopy(Mutation mutation) {
+            return mutation instanceof Mutation.SetHint hint
+                            && hint.key().bucket().equals(StrayWrites.BUCKET)
+                    ? new Mutation.Barrier(hint.partition())
+                    : mutation;
         }
     }
 }

@@ -7,6 +7,7 @@ import dev.gramme.protocol.core.BackgroundWork;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.sim.Scenario;
 import dev.gramme.sim.Tampering;
+import dev.gramme.sim.changes.MissedBucketsKeepPromises;
 import dev.gramme.sim.changes.StreamsShowEveryChange;
 import dev.gramme.sim.checks.AcknowledgementsAreDurable;
 import dev.gramme.sim.checks.BackgroundWorkIsAdmitted;
@@ -398,6 +399,9 @@ enum Mutant {
             "three pods are evicted", AcknowledgedWritesSurvive.class, MemberMutants.ReadyWithoutData::new),
     POD_STOPS_BEFORE_HANDOFF(
             "pods are scaled by a flaky API", PodsFollowTheirSize.class, PodMutants.StopsBeforeHandoff::new),
+    DROPS_STRAY_WRITES(
+            "a member misses new buckets", MissedBucketsKeepPromises.class, CatalogueMutants.DropsStrayWrites::new),
+    POD_KEEPS_UNWANTED_JOINS("scaling is interrupted", PodsFollowTheirSize.class, PodMutants.KeepsUnwantedJoins::new),
     POD_SHRINKS_WITHOUT_SIZE(
             "pods are scaled by a flaky API", PodsFollowTheirSize.class, PodMutants.ShrinksWithoutSize::new),
     POD_STOPS_WHEN_A_LOOP_STALLS(

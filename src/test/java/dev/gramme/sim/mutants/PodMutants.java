@@ -15,7 +15,6 @@ import dev.gramme.sim.Tampering;
 import dev.gramme.sim.faults.pods.SimStatefulSet;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Mutants of nodes that follow the size of a StatefulSet. */
@@ -37,8 +36,7 @@ final class PodMutants {
             boolean isLeaving = cause instanceof ControlEvent.PodObserved(PodObservation own)
                     && own.isTerminating()
                     && SimStatefulSet.PODS.isSurplus(self, own.size().pods());
-            Effect stop =
-                    new ControlEffect.Followed(new FollowDecision(RingStep.NONE, true, Optional.empty(), List.of()));
+            Effect stop = new ControlEffect.Followed(FollowDecision.STOP);
             return isLeaving ? Stream.concat(effects.stream(), Stream.of(stop)).toList() : effects;
         }
     }
@@ -65,6 +63,17 @@ final class PodMutants {
                             new Message.PodPoll(
                                     poll.round(), poll.isAnswer(), poll.sender().withStage(PodStatus.Stage.RUNNING)))
                     : event;
+        }
+    }
+
+    /** A join goes on although its pod is no longer wanted. */
+    static final class KeepsUnwantedJoins implements Tampering {
+        @Override
+        public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
+            return effects.stream()
+                    .filter(effect -> !(effect instanceof ControlEffect.Followed(FollowDecision decision)
+                            && decision.ring() instanceof RingStep.Withdraw))
+                    .toList();
         }
     }
 }

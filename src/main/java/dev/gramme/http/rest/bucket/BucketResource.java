@@ -39,7 +39,7 @@ import java.util.Set;
  * its own has the defaults.
  *
  * <p>A PUT names only the properties to change. Most changes are stored at this node and then spread to the others.
- * Making a bucket strong or beginning a change stream needs all members at once ({@link StrongBuckets}), and the bucket
+ * Making a bucket strong or beginning a change stream needs nearly all members ({@link StrongBuckets}), and the bucket
  * that stores a DynamoDB table has rules of its own ({@link #setOfTable}).
  */
 @Path("/v1/buckets")

@@ -1,5 +1,6 @@
 package dev.gramme.http.rest.bucket;
 
+import dev.gramme.http.NewStreams;
 import dev.gramme.http.Problem;
 import dev.gramme.http.ProblemKind;
 import dev.gramme.http.listing.KeyListing;
@@ -8,29 +9,24 @@ import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.BucketProperty;
 import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.request.KeyRange;
-import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.request.Reservation;
-import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.text.Objection;
+import dev.gramme.protocol.catalogue.AbsentMembers;
 import dev.gramme.protocol.catalogue.CatalogueReplica;
-import dev.gramme.protocol.controlplane.admin.KeyComparison;
 import dev.gramme.runtime.beans.AccessKeys;
 import dev.gramme.runtime.beans.Buckets;
 import dev.gramme.runtime.beans.Changes;
 import dev.gramme.runtime.beans.RequestCoordinator;
 import io.smallrye.mutiny.Uni;
 import jakarta.inject.Singleton;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
+import java.util.function.Function;
 
 /**
- * Carries out the two changes of a bucket that every member must know of: making it strong, and beginning a change
- * stream. A member that missed the change would still take plain writes, or leave writes out of the stream.
- *
- * <p>So all members must answer before the change, or it is refused. They must also confirm it afterwards, or its
- * outcome is reported as indeterminate.
+ * Carries out the two changes of a bucket that nearly every member must know of: making it strong, and beginning a
+ * change stream. {@link AbsentMembers} decides who may be missing. If too many are missing before the change, it is
+ * refused. If too many fail to confirm it afterwards, its outcome is reported as indeterminate.
  */
 @Singleton
 public final class StrongBuckets {
@@ -46,60 +42,59 @@ public final class StrongBuckets {
         this.changes = changes;
     }
 
-    /** Sets the properties if all members are up and the bucket is empty, and waits until all members have them. */
+    /** Sets the properties if the bucket is empty, and waits until the members that are up have them. */
     Uni<BucketProperties> makeStrong(BucketProperties strong, Set<BucketProperty<?>> named) {
-        return setOnAllMembers(
-                strong, named, "become strong", "is strong", () -> refuseUnlessEmpty(everyKeyOf(strong.bucket())));
+        BucketProperties before = buckets.properties(strong.bucket());
+        Function<AbsentMembers, Optional<Objection>> rule = absent -> absent.objectionToStrong(before);
+        return requireMembers(rule, strong.bucket() + " can't become strong now")
+                .call(absent -> refuseUnlessEmpty(everyKeyOf(before, absent)))
+                .chain(() -> setAndConfirm(strong, named, rule, "is strong"));
     }
 
     Uni<BucketProperties> beginStream(BucketProperties streamed, Set<BucketProperty<?>> named) {
-        return setOnAllMembers(
-                streamed,
-                named,
-                "begin a stream",
-                "has a stream",
-                () -> Uni.createFrom().voidItem());
+        BucketProperties before = buckets.properties(streamed.bucket());
+        Function<AbsentMembers, Optional<Objection>> rule = absent -> absent.objectionToStream(before);
+        return requireMembers(rule, streamed.bucket() + " can't begin a stream now")
+                .chain(() -> setAndConfirm(streamed, named, rule, "has a stream"));
+    }
+
+    private Uni<AbsentMembers> requireMembers(Function<AbsentMembers, Optional<Objection>> rule, String refusal) {
+        return announceToMembers()
+                .invoke(absent -> rule.apply(absent).ifPresent(objection -> {
+                    throw ProblemKind.UNAVAILABLE.failed(
+                            "the bucket " + refusal + ": " + objection.reason(),
+                            "Start these members, or remove them from the ring, and try again.");
+                }));
     }
 
     /**
-     * Checks that all members answer, sets the properties, and checks that all members have them.
-     *
      * @param named the properties that the request sets explicitly
-     * @param change completes "a bucket can ..." in an error message
      * @param result completes "the bucket ... now" in an error message
-     * @param check runs before the change, and may refuse it
      */
-    private Uni<BucketProperties> setOnAllMembers(
+    private Uni<BucketProperties> setAndConfirm(
             BucketProperties wanted,
             Set<BucketProperty<?>> named,
-            String change,
-            String result,
-            Supplier<Uni<?>> check) {
-        String bucket = wanted.bucket();
-        return announceToMembers()
-                .invoke(away -> {
-                    if (!away.isEmpty()) {
-                        throw ProblemKind.UNAVAILABLE.failed(
-                                "a bucket can " + change + " only while all members are up, and " + away
-                                        + " did not answer",
-                                "Start these members, or remove them from the ring, and try again.");
-                    }
-                })
-                .call(check)
-                .call(() -> finishEarlierStream(wanted, named))
+            Function<AbsentMembers, Optional<Objection>> rule,
+            String result) {
+        BucketProperties before = buckets.properties(wanted.bucket());
+        return finishEarlierStream(wanted, named)
                 .chain(() -> buckets.set(wanted, named))
-                .call(() -> announceToMembers().invoke(away -> {
-                    if (!away.isEmpty()) {
-                        throw Problem.of(
-                                        ProblemKind.INDETERMINATE,
-                                        "the bucket " + bucket + " " + result + " now, but " + away
-                                                + " did not confirm that")
-                                .withHint("Use the bucket when GET /v1/buckets/" + bucket
-                                        + " shows the change on every member.")
-                                .withOutcome(Problem.INDETERMINATE)
-                                .toException();
+                .call(() -> announceToMembers().chain(absent -> {
+                    Optional<Objection> objection = rule.apply(absent);
+                    if (objection.isPresent()) {
+                        throw unconfirmed(wanted.bucket(), result, objection.get());
                     }
+                    return NewStreams.awaitLeases(absent, before);
                 }));
+    }
+
+    private static RuntimeException unconfirmed(String bucket, String result, Objection objection) {
+        return Problem.of(
+                        ProblemKind.INDETERMINATE,
+                        "the bucket " + bucket + " " + result + " now, but " + objection.reason())
+                .withHint("Use the bucket when GET /v1/buckets/" + bucket + " shows the change on every member.")
+                .withOutcome(Problem.INDETERMINATE)
+                .toException();
     }
 
     /** Lets the bucket's earlier stream publish all its changes, if another one is to begin. */
@@ -130,15 +125,16 @@ public final class StrongBuckets {
      * Brings all reachable members up to date on the buckets, and returns those that did not confirm it. The comparison
      * of access keys does that, because it covers the buckets' properties too.
      */
-    Uni<List<NodeId>> announceToMembers() {
-        return accessKeys.compare(/* toAll= */ true).map(KeyComparison::others);
+    Uni<AbsentMembers> announceToMembers() {
+        return accessKeys
+                .compare(/* toAll= */ true)
+                .map(compared -> new AbsentMembers(compared.others(), buckets.view()));
     }
 
-    /** Returns a listing of the whole bucket with one key per page. It asks all owners, so that no value is missed. */
-    private ListPosition everyKeyOf(String bucket) {
-        RequestOptions allOwners = RequestOptions.STRICT.withR(RequestOptions.ALL_OWNERS);
+    /** Returns a listing of the whole bucket with one key per page. */
+    private ListPosition everyKeyOf(BucketProperties bucket, AbsentMembers absent) {
         return ListPosition.first(
-                KeyRange.all(bucket).in(buckets.properties(bucket)), 1, false, allOwners, buckets.partitions());
+                KeyRange.all(bucket.bucket()).in(bucket), 1, false, absent.allOtherOwners(), buckets.partitions());
     }
 
     private Uni<Void> refuseUnlessEmpty(ListPosition from) {

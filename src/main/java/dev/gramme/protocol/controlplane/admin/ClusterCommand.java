@@ -50,7 +50,7 @@ public sealed interface ClusterCommand {
          * Returns this as a change of the ring with version {@code base}, without the number that orders it among the
          * staged changes.
          */
-        StagedChange on(long base) {
+        public StagedChange on(long base) {
             return new StagedChange(
                     node,
                     0,

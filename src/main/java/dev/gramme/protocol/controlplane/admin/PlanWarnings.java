@@ -10,7 +10,9 @@ import java.util.Collection;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Writes the warnings of a {@link RingPlan}: what the change costs in safety and in traffic, one line each, for the
@@ -99,6 +101,17 @@ final class PlanWarnings {
                     + " recent write: clients that must not miss one need quorum=strict. With quorum=local,"
                     + " they see only the writes of their own site for certain");
         }
+    }
+
+    /** Warns of the members for which the change would wait. */
+    static List<String> ofAbsentMembers(Ring before, Ring after, SortedSet<NodeId> excluded, Predicate<NodeId> isUp) {
+        return Stream.concat(before.memberIds().stream(), after.memberIds().stream())
+                .distinct()
+                .filter(node -> !excluded.contains(node) && !isUp.test(node))
+                .map(node -> node + " is down or does not answer, and a ring change needs every member, so this one"
+                        + " will wait for it. Start " + node + ", or if it is permanently gone, run"
+                        + " `gramme cluster remove --force " + node + "` and commit that too")
+                .toList();
     }
 
     /** Warns of members that were started in another zone than the ring gives them. */

@@ -78,6 +78,7 @@ final class RingPlanner {
         }
         SortedSet<NodeId> excluded = draft.members().excluded();
         List<String> warnings = new ArrayList<>(draft.warnings());
+        warnings.addAll(PlanWarnings.ofAbsentMembers(settled, after, excluded, changeValidator::isUp));
         warnings.addAll(PlanWarnings.of(settled, after, excluded));
         warnings.addAll(ChosenQuorums.warnings(changeValidator.buckets(), settled, after));
         warnings.addAll(PlanWarnings.ofConfiguredZones(after, records.values()));
@@ -159,6 +160,7 @@ final class RingPlanner {
         SortedSet<NodeId> excluded = inProgress.without(dead).excluded();
         List<String> warnings = new ArrayList<>();
         warnings.add("the change in progress can't be altered any more, and completes without waiting for " + dead);
+        warnings.addAll(PlanWarnings.ofAbsentMembers(settled, target, excluded, changeValidator::isUp));
         for (NodeId node : dead) {
             if (target.members().containsKey(node)) {
                 warnings.add(node + " is still in ring " + target.version()

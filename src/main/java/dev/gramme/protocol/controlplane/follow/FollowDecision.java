@@ -19,9 +19,18 @@ import java.util.Optional;
  *     it may stop
  * @param stalledLeaves the surplus pods that are down but still in the ring. They can't hand off their data, and
  *     Kubernetes does not start them again, so an operator must act
+ * @param readyObstacle why a pod that has just started must not become ready; empty if it may
  */
 public record FollowDecision(
-        RingStep ring, boolean mayStop, Optional<Objection> stopObstacle, List<NodeId> stalledLeaves) {
+        RingStep ring,
+        boolean mayStop,
+        Optional<Objection> stopObstacle,
+        List<NodeId> stalledLeaves,
+        Optional<Objection> readyObstacle) {
     /** Nothing to do, and the node keeps running. */
-    public static final FollowDecision NONE = new FollowDecision(RingStep.NONE, false, Optional.empty(), List.of());
+    public static final FollowDecision NONE =
+            new FollowDecision(RingStep.NONE, false, Optional.empty(), List.of(), Optional.empty());
+
+    public static final FollowDecision STOP =
+            new FollowDecision(RingStep.NONE, true, Optional.empty(), List.of(), Optional.empty());
 }

@@ -2,6 +2,7 @@ package dev.gramme.protocol.controlplane.follow;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.message.PodStatus;
+import dev.gramme.protocol.message.TransitionProgress;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -25,6 +26,8 @@ final class FollowTimers {
     private long zonesSinceNanos;
     private boolean isTerminating;
     private long terminatingSinceNanos;
+    private List<TransitionProgress> progress = List.of();
+    private long progressSinceNanos;
 
     FollowTimers(FollowTimings timings) {
         this.timings = timings;
@@ -43,6 +46,13 @@ final class FollowTimers {
         if (own.isTerminating() && !isTerminating) {
             isTerminating = true;
             terminatingSinceNanos = nowNanos;
+        }
+    }
+
+    void progressed(List<TransitionProgress> ofNodes, long nowNanos) {
+        if (!ofNodes.equals(progress)) {
+            progress = ofNodes;
+            progressSinceNanos = nowNanos;
         }
     }
 
@@ -72,6 +82,7 @@ final class FollowTimers {
                 moved.equals(movedPods)
                         && nowNanos - zonesSinceNanos >= timings.stableZones().toNanos(),
                 isTerminating && nowNanos - terminatingSinceNanos >= patienceNanos,
+                isTerminating && nowNanos - progressSinceNanos >= patienceNanos,
                 longAbsent);
     }
 }

@@ -6,6 +6,8 @@ import dev.gramme.model.ring.Topology;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.PodStatus;
+import dev.gramme.protocol.message.TransitionProgress;
+import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -48,5 +50,10 @@ public record KnownCluster(
      */
     boolean isPresent(NodeId id, @Nullable PodStatus answer) {
         return isUp(id) && (answer == null ? isOlder(id) : answer.stage() != PodStatus.Stage.STOPPING);
+    }
+
+    /** How far each node is with the ring change. */
+    List<TransitionProgress> progress() {
+        return records.values().stream().map(MemberDescriptor::progress).toList();
     }
 }

@@ -9,6 +9,8 @@ import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.PodStatus;
 import dev.gramme.protocol.message.StagedChange;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -16,10 +18,11 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Decides which change makes the ring match the size of the StatefulSet: wanted pods must join, and surplus pods must
- * leave. The rules also create the first ring, and update the zone of a pod that has moved.
+ * leave. The rules also create the first ring, update the zone of a pod that has moved, and change N.
  *
  * <p>This is a pure function of a {@link Situation}.
  *
@@ -40,16 +43,18 @@ final class ResizeRules {
         if (size.pods() == 0) {
             return RingStep.NONE;
         }
+        List<NodeId> unwanted = UnwantedJoins.in(situation);
+        if (!unwanted.isEmpty()) {
+            return UnwantedJoins.withdraw(unwanted, situation);
+        }
         if (size.pods() < situation.leastSize()) {
             return new RingStep.Blocked("a size of " + size.pods() + " is too small for "
-                    + situation.topology().latest().replicas() + " replicas. Scale up to at least "
+                    + situation.dueReplicas() + " replicas. Scale up to at least "
                     + situation.leastSize());
         }
         List<NodeId> stalled = stalledLeaves(situation);
         if (!stalled.isEmpty()) {
-            return new RingStep.Blocked(
-                    stalled + " stopped before handing off their data. Scale up again, wait until all pods are ready,"
-                            + " and then scale down");
+            return new RingStep.Blocked(describeStalled(stalled, situation));
         }
         return situation.cluster().hasRing() ? change(situation) : create(situation);
     }
@@ -62,6 +67,34 @@ final class ResizeRules {
                 .filter(id -> situation.pods().isSurplus(id, situation.size()))
                 .filter(situation.cluster()::isDown)
                 .toList();
+    }
+
+    private static String describeStalled(List<NodeId> stalled, Situation situation) {
+        int size = 1 + situation.pods().ordinal(Collections.max(stalled, PodSet.ORDER));
+        return stalled + " stopped before handing off their data. Scale up again to " + size
+                + ", wait until all pods are ready, and then scale down";
+    }
+
+    /**
+     * Objects if the stalled leaves have taken a majority of the members, or of some partition's owners, with them.
+     * Requests then fail until an operator acts, so the set must not look as if it had started well.
+     */
+    static Optional<Objection> readyObstacle(Situation situation) {
+        List<NodeId> stalled = stalledLeaves(situation);
+        if (stalled.isEmpty()) {
+            return Optional.empty();
+        }
+        boolean lacksMajority = Stream.of(
+                        situation.topology().settled(), situation.topology().latest())
+                .<Collection<NodeId>>flatMap(ring -> Stream.concat(Stream.of(ring.memberIds()), ring.owners().stream()))
+                .anyMatch(
+                        voters -> 2 * voters.stream().filter(stalled::contains).count() >= voters.size());
+        return lacksMajority ? Objection.of(describeStalled(stalled, situation)) : Optional.empty();
+    }
+
+    /** Whether {@link #decide} needs the other nodes' answers. */
+    static boolean isAnyStepDue(Situation situation) {
+        return !dueChanges(situation).isEmpty() || !UnwantedJoins.in(situation).isEmpty();
     }
 
     /**
@@ -82,7 +115,9 @@ final class ResizeRules {
                     Objects.requireNonNull(situation.cluster().records().get(pod));
             members.add(new RingMember(pod, record.zone(), record.weight()));
         }
-        return situation.pods().ordinal(situation.self()) == 0 ? new RingStep.Create(members) : RingStep.NONE;
+        return situation.pods().ordinal(situation.self()) == 0
+                ? new RingStep.Create(members, situation.dueReplicas())
+                : RingStep.NONE;
     }
 
     private static RingStep change(Situation situation) {
@@ -102,6 +137,16 @@ final class ResizeRules {
             freeBytes.put(
                     node, Objects.requireNonNull(situation.answers().get(node)).freeBytes());
         }
+        Optional<Objection> disagreement = disagreementOnReplicas(needed, situation);
+        if (disagreement.isPresent()) {
+            // Joins go ahead, because the rollout that brings the new N may be waiting for them.
+            changes = changes.stream()
+                    .filter(change -> change.kind() != StagedChange.Kind.REPLICAS)
+                    .toList();
+            if (changes.isEmpty()) {
+                return new RingStep.Blocked(disagreement.get().reason());
+            }
+        }
         Optional<NodeId> lowest =
                 ring.memberIds().stream().filter(situation.pods()::contains).min(PodSet.ORDER);
         if (lowest.isEmpty()) {
@@ -113,11 +158,25 @@ final class ResizeRules {
                 : RingStep.NONE;
     }
 
+    /** All wanted pods must name the same N. Members of another set may also name none. */
+    private static Optional<Objection> disagreementOnReplicas(SortedSet<NodeId> nodes, Situation situation) {
+        for (NodeId node : nodes) {
+            int theirs = Objects.requireNonNull(situation.answers().get(node)).wantedReplicas();
+            boolean hasSay =
+                    situation.pods().contains(node) ? !situation.pods().isSurplus(node, situation.size()) : theirs != 0;
+            if (hasSay && theirs != situation.wantedReplicas()) {
+                return Objection.of(node + " does not have --follow-replicas " + situation.wantedReplicas()
+                        + ". Restart all nodes with the same number");
+            }
+        }
+        return Optional.empty();
+    }
+
     /**
-     * The joins, leaves and changes of zones that are due, in order of node. A size or a zone counts only once it has
-     * been the same for a while. Empty while another ring change is in progress.
+     * The changes that are due, in order of node. A size or a zone counts only once it has been the same for a while.
+     * Empty while another ring change is in progress.
      */
-    static List<StagedChange> dueChanges(Situation situation) {
+    private static List<StagedChange> dueChanges(Situation situation) {
         if (!situation.elapsed().isSizeStable() || situation.topology().target() != null) {
             return List.of();
         }
@@ -137,6 +196,11 @@ final class ResizeRules {
             if (situation.pods().isSurplus(member, situation.size())) {
                 changes.put(member, new StagedChange(member, 0, ring.version(), StagedChange.Kind.LEAVE, 0, null));
             }
+        }
+        if (situation.dueReplicas() != ring.replicas()) {
+            changes.put(
+                    StagedChange.CLUSTER,
+                    ClusterCommand.Stage.replicas(situation.dueReplicas()).on(ring.version()));
         }
         return List.copyOf(changes.values());
     }

@@ -1,5 +1,6 @@
 package dev.gramme.protocol.controlplane.follow;
 
+import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.RingMember;
 import dev.gramme.protocol.controlplane.admin.ClusterCommand;
 import java.util.List;
@@ -18,8 +19,11 @@ public sealed interface RingStep {
     record Blocked(String reason) implements RingStep {}
 
     /** Create the first ring. */
-    record Create(List<RingMember> members) implements RingStep {}
+    record Create(List<RingMember> members, int replicas) implements RingStep {}
 
-    /** Start these joins, leaves and changes of zones, as if an operator had committed them. */
+    /** Start these joins, leaves and changes of zones and of N, as if an operator had committed them. */
     record Commit(ClusterCommand.Follow command) implements RingStep {}
+
+    /** Cancel the change in progress, because it adds these pods, which are no longer wanted. */
+    record Withdraw(List<NodeId> joining) implements RingStep {}
 }

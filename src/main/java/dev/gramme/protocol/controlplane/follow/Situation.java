@@ -1,7 +1,6 @@
 package dev.gramme.protocol.controlplane.follow;
 
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.protocol.message.PodStatus;
 import java.util.SortedMap;
@@ -13,6 +12,7 @@ import java.util.SortedSet;
  *
  * @param own the latest facts about this node's own pod, including its latest attempt to read the size
  * @param size the last size that this node could read; {@link PodStatus#UNKNOWN_SIZE} if there was none
+ * @param wantedReplicas the N to reach; 0 to leave N alone
  * @param cluster the ring, and what gossip says about the nodes
  * @param answers the states of the nodes that have answered the latest poll, this one included
  */
@@ -20,6 +20,7 @@ record Situation(
         NodeId self,
         PodObservation own,
         int size,
+        int wantedReplicas,
         KnownCluster cluster,
         SortedMap<NodeId, PodStatus> answers,
         Elapsed elapsed) {
@@ -28,10 +29,15 @@ record Situation(
      *
      * @param isSizeStable whether the size has been the same for long enough to act on it; likewise the pods' zones
      * @param isOutOfPatience whether SIGTERM came too long ago to keep waiting for a size that is known and stable
+     * @param isChangeStuck whether no ring change has advanced for too long since SIGTERM
      * @param longAbsent the members that have been absent for too long since SIGTERM to wait for them
      */
     record Elapsed(
-            boolean isSizeStable, boolean areZonesStable, boolean isOutOfPatience, SortedSet<NodeId> longAbsent) {}
+            boolean isSizeStable,
+            boolean areZonesStable,
+            boolean isOutOfPatience,
+            boolean isChangeStuck,
+            SortedSet<NodeId> longAbsent) {}
 
     PodSet pods() {
         return PodSet.of(self);
@@ -43,10 +49,25 @@ record Situation(
 
     /** The smallest size that leaves the ring with N members, counting those that are no pods of this set. */
     int leastSize() {
-        Ring ring = topology().latest();
-        long ofOtherSets =
-                ring.memberIds().stream().filter(id -> !pods().contains(id)).count();
-        return Math.max(1, ring.replicas() - (int) ofOtherSets);
+        return Math.max(1, Math.min(dueReplicas(), topology().latest().replicas()) - membersOfOtherSets());
+    }
+
+    /**
+     * The N that the next ring should have. It rises towards the wanted one as far as the size allows. It falls only if
+     * a lower one is wanted, so that a mistaken size deletes no copies.
+     */
+    int dueReplicas() {
+        int present = topology().latest().replicas();
+        if (wantedReplicas == 0) {
+            return present;
+        }
+        return Math.min(wantedReplicas, Math.max(cluster.hasRing() ? present : 1, size + membersOfOtherSets()));
+    }
+
+    private int membersOfOtherSets() {
+        return (int) topology().latest().memberIds().stream()
+                .filter(id -> !pods().contains(id))
+                .count();
     }
 
     boolean doesAnyNodeKnowARing() {

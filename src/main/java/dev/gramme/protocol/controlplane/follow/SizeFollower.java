@@ -2,6 +2,8 @@ package dev.gramme.protocol.controlplane.follow;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.text.Objection;
+import dev.gramme.protocol.codec.Formats;
+import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.PodStatus;
 import java.util.List;
@@ -37,6 +39,7 @@ public final class SizeFollower {
 
     private final NodeId self;
     private final PodSet pods;
+    private final int wantedReplicas;
     private final FollowTimers timers;
     /** The nodes that have yet to answer the current poll; empty if no poll is in progress. */
     private final SortedSet<NodeId> awaited = new TreeSet<>();
@@ -58,8 +61,12 @@ public final class SizeFollower {
 
     private long roundNanos;
 
-    /** @param bootId keeps answers to an earlier process from counting */
-    public SizeFollower(NodeId self, long bootId, FollowTimings timings) {
+    /**
+     * @param bootId keeps answers to an earlier process from counting
+     * @param wantedReplicas the N to reach; 0 to leave N alone
+     */
+    public SizeFollower(NodeId self, long bootId, FollowTimings timings, int wantedReplicas) {
+        this.wantedReplicas = wantedReplicas;
         this.self = self;
         this.pods = PodSet.of(self);
         this.round = bootId;
@@ -74,7 +81,7 @@ public final class SizeFollower {
         return new Message.PodPoll(
                 question.round(),
                 true,
-                new PodStatus(PodStatus.UNKNOWN_SIZE, PodStatus.Stage.RUNNING, hasRing, hasRing, Long.MAX_VALUE));
+                new PodStatus(PodStatus.UNKNOWN_SIZE, PodStatus.Stage.RUNNING, hasRing, hasRing, Long.MAX_VALUE, 0));
     }
 
     public void observed(PodObservation observation, KnownCluster cluster, long nowNanos, Out out) {
@@ -83,6 +90,9 @@ public final class SizeFollower {
         }
         own = observation;
         timers.observed(observation, ResizeRules.movedPods(pods, cluster), nowNanos);
+        if (observation.isTerminating()) {
+            timers.progressed(cluster.progress(), nowNanos);
+        }
         PodStatus.Stage before = stage;
         if (observation.isTerminating()) {
             // A pod beyond the wanted size leaves the ring. Any other waits for its turn to restart.
@@ -102,13 +112,11 @@ public final class SizeFollower {
         awaited.clear();
         answers.clear();
         rivals.clear();
-        if (own.isTerminating()
-                || !cluster.hasRing()
-                || !ResizeRules.dueChanges(situation(cluster, nowNanos)).isEmpty()) {
+        if (own.isTerminating() || !cluster.hasRing() || ResizeRules.isAnyStepDue(situation(cluster, nowNanos))) {
             for (NodeId node : cluster.records().keySet()) {
                 if (!node.equals(self) && !cluster.isDown(node) && !cluster.isOlder(node)) {
                     awaited.add(node);
-                    out.send(node, new Message.PodPoll(round, false, status(cluster)));
+                    out.send(node, new Message.PodPoll(round, false, statusFor(node, cluster)));
                 }
             }
         }
@@ -122,7 +130,7 @@ public final class SizeFollower {
             if (poll.sender().stage() == PodStatus.Stage.WAITING && PodSet.ORDER.compare(from, self) > 0) {
                 rivals.add(from);
             }
-            out.send(from, new Message.PodPoll(poll.round(), true, status(cluster)));
+            out.send(from, new Message.PodPoll(poll.round(), true, statusFor(from, cluster)));
         } else if (poll.round() == round && awaited.remove(from)) {
             answers.put(from, poll.sender());
             if (awaited.isEmpty()) {
@@ -133,7 +141,7 @@ public final class SizeFollower {
 
     private void decide(KnownCluster cluster, long nowNanos, Out out) {
         awaited.clear();
-        answers.put(self, status(cluster));
+        answers.put(self, statusFor(self, cluster));
         rivals.forEach(
                 rival -> answers.computeIfPresent(rival, (node, answer) -> answer.withStage(PodStatus.Stage.WAITING)));
         if (own.isTerminating()) {
@@ -149,7 +157,12 @@ public final class SizeFollower {
             stage = PodStatus.Stage.STOPPING;
         }
         RingStep step = mayStop ? RingStep.NONE : ResizeRules.decide(situation);
-        out.decided(new FollowDecision(step, mayStop, stopObstacle, ResizeRules.stalledLeaves(situation)));
+        out.decided(new FollowDecision(
+                step,
+                mayStop,
+                stopObstacle,
+                ResizeRules.stalledLeaves(situation),
+                ResizeRules.readyObstacle(situation)));
     }
 
     private Situation situation(KnownCluster cluster, long nowNanos) {
@@ -157,12 +170,21 @@ public final class SizeFollower {
                 self,
                 own,
                 timers.size(),
+                wantedReplicas,
                 cluster,
                 answers,
                 timers.elapsed(ResizeRules.movedPods(pods, cluster), nowNanos));
     }
 
-    private PodStatus status(KnownCluster cluster) {
-        return new PodStatus(own.size().pods(), stage, cluster.hasRing(), own.isComplete(), own.freeBytes());
+    private PodStatus statusFor(NodeId receiver, KnownCluster cluster) {
+        boolean isUnderstood = cluster.records().get(receiver) instanceof MemberDescriptor record
+                && record.wireFormat() >= Formats.FOLLOWED_REPLICAS;
+        return new PodStatus(
+                own.size().pods(),
+                stage,
+                cluster.hasRing(),
+                own.isComplete(),
+                own.freeBytes(),
+                isUnderstood ? wantedReplicas : 0);
     }
 }

@@ -16,7 +16,7 @@ import java.util.TreeSet;
  *
  * <p>A surplus pod is never started again. It waits until it has left the ring and handed off its data. Any other pod
  * is only being restarted. It waits until the other owners of its partitions are up, so that they restart one at a
- * time, the highest ordinal first. If the whole set is stopping, no pod waits.
+ * time, the highest ordinal first. If the whole set is stopping, the pods only wait for a ring change in progress.
  */
 final class StopRules {
     private StopRules() {}
@@ -24,7 +24,9 @@ final class StopRules {
     /** Returns what the node waits for; empty if it may stop. */
     static Optional<Objection> obstacle(Situation situation) {
         if (isWholeSetStopping(situation)) {
-            return Optional.empty();
+            return situation.size() == 0 && canFinishChange(situation)
+                    ? Objection.of("the ring change in progress must complete first")
+                    : Optional.empty();
         }
         if (situation.pods().isSurplus(situation.self(), situation.size())) {
             return obstacleToLeaving(situation);
@@ -51,6 +53,25 @@ final class StopRules {
         boolean isCertainEnough = !situation.pods().isSurplus(situation.self(), situation.size())
                 || !situation.elapsed().longAbsent().isEmpty();
         return situation.size() == 0 || (situation.own().size().isDenied() && !isAnyRunning && isCertainEnough);
+    }
+
+    /**
+     * Whether a ring change is unfinished at any node, and can go on. If the set stopped now, it could serve again only
+     * with the pods of both rings, whatever size it is given.
+     */
+    private static boolean canFinishChange(Situation situation) {
+        KnownCluster cluster = situation.cluster();
+        Topology topology = situation.topology();
+        if (situation.elapsed().isChangeStuck()
+                || topology.requiredMembers().stream().anyMatch(cluster::isDown)) {
+            return false;
+        }
+        return topology.target() != null
+                || cluster.records().values().stream()
+                        .filter(node -> !cluster.isDown(node.id()))
+                        .anyMatch(node -> topology.members().contains(node.id())
+                                ? !hasSameRing(node.id(), situation)
+                                : node.storedBytes() > 0);
     }
 
     private static Optional<Objection> obstacleToLeaving(Situation situation) {

@@ -6,6 +6,8 @@
  * changes of zones that an operator would. It never removes a member by force, because a pod's absence does not prove
  * that its disk is lost. {@code StopRules} says when a node that has received SIGTERM may stop.
  *
+ * <p>N follows too, if the nodes name one. {@code UnwantedJoins} withdraws a change that adds surplus pods.
+ *
  * <p>The commits are ordinary ring changes. A wrong or stale size can therefore move data needlessly, but can't lose
  * any.
  *

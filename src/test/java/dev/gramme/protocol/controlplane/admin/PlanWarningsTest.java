@@ -42,6 +42,17 @@ class PlanWarningsTest {
         assertTrue(warnings(2).contains("during a network partition"));
     }
 
+    @Test
+    void a_plan_names_the_members_that_it_would_wait_for_and_the_way_out() {
+        Ring ring = Claim.first(16, 2, MEMBERS);
+        TreeSet<NodeId> removed = new TreeSet<>(List.of(new NodeId("n4")));
+
+        List<String> warnings = PlanWarnings.ofAbsentMembers(
+                ring, ring, removed, node -> node.name().matches("n[12]"));
+
+        assertThat(warnings).singleElement().asString().contains("needs every member", "remove --force n3");
+    }
+
     private static Ring sites(int rome, int oslo, int bern) {
         List<RingMember> members = new ArrayList<>();
         Map.of("rome", rome, "oslo", oslo, "bern", bern)

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
 import dev.gramme.model.ring.Topology;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -38,6 +40,8 @@ class SizeFollowerTest implements SizeFollower.Out {
     private WantedSize size;
     private boolean isTerminating;
     private boolean hasSites;
+    private int wantedReplicas;
+    private Proposal proposal;
     private long nowNanos;
     private FollowDecision decision = FollowDecision.NONE;
 
@@ -181,7 +185,7 @@ class SizeFollowerTest implements SizeFollower.Out {
         start(1, 3);
         isTerminating = true;
         observe();
-        PodStatus waiting = new PodStatus(3, Stage.WAITING, true, true, 0);
+        PodStatus waiting = new PodStatus(3, Stage.WAITING, true, true, 0, 0);
         follower.received(PODS.pod(2), new Message.PodPoll(7, false, waiting), cluster(), nowNanos, this);
         answerAll();
         assertThat(Objection.toText(decision.stopObstacle())).isEqualTo("g-2 restarts first");
@@ -211,6 +215,70 @@ class SizeFollowerTest implements SizeFollower.Out {
         assertThat(after(1).mayStop()).isTrue();
     }
 
+    @Test
+    void n_rises_with_the_size_and_does_not_fall_with_it() {
+        wantedReplicas = 5;
+        start(0, 3);
+        assertThat(decision.ring()).isEqualTo(RingStep.NONE);
+        size = WantedSize.of(2);
+        assertThat(after(20).ring().toString()).contains("too small for 3 replicas");
+        size = WantedSize.of(4);
+        run(3, "a");
+        assertThat(changes(after(20))).containsExactlyInAnyOrder("JOIN g-3", "REPLICAS 4");
+    }
+
+    @Test
+    void n_changes_only_if_all_pods_want_the_same_and_joins_do_not_wait_for_that() {
+        wantedReplicas = 2;
+        start(0, 3);
+        assertThat(changes(decision)).containsExactly("REPLICAS 2");
+        answers(1, 3, Stage.RUNNING, true);
+        assertThat(after(1).ring().toString()).contains("g-1 does not have --follow-replicas 2");
+        size = WantedSize.of(4);
+        run(3, "a");
+        answers(1, 4, Stage.RUNNING, true);
+        assertThat(changes(after(20))).containsExactly("JOIN g-3");
+    }
+
+    @Test
+    void a_join_is_withdrawn_by_the_lowest_member_that_is_up_once_all_read_the_smaller_size() {
+        start(1, 3);
+        proposeFourthPod();
+        assertThat(after(1).ring()).isEqualTo(RingStep.NONE);
+        liveness.put(PODS.pod(0), Liveness.DOWN);
+        assertThat(after(1).ring()).isEqualTo(new RingStep.Withdraw(List.of(PODS.pod(3))));
+        answers(2, 4, Stage.RUNNING, true);
+        assertThat(after(1).ring()).isInstanceOf(RingStep.Blocked.class);
+    }
+
+    @Test
+    void at_size_zero_a_pod_waits_ten_minutes_for_a_change_that_does_not_advance() {
+        start(0, 3);
+        run(3, "a");
+        proposeFourthPod();
+        size = WantedSize.of(0);
+        isTerminating = true;
+        assertThat(after(600).mayStop()).isFalse();
+        assertThat(after(1).mayStop()).isTrue();
+    }
+
+    @Test
+    void stalled_leaves_keep_a_pod_unready_only_if_they_break_a_majority() {
+        start(0, 6);
+        size = WantedSize.of(3);
+        liveness.put(PODS.pod(3), Liveness.DOWN);
+        assertThat(after(1).readyObstacle()).isEmpty();
+        liveness.put(PODS.pod(4), Liveness.DOWN);
+        liveness.put(PODS.pod(5), Liveness.DOWN);
+        assertThat(Objection.toText(after(1).readyObstacle())).contains("Scale up again to 6");
+    }
+
+    private void proposeFourthPod() {
+        List<RingMember> four =
+                PODS.wanted(4).stream().map(id -> new RingMember(id, "a", 100)).toList();
+        proposal = new Proposal(1, PODS.pod(0), ring.version(), Claim.change(ring, four), new TreeSet<>());
+    }
+
     private void start(int self, int members) {
         List<RingMember> all = PODS.wanted(members).stream()
                 .map(id -> new RingMember(id, "a", 100))
@@ -218,12 +286,12 @@ class SizeFollowerTest implements SizeFollower.Out {
         ring = members == 0 ? Ring.empty(16, 3) : Claim.first(16, 3, all);
         IntStream.range(0, members).forEach(pod -> run(pod, "a"));
         size = WantedSize.of(members);
-        follower = new SizeFollower(PODS.pod(self), 1, FollowTimings.DEFAULT);
+        follower = new SizeFollower(PODS.pod(self), 1, FollowTimings.DEFAULT, wantedReplicas);
         after(20);
     }
 
     private void run(int pod, String zone) {
-        run(pod, zone, Formats.FOLLOWING);
+        run(pod, zone, Formats.FOLLOWED_REPLICAS);
     }
 
     private void run(int pod, String zone, int format) {
@@ -248,7 +316,7 @@ class SizeFollowerTest implements SizeFollower.Out {
     }
 
     private void answers(int pod, int itsSize, Stage stage, boolean isComplete) {
-        unusualAnswers.put(PODS.pod(pod), new PodStatus(itsSize, stage, true, isComplete, 0));
+        unusualAnswers.put(PODS.pod(pod), new PodStatus(itsSize, stage, true, isComplete, 0, 0));
     }
 
     private FollowDecision after(int seconds) {
@@ -265,7 +333,7 @@ class SizeFollowerTest implements SizeFollower.Out {
     }
 
     private void answerAll() {
-        PodStatus usual = new PodStatus(size.pods(), Stage.RUNNING, ring.version() > 0, true, 0);
+        PodStatus usual = new PodStatus(size.pods(), Stage.RUNNING, ring.version() > 0, true, 0, wantedReplicas);
         questions.forEach((peer, round) -> follower.received(
                 peer,
                 new Message.PodPoll(round, true, unusualAnswers.getOrDefault(peer, usual)),
@@ -277,13 +345,14 @@ class SizeFollowerTest implements SizeFollower.Out {
 
     private KnownCluster cluster() {
         return new KnownCluster(
-                new Topology(1, ring, null, null, false, new BitSet(), false), records, liveness, hasSites);
+                new Topology(1, ring, proposal, null, false, new BitSet(), false), records, liveness, hasSites);
     }
 
     private static List<String> changes(FollowDecision decided) {
         return ((RingStep.Commit) decided.ring())
                 .command().changes().stream()
-                        .map(change -> change.kind() + " " + change.node())
+                        .map(change ->
+                                change.kind() + " " + (change.replicas() > 0 ? change.replicas() : change.node()))
                         .toList();
     }
 

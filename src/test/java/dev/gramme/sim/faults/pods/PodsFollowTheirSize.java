@@ -55,7 +55,7 @@ public final class PodsFollowTheirSize {
         if (hasData && SimStatefulSet.PODS.isSurplus(node, toldSize)) {
             add(node + " is not wanted, and stopped before it had handed off its data");
         }
-        if (waitedNanos < SimStatefulSet.TIMINGS.patience().toNanos()) {
+        if (toldSize != 0 && waitedNanos < SimStatefulSet.TIMINGS.patience().toNanos()) {
             stopped.stream()
                     .filter(other ->
                             ring.owners().stream().anyMatch(owners -> owners.contains(node) && owners.contains(other)))

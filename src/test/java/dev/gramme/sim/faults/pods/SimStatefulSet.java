@@ -3,6 +3,7 @@ package dev.gramme.sim.faults.pods;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.protocol.controlplane.ControlEvent;
+import dev.gramme.protocol.controlplane.admin.ClusterCommand;
 import dev.gramme.protocol.controlplane.follow.FollowDecision;
 import dev.gramme.protocol.controlplane.follow.FollowTimings;
 import dev.gramme.protocol.controlplane.follow.PodObservation;
@@ -49,6 +50,9 @@ public final class SimStatefulSet {
     private final Set<NodeId> evicted = new TreeSet<>();
     private final Map<NodeId, Integer> toldSizes = new TreeMap<>();
     private final Map<NodeId, String> newZones = new TreeMap<>();
+    /** The pods whose follower has had no objection to their readiness, at any time since they started. */
+    private final Set<NodeId> mayBeReady = new TreeSet<>();
+
     private long outageEndNanos;
     private long maxStalenessNanos;
     private boolean isLeaveStalled;
@@ -84,7 +88,20 @@ public final class SimStatefulSet {
         }
     }
 
-    private void scale(int size) {
+    public int wantedReplicas() {
+        return cluster.scenario().faults().contains(Fault.INTERRUPT_SCALING)
+                ? cluster.scenario().replicas()
+                : 0;
+    }
+
+    /** Runs the cluster through {@link Fault#INTERRUPT_SCALING}, if the scenario has it. */
+    public void runInterruptions() {
+        if (cluster.scenario().faults().contains(Fault.INTERRUPT_SCALING)) {
+            new InterruptedScaling(cluster, this, checker).run();
+        }
+    }
+
+    void scale(int size) {
         cluster.trace().note(timeline.nowNanos(), "*** scaled to " + size);
         sizes.set(size);
         while (cluster.nodes().size() < size) {
@@ -132,13 +149,14 @@ public final class SimStatefulSet {
     }
 
     private boolean isWanted(SimNode node) {
-        return !PODS.isSurplus(node.id(), sizes.now());
+        return PODS.ordinal(node.id()) < sizes.now();
     }
 
-    private boolean isReady(SimNode node) {
+    boolean isReady(SimNode node) {
         NodeProcess process = node.process();
         return process != null
                 && process.isReady()
+                && mayBeReady.contains(node.id())
                 && ProcessStage.of(
                                 terminatingSinceNanos.containsKey(node.id()),
                                 /* isRecovered= */ true,
@@ -154,6 +172,7 @@ public final class SimStatefulSet {
     public void started(SimNode node, NodeProcess process) {
         terminatingSinceNanos.remove(node.id());
         evicted.remove(node.id());
+        mayBeReady.remove(node.id());
         toldSizes.remove(node.id());
         checker.started(node.id());
         observe(node, process);
@@ -186,6 +205,12 @@ public final class SimStatefulSet {
             process.administer(
                     commit.command(),
                     outcome -> Optional.ofNullable(outcome.plan()).ifPresent(checker::committed));
+        }
+        if (decision.ring() instanceof RingStep.Withdraw) {
+            process.administer(new ClusterCommand.Cancel(), process::note);
+        }
+        if (decision.readyObstacle().isEmpty()) {
+            mayBeReady.add(node.id());
         }
         if (decision.mayStop()) {
             long waitedNanos = timeline.nowNanos() - terminatingSinceNanos.get(node.id());
@@ -229,7 +254,7 @@ public final class SimStatefulSet {
         return checker.findings();
     }
 
-    private boolean isSettled() {
+    boolean isSettled() {
         Ring ring = cluster.rings().settled();
         return PodsFollowTheirSize.matches(ring, sizes.now())
                 && cluster.serving().stream()

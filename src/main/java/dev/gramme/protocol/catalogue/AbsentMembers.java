@@ -1,0 +1,79 @@
+package dev.gramme.protocol.catalogue;
+
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.ChangeStream;
+import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Topology;
+import dev.gramme.model.text.Objection;
+import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.protocol.codec.Formats;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/**
+ * Decides whether a bucket may become strong, or begin a stream, although some members do not hear of it. They may be
+ * cut off and still serve clients, so they must be too few to acknowledge a write at the default quorum. Every such
+ * write then meets a member that knows of the change, which refuses it or reports it to the stream.
+ *
+ * <p>Ask before the change, and again with the members that have not confirmed it.
+ *
+ * @param ids the members that have not confirmed that they have this node's catalogue
+ */
+public record AbsentMembers(List<NodeId> ids, ClusterView view) {
+
+    /** @param before the bucket as the absent members know it */
+    public Optional<Objection> objectionToStrong(BucketProperties before) {
+        return objectionToPlainWrites(before).or(this::objectionToVersions);
+    }
+
+    /** @param before the bucket as the absent members know it */
+    public Optional<Objection> objectionToStream(BucketProperties before) {
+        return before.policy() == ConflictPolicy.STRONG
+                ? objectionToMajorities().or(this::objectionToVersions)
+                : objectionToPlainWrites(before);
+    }
+
+    /** Returns how long after the confirmation of a stream an absent member may still propose a write without event. */
+    public int leaseMillis(BucketProperties before) {
+        return before.policy() == ConflictPolicy.STRONG && !ids.isEmpty() ? ChangeStream.LEASE_MILLIS : 0;
+    }
+
+    /** Returns the quorum of the listing that checks whether a bucket is empty. */
+    public RequestOptions allOtherOwners() {
+        return RequestOptions.STRICT.withR(
+                ids.isEmpty()
+                        ? RequestOptions.ALL_OWNERS
+                        : Math.max(1, view.ring().ownersPerPartition() - ids.size()));
+    }
+
+    /** Any nodes make a sloppy quorum, so it does not matter which partitions they own. */
+    private Optional<Objection> objectionToPlainWrites(BucketProperties before) {
+        // A higher W of the bucket does not count, because the absent members may have missed that too.
+        int w = Math.min(
+                BucketProperties.defaultQuorum(view.topology().fewestReplicas()), before.writeQuorum(view.ring()));
+        return ids.size() < w
+                ? objectionToMajorities()
+                : Objection.of(ids + " did not answer, and could acknowledge writes alone at W = " + w);
+    }
+
+    private Optional<Objection> objectionToMajorities() {
+        Topology topology = view.topology();
+        boolean isAnyTheirs = IntStream.range(0, topology.settled().partitions())
+                .mapToObj(topology::quorums)
+                .flatMap(List::stream)
+                .anyMatch(owners -> 2 * owners.stream().filter(ids::contains).count() > owners.size());
+        return isAnyTheirs
+                ? Objection.of(ids + " did not answer, and could decide some keys alone as a majority of their owners")
+                : Optional.empty();
+    }
+
+    /** Older versions could drop a write that an absent member takes at W = 1, and propose without a lease. */
+    private Optional<Objection> objectionToVersions() {
+        return ids.isEmpty() || view.newestFormatOfAll() >= Formats.STRAY_WRITES
+                ? Optional.empty()
+                : Objection.of(ids + " did not answer, and not all members are known to run version 0.6 or later");
+    }
+}

@@ -1,0 +1,101 @@
+package dev.gramme.sim.faults.pods;
+
+import dev.gramme.sim.SimCluster;
+import dev.gramme.sim.SimNode;
+import dev.gramme.sim.engine.Randomness;
+import dev.gramme.sim.engine.Timeline;
+import java.util.function.BooleanSupplier;
+
+/** Scales a set of one pod up and down, and interrupts that at the worst moments. No operator comes to help. */
+final class InterruptedScaling {
+
+    private static final long LIMIT_NANOS = 30 * Timeline.SECOND;
+
+    private final SimCluster cluster;
+    private final SimStatefulSet set;
+    private final PodsFollowTheirSize checker;
+    private final Randomness dice;
+
+    InterruptedScaling(SimCluster cluster, SimStatefulSet set, PodsFollowTheirSize checker) {
+        this.cluster = cluster;
+        this.set = set;
+        this.checker = checker;
+        this.dice = cluster.random().fork("interrupted scaling");
+    }
+
+    void run() {
+        loseJoiningPod(1, 3);
+        settleAt(3, "after growing");
+        if (cluster.rings().settled().replicas() != set.wantedReplicas()) {
+            checker.add("three pods have N = " + cluster.rings().settled().replicas());
+        }
+        if (dice.chance(0.5)) {
+            loseJoiningPod(3, 5);
+        }
+        settleAt(6, "after growing again");
+        restartTooFewPods();
+        stopWhileShrinking();
+    }
+
+    private void loseJoiningPod(int from, int to) {
+        beginChange(to);
+        cluster.disturbed();
+        pod(to - 1).crash();
+        settleAt(from, "after a joining pod has died");
+    }
+
+    private void restartTooFewPods() {
+        cluster.disturbed();
+        cluster.nodes().forEach(SimNode::crash);
+        set.scale(3);
+        pass(3_000);
+        if (cluster.nodes().stream().anyMatch(set::isReady)) {
+            checker.add("a pod became ready although half of the members are never restarted");
+        }
+        settleAt(6, "after the missing pods are back");
+    }
+
+    /** A full disk holds the change up until all pods have read the size 0. */
+    private void stopWhileShrinking() {
+        beginChange(3);
+        cluster.disturbed();
+        pod(1).fillDisk();
+        set.scale(0);
+        pass(dice.between(1_500, 3_000));
+        cluster.disturbed();
+        pod(1).freeDisk();
+        await(() -> cluster.nodes().stream().noneMatch(SimNode::isUp), "the pods do not stop at size 0");
+        settleAt(3, "after a stop during the move");
+    }
+
+    private void beginChange(int size) {
+        set.scale(size);
+        await(
+                () -> cluster.serving().stream()
+                        .anyMatch(process -> process.topology().target() != null),
+                "no change to " + size + " pods begins");
+    }
+
+    private void settleAt(int size, String when) {
+        set.scale(size);
+        await(set::isSettled, "the set does not settle at " + size + " pods " + when);
+    }
+
+    private void await(BooleanSupplier condition, String finding) {
+        long endNanos = cluster.timeline().nowNanos() + LIMIT_NANOS;
+        while (checker.findings().isEmpty() && !condition.getAsBoolean()) {
+            pass(2);
+            if (cluster.timeline().nowNanos() > endNanos) {
+                checker.add(finding);
+            }
+        }
+    }
+
+    private void pass(long millis) {
+        cluster.timeline().runUntil(cluster.timeline().nowNanos() + millis * Timeline.MILLI);
+    }
+
+    private SimNode pod(int ordinal) {
+        return cluster.node(SimStatefulSet.PODS.pod(ordinal));
+    }
+}
