@@ -27,8 +27,8 @@ public sealed interface PutOutcome {
      * @param siblings how many versions the coordinator holds now, the new one included; expired ones and other deletes
      *     do not count
      * @param expiresMillis the wall-clock time at which the new version expires; 0 for never
-     * @param returnedValue the content of the version, if a write in a strong bucket has asked for it in its {@link
-     *     Preconditions} and it is known; else null
+     * @param returnedValue the content of the version, if the write has asked for it in its {@link WriteMode} and it is
+     *     known; else null
      */
     record Written(
             Dot dot,

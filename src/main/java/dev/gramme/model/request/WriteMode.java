@@ -21,6 +21,15 @@ public sealed interface WriteMode permits WriteMode.Direct, WriteMode.AfterRead,
      * @param state the merged states of R replicas
      * @param fence dates the read relative to the purges of tombstones. A node that has purged since refuses the state,
      *     which could bring back a deleted value ({@link dev.gramme.protocol.core.PurgeFences})
+     * @param returnsValue whether the outcome should show the document as this change has left it
      */
-    record AfterRead(VersionSet state, PurgeFence fence) implements WriteMode {}
+    record AfterRead(VersionSet state, PurgeFence fence, boolean returnsValue) implements WriteMode {
+        public AfterRead(VersionSet state, PurgeFence fence) {
+            this(state, fence, false);
+        }
+
+        public AfterRead returningValue(boolean returns) {
+            return new AfterRead(state, fence, returns);
+        }
+    }
 }

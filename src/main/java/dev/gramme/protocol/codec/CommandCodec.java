@@ -109,7 +109,7 @@ public final class CommandCodec {
             out.int64(command.requestTime());
         }
         if (format >= Formats.RANGES) {
-            writeMode(out, command);
+            writeMode(out, format, command);
         }
         if (format >= Formats.HEDGED_WRITES) {
             writeAttempt(out, options.attempt());
@@ -124,11 +124,14 @@ public final class CommandCodec {
     }
 
     /** Writes two optional parts: the result of a read, and the preconditions for a strong key. */
-    private static void writeMode(ByteWriter out, PutCommand command) {
+    private static void writeMode(ByteWriter out, int format, PutCommand command) {
         switch (command.mode()) {
             case WriteMode.Direct direct -> out.flag(false).flag(false);
             case WriteMode.AfterRead read -> {
                 StateCodec.write(out.flag(true).fence(read.fence()), read.state());
+                if (format >= Formats.RETURNED_DOCUMENTS) {
+                    out.flag(read.returnsValue());
+                }
                 out.flag(false);
             }
             case Preconditions preconditions ->
@@ -192,7 +195,10 @@ public final class CommandCodec {
         WriteMode mode = WriteMode.DIRECT;
         if (format >= Formats.RANGES && in.flag("whether a read came before")) {
             PurgeFence fence = in.fence("the fence of a read");
-            mode = new WriteMode.AfterRead(StateCodec.read(in), fence);
+            mode = new WriteMode.AfterRead(
+                    StateCodec.read(in),
+                    fence,
+                    format >= Formats.RETURNED_DOCUMENTS && in.flag("whether the document is returned"));
         }
         if (format >= Formats.STRONG_BUCKETS && in.flag("whether the bucket is strong")) {
             // Later formats have added kinds, which are malformed in an earlier one.

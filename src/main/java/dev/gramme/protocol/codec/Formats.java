@@ -159,6 +159,8 @@ public final class Formats {
 
     /** The messages by which members compare their clocks. */
     public static final int CLOCKS = 16;
+    /** Asking the coordinator of a document's change for its result. */
+    public static final int RETURNED_DOCUMENTS = 16;
 
     /** The provenance of a node's data directory, in syncs. */
     public static final int CLUSTER_IDS = 16;

@@ -210,7 +210,8 @@ final class MessageFormats {
         };
         int ofMode = switch (put.mode()) {
             case WriteMode.Direct direct -> FIRST;
-            case WriteMode.AfterRead read -> max(Formats.DOCUMENTS, ofLists(read.state()));
+            case WriteMode.AfterRead read ->
+                max(read.returnsValue() ? Formats.RETURNED_DOCUMENTS : Formats.DOCUMENTS, ofLists(read.state()));
             case Preconditions preconditions -> Formats.STRONG_BUCKETS;
         };
         return max(

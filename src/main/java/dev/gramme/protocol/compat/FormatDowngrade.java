@@ -5,6 +5,7 @@ import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.WriteMode;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.AccessKeyCodec;
 import dev.gramme.protocol.codec.Formats;
@@ -30,6 +31,7 @@ import java.util.function.UnaryOperator;
  *       idempotency key.
  *   <li>Long ranges of such dots ({@link Formats#RANGES}).
  *   <li>That an owner has lost data. To an older member it is only incomplete, or unavailable.
+ *   <li>The request to return a changed document. The node that asks then reads it afterwards.
  * </ul>
  *
  * <p>The result claims less than the original, and nothing wrong: a node that does not know that a version was replaced
@@ -79,6 +81,13 @@ public final class FormatDowngrade {
                 && sync.accessKeys() != null
                 && understands < AccessKeyCodec.formatOf(sync.accessKeys())) {
             return sync.withAccessKeys(understands < Formats.ACCESS_KEYS ? null : withoutNewerKeys(sync.accessKeys()));
+        }
+        if (understands < Formats.RETURNED_DOCUMENTS
+                && message instanceof Message.CoordinatePut put
+                && put.command().mode() instanceof WriteMode.AfterRead read
+                && read.returnsValue()) {
+            return new Message.CoordinatePut(
+                    put.id(), put.command().withMode(read.returningValue(false)), put.fence(), put.bootId());
         }
         if (understands < Formats.DOTS && MessageCodec.formatOf(message) >= Formats.DOTS) {
             return convert(

@@ -14,12 +14,10 @@ import dev.gramme.model.document.Change;
 import dev.gramme.model.document.RefusedChangeException;
 import dev.gramme.model.request.Action;
 import dev.gramme.model.request.ClientContext;
-import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
-import dev.gramme.model.request.Quorum;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.request.Reservation;
 import dev.gramme.model.ring.Key;
@@ -122,7 +120,7 @@ public final class DocumentWrites {
         Bytes idempotencyKey = idempotencyKeys.of(headers.get(IdempotencyKeys.HEADER));
         // Whether the answer is to contain the new document (Prefer: return=representation).
         boolean returnsValue = request.mayRead() && Preferences.wantRepresentation(headers);
-        long beganNanos = requestContext.nanoTime();
+
         return body.get().chain(json -> {
             Change change = parse(reading, json, HOW_TO_PATCH);
             PutCommand command =
@@ -138,7 +136,7 @@ public final class DocumentWrites {
             // In a merging bucket, a change with If-Match or If-None-Match, or one that replaces something, reads the
             // key first. The command "found" then carries what was read.
             Function<PutCommand, Uni<Reply>> write = returnsValue
-                    ? found -> changeAndRead(found, request, requestContext, beganNanos)
+                    ? new ShownChange(request, requestContext, buckets, contexts)::apply
                     : found -> change(found, request, requestContext, KvWrites.noContent());
             return conditions.isEmpty() && !change.needsRead()
                     ? write.apply(command)
@@ -203,44 +201,6 @@ public final class DocumentWrites {
         return requestContext
                 .put(command)
                 .map(outcome -> KvReplies.unseen(outcome, command, request.uri(), request.mayRead(), done));
-    }
-
-    /**
-     * Carries out a change, and answers the new document. If that can't be read, or has siblings, the client learns
-     * only of its success.
-     */
-    private Uni<Reply> changeAndRead(
-            PutCommand command, KvRequest request, RequestContext requestContext, long beganNanos) {
-        return requestContext.put(command).chain(outcome -> {
-            Reply done = KvReplies.unseen(outcome, command, request.uri(), /* mayRead= */ true, KvWrites.noContent());
-            if (!(outcome instanceof PutOutcome.Written written)) {
-                return Uni.createFrom().item(done);
-            }
-            RequestOptions asked = command.options();
-            // R + acks > N, so that at least one replica that is read has the change. With several data centres
-            // (sites), the replicas that acknowledged first are in this one, so the read below asks only those here.
-            int r = Math.max(asked.r(), Math.max(1, buckets.view().ring().ownersPerPartition() + 1 - written.acks()));
-            RequestOptions options = RequestOptions.DEFAULT
-                    .withQuorum(asked.strict() ? Quorum.STRICT : Quorum.SLOPPY)
-                    .withR(r)
-                    .withTimeoutMillis(asked.timeoutMillis())
-                    .withPreferred(written.coordinator());
-            if (asked.quorum() == Quorum.LOCAL || (buckets.spanSites() && !asked.strict())) {
-                options = options.withQuorum(Quorum.LOCAL);
-            }
-            return requestContext
-                    .get(new GetCommand(request.key(), options.after(requestContext.nanoTime() - beganNanos)))
-                    .map(read -> read instanceof GetOutcome.Read found && shows(found, written)
-                            ? KvReplies.of(found, read(request), contexts)
-                                    .header("Preference-Applied", Preferences.REPRESENTATION)
-                            : done);
-        });
-    }
-
-    /** Whether the read includes the write, and has found a single value. */
-    private static boolean shows(GetOutcome.Read read, PutOutcome.Written written) {
-        return read.versions().context().covers(written.dot())
-                && read.visible().values().size() == 1;
     }
 
     /** Returns the settings with which a write's answer shows the document, as a plain GET would. */

@@ -340,7 +340,7 @@ final class PutOperation extends Operation implements WriteWaiter {
             event.out().count(MetricEvent.PUT_INDETERMINATE);
         }
         isAnswered = true;
-        request.answer(outcome, event);
+        request.answer(ReturnedDocument.addTo(outcome, request.write(), version.state()), event);
         // Start the changes of the same document that have queued up behind this put.
         context.sharedVersions().beginWaiting(request, event, context);
     }

@@ -190,6 +190,39 @@ class DocumentWritesTest {
         assertEquals(header(get(last), "ETag"), header(reply, "ETag"));
     }
 
+    private Reply countThen(NodeId node, Runnable beforeTheAnswer) {
+        MiniClusterCoordinator coordinator = new MiniClusterCoordinator(five, node);
+        coordinator.afterWrites = beforeTheAnswer;
+        return await(new DocumentWrites(properties, properties, properties.limits(), new IdempotencyKeys())
+                .patch(
+                        request(null, "Prefer", "return=representation", "Gramme-Ttl", "5"),
+                        RequestContext.ofOneKey(coordinator, Reservation.UNCOUNTED),
+                        () -> Uni.createFrom().item(Bytes.utf8(ONE_MORE))));
+    }
+
+    @Test
+    void neither_the_shown_document_nor_its_context_has_later_changes() {
+        patch(first, "{\"add\":{\"/items\":\"tea\"}}");
+        Reply reply = countThen(outsider, () -> patch(last, "{\"increment\":{\"/visits\":7}}"));
+        assertThat(reply.body()).asString().isEqualTo("{\"items\":[\"tea\"],\"visits\":1}");
+        delete(first, "Gramme-Context", header(reply, "Gramme-Context"));
+        assertEquals("{\"visits\":7}", document(first));
+    }
+
+    @Test
+    void a_document_is_shown_even_if_it_expires_before_the_answer() {
+        assertThat(countThen(first, () -> five.pass(6_000)).body()).asString().isEqualTo("{\"visits\":1}");
+    }
+
+    @Test
+    void the_shown_document_has_the_changes_that_its_coordinator_has_missed() {
+        five.lost = flight -> flight.to().equals(first);
+        patch(last, ONE_MORE);
+        five.lost = flight -> false;
+        assertThat(five.held(first, KEY).isEmpty()).isTrue();
+        assertThat(countThen(first, () -> {}).body()).asString().isEqualTo("{\"visits\":2}");
+    }
+
     @Test
     void a_delete_spares_what_its_client_has_not_read() {
         patch(first, "{\"set\":{\"/name\":\"Ann\"},\"add\":{\"/items\":\"tea\"}}");

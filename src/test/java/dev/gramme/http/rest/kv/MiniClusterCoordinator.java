@@ -22,6 +22,8 @@ final class MiniClusterCoordinator implements RequestCoordinator {
     /** Runs after each get, before the request goes on. */
     Runnable afterReads = () -> {};
 
+    Runnable afterWrites = () -> {};
+
     MiniClusterCoordinator(MiniCluster cluster, NodeId node) {
         this.cluster = cluster;
         this.node = node;
@@ -36,7 +38,9 @@ final class MiniClusterCoordinator implements RequestCoordinator {
 
     @Override
     public Uni<PutOutcome> put(PutCommand command) {
-        return Uni.createFrom().item(cluster.put(node, command));
+        PutOutcome outcome = cluster.put(node, command);
+        afterWrites.run();
+        return Uni.createFrom().item(outcome);
     }
 
     @Override
