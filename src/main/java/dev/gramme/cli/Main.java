@@ -1,6 +1,9 @@
 package dev.gramme.cli;
 
+import dev.gramme.cli.server.ServerCommand;
+import dev.gramme.runtime.log.StartMessages;
 import dev.gramme.runtime.settings.LocalPath;
+import dev.gramme.runtime.settings.LogStyle;
 import dev.gramme.runtime.settings.Settings;
 import dev.gramme.tls.BadCertificateException;
 import dev.gramme.tools.ErrorText;
@@ -15,6 +18,7 @@ import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import picocli.CommandLine;
@@ -88,7 +92,7 @@ public final class Main {
                 .setDefaultValueProvider(new EnvironmentDefaults(System.getenv()))
                 .registerConverter(Path.class, Main::path)
                 .registerConverter(Address.class, Main::address)
-                .setParameterExceptionHandler((failure, given) -> explain(failure))
+                .setParameterExceptionHandler(Main::explain)
                 .setExecutionExceptionHandler((failure, command, parsed) -> {
                     if (failure instanceof RestClient.RequestFailedException
                             || failure instanceof UnusableSettingException
@@ -123,8 +127,13 @@ public final class Main {
     }
 
     /** Says what is wrong with the arguments. Below a group, the help lists the commands to choose from. */
-    private static int explain(ParameterException failure) {
+    private static int explain(ParameterException failure, String[] arguments) {
         CommandLine command = failure.getCommandLine();
+        if (command.getCommand() instanceof ServerCommand server
+                && server.logStyle(List.of(arguments)) == LogStyle.JSON) {
+            new StartMessages(LogStyle.JSON).error(String.valueOf(failure.getMessage()));
+            return ExitStatus.USAGE;
+        }
         PrintWriter err = command.getErr();
         err.println("gramme: " + failure.getMessage());
         if (failure instanceof UnmatchedArgumentException unknown && unknown.isUnknownOption()) {

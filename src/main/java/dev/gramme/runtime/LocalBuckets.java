@@ -10,6 +10,7 @@ import dev.gramme.protocol.controlplane.ControlEffect;
 import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.runtime.beans.Buckets;
 import dev.gramme.runtime.beans.NotReadyException;
+import dev.gramme.runtime.beans.QuorumLimit;
 import dev.gramme.runtime.loops.ControlLoop;
 import dev.gramme.runtime.loops.LoopRequest;
 import dev.gramme.runtime.loops.TableLoop;
@@ -25,13 +26,13 @@ import java.util.function.LongFunction;
  * because nodes must agree on them first.
  */
 final class LocalBuckets implements Buckets {
-    private final int partitions;
+    private final ServerSettings settings;
     private final ControlLoop control;
     private final TableLoop tables;
     private final NodeEnvironment environment;
 
-    LocalBuckets(int partitions, ControlLoop control, TableLoop tables, NodeEnvironment environment) {
-        this.partitions = partitions;
+    LocalBuckets(ServerSettings settings, ControlLoop control, TableLoop tables, NodeEnvironment environment) {
+        this.settings = settings;
         this.control = control;
         this.tables = tables;
         this.environment = environment;
@@ -39,7 +40,12 @@ final class LocalBuckets implements Buckets {
 
     @Override
     public int partitions() {
-        return partitions;
+        return settings.partitions();
+    }
+
+    @Override
+    public QuorumLimit quorumLimit() {
+        return new QuorumLimit(replicas(), settings.capsQuorums());
     }
 
     @Override

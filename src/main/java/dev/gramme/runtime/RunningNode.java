@@ -130,7 +130,7 @@ final class RunningNode {
     }
 
     Buckets buckets() {
-        return new LocalBuckets(parts.settings.partitions(), parts.control, parts.tables, parts.environment);
+        return new LocalBuckets(parts.settings, parts.control, parts.tables, parts.environment);
     }
 
     AccessKeys accessKeys() {

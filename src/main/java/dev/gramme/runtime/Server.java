@@ -1,5 +1,8 @@
 package dev.gramme.runtime;
 
+import dev.gramme.runtime.log.StartMessages;
+import dev.gramme.runtime.settings.NodeConfig;
+import dev.gramme.runtime.settings.Settings;
 import dev.gramme.runtime.settings.StartRefusedException;
 import io.quarkus.runtime.Quarkus;
 import io.quarkus.runtime.QuarkusApplication;
@@ -26,10 +29,12 @@ public final class Server implements QuarkusApplication {
     private static final Logger LOG = Logger.getLogger("gramme");
 
     private final GrammeNode node;
+    private final StartMessages messages;
 
     @Inject
-    public Server(GrammeNode node) {
+    public Server(GrammeNode node, NodeConfig config) {
         this.node = node;
+        this.messages = new StartMessages(config.get(Settings.LOG_FORMAT));
     }
 
     @Override
@@ -38,7 +43,7 @@ public final class Server implements QuarkusApplication {
             node.start();
         } catch (StartRefusedException e) {
             LOG.debug("the node refused to start", e);
-            System.err.println("gramme: " + e.getMessage());
+            messages.error(String.valueOf(e.getMessage()));
             return REFUSED;
         }
         if (List.of(args).contains(STOP_ON_EOF)) {
@@ -46,7 +51,7 @@ public final class Server implements QuarkusApplication {
         }
         if (List.of(args).contains(PRINT_URL) && node.awaitReady()) {
             // Dev Services and users' scripts look for this line.
-            System.out.println("Gramme is ready at " + node.url());
+            messages.info("Gramme is ready at " + node.url());
         }
         Quarkus.waitForExit();
         return node.stopReason().isEmpty() ? 0 : REFUSED;

@@ -43,6 +43,7 @@ import org.jspecify.annotations.Nullable;
  * @param followedReplicas the N that the ring should reach; 0 without {@code --follow-replicas}
  * @param partitions Q
  * @param replicas N of the first ring
+ * @param capsQuorums whether an R or W above N counts as N
  * @param zoneRoundTripMillis the round trip between zones; 0 if they share a local network
  * @param loops the number of data planes, among which the partitions are divided
  * @param repairMillis the time within which the node compares each partition with each of its other owners
@@ -66,6 +67,7 @@ record ServerSettings(
         int followedReplicas,
         int partitions,
         int replicas,
+        boolean capsQuorums,
         int zoneRoundTripMillis,
         int loops,
         long repairMillis,
@@ -109,6 +111,7 @@ record ServerSettings(
                     config.get(Settings.FOLLOW_REPLICAS).orElse(0),
                     config.get(Settings.PARTITIONS),
                     config.get(Settings.REPLICAS),
+                    config.get(Settings.CAP_QUORUMS),
                     (int) config.get(Settings.ZONE_ROUND_TRIP).toMillis(),
                     loops,
                     config.get(Settings.REPAIR_INTERVAL).toMillis(),

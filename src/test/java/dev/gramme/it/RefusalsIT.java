@@ -6,6 +6,7 @@ import dev.gramme.it.harness.Place;
 import dev.gramme.it.harness.Program;
 import dev.gramme.it.harness.TestNode;
 import dev.gramme.testing.FreePorts;
+import io.vertx.core.json.JsonObject;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -84,7 +85,20 @@ class RefusalsIT {
         try (TestNode first = new TestNode("n1", ports.get(0), directory, singleNode(bridge, "a"))) {
             first.start().awaitReady();
             assertThat(refusal("n1", singleNode(bridge, "b"))).contains(Integer.toString(ports.get(1)));
+            assertJsonError(refusal("n1", singleNode(bridge, "b"), "--log-format=json"), ports.get(1));
+            Path logs = Files.createTempDirectory(directory, "refusal");
+            try (TestNode second = new TestNode("n1", ports.get(0), logs, singleNode("127.0.0.1:0", "c"))) {
+                second.with("--log-format=json").start().awaitEnd();
+                assertJsonError(second.log(), ports.get(0));
+            }
         }
+    }
+
+    private static void assertJsonError(String log, int port) {
+        assertThat(log.lines().map(JsonObject::new)).anySatisfy(line -> {
+            assertThat(line.getString("level")).isEqualTo("ERROR");
+            assertThat(line.getString("message")).contains(Integer.toString(port));
+        });
     }
 
     /** Tests may run as root, so a file stands for the directory that another user's older node has left behind. */

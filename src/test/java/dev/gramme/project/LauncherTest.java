@@ -242,6 +242,15 @@ class LauncherTest {
         assertFalse(gramme("server", "--memory=much").output.contains("-Xmx"), "the program reports it");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"\uFEFFmemory=1g", "memory=2g\nmemory=1g\n", "zone=a\rmemory 1g \r", "memory: 01024m"})
+    void the_launcher_reads_the_file_as_the_program_does(String text) throws Exception {
+        javaOptions = "";
+        write("application.properties", text);
+        assertTrue(gramme("server").lines().contains("-Xmx" + (768 << 20)));
+        assertFalse(gramme("server", "--dev").output.contains("-Xmx"));
+    }
+
     @Test
     void it_runs_in_a_utf_8_locale() throws Exception {
         script(jdk.resolve("bin/java"), "echo \"$LC_ALL\"");

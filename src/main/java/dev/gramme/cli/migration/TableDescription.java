@@ -1,6 +1,7 @@
 package dev.gramme.cli.migration;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gramme.model.table.StoredItems;
 import dev.gramme.model.table.Table;
@@ -9,6 +10,7 @@ import dev.gramme.tools.input.Input;
 import dev.gramme.tools.input.Text;
 import java.io.IOException;
 import java.io.StringWriter;
+import java.util.List;
 
 /**
  * Implements {@code --create-from}: turns the output of {@code aws dynamodb describe-table} into a CreateTable request
@@ -42,6 +44,14 @@ final class TableDescription {
         if (isOnDemand) {
             request.path(Table.GLOBAL_INDEXES).forEach(index -> ((ObjectNode) index).remove("ProvisionedThroughput"));
             request.put("BillingMode", "PAY_PER_REQUEST").remove("ProvisionedThroughput");
+        }
+        // The user may have cut an index from the description, to create it after the import.
+        List<String> used = request.findValues("KeySchema").stream()
+                .flatMap(key -> key.findValuesAsText("AttributeName").stream())
+                .toList();
+        if (request.path("AttributeDefinitions") instanceof ArrayNode definitions) {
+            definitions.removeIf(definition ->
+                    !used.contains(definition.path("AttributeName").asText()));
         }
         return request.put("TableName", name);
     }

@@ -1,5 +1,6 @@
 package dev.gramme.cli.server;
 
+import dev.gramme.runtime.log.StartMessages;
 import dev.gramme.runtime.settings.NodeConfig;
 import dev.gramme.runtime.settings.NodeConfig.Given;
 import dev.gramme.runtime.settings.Setting;
@@ -42,6 +43,8 @@ final class DevelopmentNode {
             "8",
             Settings.REPLICAS,
             "1",
+            Settings.CAP_QUORUMS,
+            "true",
             Settings.DYNAMODB,
             "true",
             Settings.ENCRYPTED_VOLUMES,
@@ -71,7 +74,7 @@ final class DevelopmentNode {
     }
 
     /** Runs the server, deletes the temporary directory, and returns the exit status. A given --data is kept. */
-    int run(IntSupplier server) {
+    int run(IntSupplier server, StartMessages messages) {
         // No load balancer has to notice that this node is stopping.
         System.setProperty("quarkus.shutdown.delay", "0");
         CompletableFuture<Boolean> cleaned = new CompletableFuture<>();
@@ -84,12 +87,12 @@ final class DevelopmentNode {
         try {
             return server.getAsInt();
         } finally {
-            deleteTemporary();
+            deleteTemporary(messages);
             cleaned.complete(true);
         }
     }
 
-    private void deleteTemporary() {
+    private void deleteTemporary(StartMessages messages) {
         if (!Files.exists(temporary)) {
             return;
         }
@@ -98,7 +101,7 @@ final class DevelopmentNode {
                 Files.delete(file);
             }
         } catch (IOException | UncheckedIOException e) {
-            System.err.println("gramme: warning: " + temporary + " could not be deleted: " + e);
+            messages.warn(temporary + " could not be deleted: " + e);
         }
     }
 }

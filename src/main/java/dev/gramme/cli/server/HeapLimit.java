@@ -1,6 +1,7 @@
 package dev.gramme.cli.server;
 
 import dev.gramme.model.text.Units;
+import dev.gramme.runtime.log.StartMessages;
 
 /**
  * Relates {@code --memory}, the limit for the whole process, to the size of the heap. A running program can't change
@@ -19,9 +20,9 @@ public final class HeapLimit {
     }
 
     /** Prints a warning if the program was started with a larger heap. */
-    static void check(long processBytes) {
+    static void check(long processBytes, StartMessages messages) {
         if (Runtime.getRuntime().maxMemory() > processBytes) {
-            System.err.println("gramme: warning: --memory is " + Units.bytes(processBytes)
+            messages.warn("--memory is " + Units.bytes(processBytes)
                     + ", but the program was started with a heap of up to "
                     + Units.bytes(Runtime.getRuntime().maxMemory()) + ". Start the node with the launcher, or with -Xmx"
                     + (heapBytes(processBytes) >> 20) + "m");

@@ -4,7 +4,9 @@ import dev.gramme.cli.ExitStatus;
 import dev.gramme.cli.OwnExecutable;
 import dev.gramme.cli.TextTable;
 import dev.gramme.runtime.Server;
+import dev.gramme.runtime.log.StartMessages;
 import dev.gramme.runtime.security.NodeCertificates;
+import dev.gramme.runtime.settings.LogStyle;
 import dev.gramme.runtime.settings.NodeConfig;
 import dev.gramme.runtime.settings.NodeConfig.Given;
 import dev.gramme.runtime.settings.QuarkusProperties;
@@ -24,6 +26,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -68,6 +71,7 @@ public final class ServerCommand implements Callable<Integer> {
             + "|(.*_)?(SERVICE_HOST|SERVICE_PORT.*|PORT_[0-9]+_.*))");
 
     private @Nullable CommandSpec spec;
+    private SettingsFile settingsFile = SettingsFile.none();
 
     @Option(
             names = "--config",
@@ -114,8 +118,9 @@ public final class ServerCommand implements Callable<Integer> {
     public Integer call() {
         DevelopmentNode development = isDevelopment ? new DevelopmentNode() : null;
         try {
-            SettingsFile settingsFile = settingsFile();
-            NodeConfig config = development == null ? config(settingsFile) : config(settingsFile, development);
+            settingsFile = readSettingsFile();
+            settingsFile.check();
+            NodeConfig config = development == null ? config() : config(development);
             if (printConfig) {
                 System.out.print(table(config));
                 return ExitStatus.OK;
@@ -126,41 +131,64 @@ public final class ServerCommand implements Callable<Integer> {
             }
             // The node reads them again, but Quarkus would bury a message about bad ones in a stack trace.
             new NodeCertificates(config);
-            config.get(Settings.MEMORY).ifPresent(memory -> HeapLimit.check(memory.asLongValue()));
-            QuarkusProperties properties = new QuarkusProperties(config, settingsFile.properties());
+            config.get(Settings.MEMORY).ifPresent(memory -> HeapLimit.check(memory.asLongValue(), messages()));
+            QuarkusProperties properties = new QuarkusProperties(config, settingsFile.ofLibraries());
             Path temporaryFiles = Path.of(System.getProperty("java.io.tmpdir"));
             if (!properties.servePagesFrom(temporaryFiles)) {
-                System.err.println("gramme: warning: " + temporaryFiles
-                        + " is not writable, so this node does not serve the pages at /q/swagger-ui. Mount a"
-                        + " writable directory there to get them");
+                messages()
+                        .warn(temporaryFiles
+                                + " is not writable, so this node does not serve the pages at /q/swagger-ui. Mount a"
+                                + " writable directory there to get them");
             }
             properties.set();
         } catch (BadCertificateException e) {
-            System.err.println("gramme: " + e.getMessage());
+            messages().error(String.valueOf(e.getMessage()));
             return Server.REFUSED;
         } catch (IllegalArgumentException e) {
             throw new ParameterException(Objects.requireNonNull(spec).commandLine(), String.valueOf(e.getMessage()), e);
         }
-        return development == null ? serve() : development.run(this::serve);
+        return development == null ? serve() : development.run(this::serve, messages());
     }
 
-    private NodeConfig config(SettingsFile settingsFile) {
+    private NodeConfig config() {
         refuseUnknownProperties();
         unknownVariables(System.getenv())
-                .forEach(name -> System.err.println("gramme: warning: there is no setting for the variable " + name
-                        + ", so it has no effect. 'gramme help server' lists all settings"));
-        return new NodeConfig(setting -> flag(setting)
-                .or(() -> Given.of(System.getProperty(setting.property()), "-D" + setting.property()))
-                .or(() -> Given.of(System.getenv(setting.variable()), setting.variable()))
-                .or(() -> settingsFile.find(setting)));
+                .forEach(name -> messages()
+                        .warn("there is no setting for the variable " + name
+                                + ", so it has no effect. 'gramme help server' lists all settings"));
+        return new NodeConfig(this::given);
     }
 
-    /** Ignores the environment, which may name the data directory and the cluster of a real node on this machine. */
-    private NodeConfig config(SettingsFile settingsFile, DevelopmentNode development) {
-        NodeConfig config = new NodeConfig(
-                setting -> flag(setting).or(() -> settingsFile.find(setting)).or(() -> development.defaultOf(setting)));
+    private NodeConfig config(DevelopmentNode development) {
+        NodeConfig config = new NodeConfig(setting -> given(setting).or(() -> development.defaultOf(setting)));
         DevelopmentNode.check(config);
         return config;
+    }
+
+    private Optional<Given> given(Setting<?> setting) {
+        return flag(setting).or(() -> outsideFlags(setting).map(given -> StraySyntax.refuse(setting, given)));
+    }
+
+    /** A development node ignores the environment, which may name the data directory of a real node on this machine. */
+    private Optional<Given> outsideFlags(Setting<?> setting) {
+        return Given.of(System.getProperty(setting.property()), "-D" + setting.property())
+                .or(() -> Given.of(System.getenv(setting.variable()), setting.variable()))
+                .filter(given -> !isDevelopment)
+                .or(() -> settingsFile.find(setting));
+    }
+
+    /** Returns the format of the log, even if other arguments or settings are invalid. */
+    public LogStyle logStyle(List<String> arguments) {
+        Matcher flag =
+                Pattern.compile(Settings.LOG_FORMAT.flag() + "[= ](\\w+)").matcher(String.join(" ", arguments));
+        String name = flag.find()
+                ? flag.group(1)
+                : outsideFlags(Settings.LOG_FORMAT).map(Given::text).orElse("");
+        return name.equalsIgnoreCase(LogStyle.JSON.name()) ? LogStyle.JSON : LogStyle.TEXT;
+    }
+
+    private StartMessages messages() {
+        return new StartMessages(logStyle(parsed().originalArgs()));
     }
 
     /** A misspelt property would leave the default without a word. */
@@ -192,7 +220,7 @@ public final class ServerCommand implements Callable<Integer> {
                         .noneMatch(setting -> setting.variable().equals(name));
     }
 
-    private SettingsFile settingsFile() {
+    private SettingsFile readSettingsFile() {
         if (isDevelopment && !parsed().hasMatchedOption("--config")) {
             return SettingsFile.none();
         }
@@ -240,7 +268,7 @@ public final class ServerCommand implements Callable<Integer> {
                 Server.class,
                 (code, failure) -> {
                     if (failure != null) {
-                        System.err.println("gramme: the node could not start: " + reason(failure));
+                        messages().error("the node could not start: " + reason(failure));
                     }
                     status.set(failure == null ? code : Server.REFUSED);
                 },

@@ -4,6 +4,7 @@ import dev.gramme.http.ProblemException;
 import dev.gramme.http.ProblemKind;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.request.RequestOptions;
+import dev.gramme.runtime.beans.QuorumLimit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -43,9 +44,9 @@ public record ReadParameters(
     private static final Set<String> READ_ONLY = Set.of("resolve", "tombstones", "conflicts");
 
     /** @throws ProblemException as {@link RequestOptionsParser#parse} */
-    public static ReadParameters parse(@Nullable String query, BucketProperties bucket, int replicas) {
+    public static ReadParameters parse(@Nullable String query, BucketProperties bucket, QuorumLimit limit) {
         if (query == null) {
-            return new ReadParameters(RequestOptionsParser.parse(null, bucket, replicas, null), null, false, false);
+            return new ReadParameters(RequestOptionsParser.parse(null, bucket, limit, null), null, false, false);
         }
         List<String> others = new ArrayList<>();
         Map<String, String> own = new HashMap<>();
@@ -60,7 +61,7 @@ public record ReadParameters(
             }
         }
         return new ReadParameters(
-                RequestOptionsParser.parse(String.join("&", others), bucket, replicas, null),
+                RequestOptionsParser.parse(String.join("&", others), bucket, limit, null),
                 resolve(own.get("resolve")),
                 flag("tombstones", own.get("tombstones")),
                 flag("conflicts", own.get("conflicts")));

@@ -8,6 +8,7 @@ import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.request.TimeToLive;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.runtime.beans.QuorumLimit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,12 +27,11 @@ public final class RequestOptionsParser {
     /**
      * @param query as in the request line, not decoded; null if there is none
      * @param bucket the properties of the request's bucket, which may ask for a local quorum
-     * @param replicas N
      * @param preferred the node to ask first, passed on in the options
      * @throws ProblemException if a parameter is unknown, repeated or out of range
      */
     public static RequestOptions parse(
-            @Nullable String query, BucketProperties bucket, int replicas, @Nullable NodeId preferred) {
+            @Nullable String query, BucketProperties bucket, QuorumLimit limit, @Nullable NodeId preferred) {
         if (query == null || query.isEmpty()) {
             return options(0, 0, quorum(null, false, bucket), 0, preferred);
         }
@@ -44,8 +44,8 @@ public final class RequestOptionsParser {
             String name = equals < 0 ? parameter : parameter.substring(0, equals);
             String value = equals < 0 ? "" : parameter.substring(equals + 1);
             switch (name) {
-                case "r" -> r = refuseRepeated(r == 0, name, number(name, value, 1, replicas));
-                case "w" -> w = refuseRepeated(w == 0, name, number(name, value, 1, replicas));
+                case "r" -> r = refuseRepeated(r == 0, name, number(name, value, 1, limit.highest()));
+                case "w" -> w = refuseRepeated(w == 0, name, number(name, value, 1, limit.highest()));
                 case "timeout" ->
                     timeout = refuseRepeated(
                             timeout == 0, name, number(name, value, 1, RequestOptions.MAX_TIMEOUT_MILLIS));
@@ -56,7 +56,7 @@ public final class RequestOptionsParser {
                             "unknown parameter '" + name + "'; the parameters are r, w, timeout and quorum");
             }
         }
-        return options(r, w, quorum(quorum, r + w > 0, bucket), timeout, preferred);
+        return options(limit.capped(r), limit.capped(w), quorum(quorum, r + w > 0, bucket), timeout, preferred);
     }
 
     private static RequestOptions options(int r, int w, Quorum quorum, int timeout, @Nullable NodeId preferred) {

@@ -19,10 +19,10 @@ import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
 import java.net.URI;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.stream.Stream;
 import org.eclipse.microprofile.config.Config;
+import org.jboss.logging.Logger;
 
 /**
  * Sends the traces of requests to an OpenTelemetry collector, by OTLP over HTTP, if the operator has configured an
@@ -33,7 +33,7 @@ import org.eclipse.microprofile.config.Config;
  */
 @Singleton
 final class OtlpExport {
-    private static final String PROPERTIES = "quarkus.otel.exporter.otlp.";
+    private static final Logger LOG = Logger.getLogger("gramme");
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final NodeConfig settings;
@@ -63,12 +63,13 @@ final class OtlpExport {
     }
 
     private SpanExporter exporterTo(URI endpoint, Vertx vertx) {
+        warnOfIgnoredSettings();
         VertxHttpSender sender = new VertxHttpSender(
                 endpoint,
                 VertxHttpSender.TRACES_PATH,
                 false,
                 TIMEOUT,
-                headers(),
+                ExporterSettings.headers(list("headers"), System.getenv()),
                 "application/x-protobuf",
                 options -> configureTls(options, endpoint),
                 vertx);
@@ -80,16 +81,13 @@ final class OtlpExport {
                 endpoint.toASCIIString()));
     }
 
-    private Map<String, String> headers() {
-        Map<String, String> headers = new HashMap<>();
-        for (String header : list("headers")) {
-            String[] parts = header.split("=", 2);
-            if (parts.length < 2) {
-                throw new IllegalArgumentException(PROPERTIES + "headers must be NAME=VALUE, separated by commas");
-            }
-            headers.put(parts[0].strip(), parts[1].strip());
-        }
-        return headers;
+    private static void warnOfIgnoredSettings() {
+        Stream.concat(System.getenv().keySet().stream(), System.getProperties().stringPropertyNames().stream())
+                .filter(ExporterSettings::isIgnored)
+                .sorted()
+                .forEach(name -> LOG.warnf(
+                        "%s has no effect: traces go to --otlp-endpoint, as protobuf over HTTP. docs/top-and-tracing.md lists the settings",
+                        name));
     }
 
     private void configureTls(HttpClientOptions options, URI endpoint) {
@@ -103,6 +101,7 @@ final class OtlpExport {
     }
 
     private List<String> list(String property) {
-        return quarkus.getOptionalValues(PROPERTIES + property, String.class).orElse(List.of());
+        return quarkus.getOptionalValues(ExporterSettings.PROPERTIES + property, String.class)
+                .orElse(List.of());
     }
 }

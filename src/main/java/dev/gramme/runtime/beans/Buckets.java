@@ -16,6 +16,10 @@ public interface Buckets extends NodeClock {
     /** N. It is the same in all buckets, but a ring change can alter it. */
     int replicas();
 
+    default QuorumLimit quorumLimit() {
+        return new QuorumLimit(replicas(), false);
+    }
+
     /** The cluster as this node sees it, from which the quorums of buckets follow. */
     ClusterView view();
 

@@ -178,6 +178,8 @@ public record SettingType<T>(String label, String form, String unit, Function<St
     T parse(String text) {
         try {
             return parser.apply(withUnit(text));
+        } catch (LocalPath.UnexpandedException e) {
+            throw e;
         } catch (IllegalArgumentException | ArithmeticException | DateTimeException e) {
             throw new IllegalArgumentException("must be " + form + ", not '" + text + "'", e);
         }

@@ -230,6 +230,11 @@ public final class Settings {
             SettingType.SWITCH,
             "false",
             "Declare that backups are scheduled, so that tables accept point-in-time recovery.");
+    public static final Setting<Boolean> CAP_QUORUMS = declare(
+            "cap-quorums",
+            SettingType.SWITCH,
+            "false",
+            "Treat an r or w above N as N instead of refusing it, so that a test node accepts the quorums of production.");
 
     public static final Setting<Optional<MemorySize>> MEMORY = optional(
             "memory",

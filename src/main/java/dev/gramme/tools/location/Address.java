@@ -11,10 +11,13 @@ import java.util.regex.Pattern;
 public record Address(String text) {
     private static final Pattern S3 = Pattern.compile("s3://([A-Za-z0-9][A-Za-z0-9._-]{2,254})(?:/(.*))?");
 
-    /** @throws IllegalArgumentException for any other URL */
+    /** @throws IllegalArgumentException for any other URL, or a path that a shell should have expanded */
     public Address {
         if (LocalPath.isUrl(text) && !S3.matcher(text).matches()) {
             throw new IllegalArgumentException("must be a local path or s3://BUCKET/PATH, not '" + text + "'");
+        }
+        if (!LocalPath.isUrl(text)) {
+            LocalPath.require(text);
         }
     }
 

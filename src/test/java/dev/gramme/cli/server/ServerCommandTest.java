@@ -4,13 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.cli.ExitStatus;
 import dev.gramme.cli.Terminal;
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks where {@code gramme server} finds its settings. The server itself is not started. */
@@ -125,5 +129,54 @@ class ServerCommandTest {
                 "GRAMME_PORT_8080_TCP", "tcp://10.0.0.1:8080",
                 "PATH", "/bin");
         assertThat(ServerCommand.unknownVariables(variables)).containsExactly("GRAMME_HTTP_PORT", "GRAMME_REPLICA");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            value = {
+                "data = /srv/gramme # the SSD | '/srv/gramme # the SSD'",
+                "zone = a ; rack 1 | line of its own",
+                "cluster = # none yet | line of its own",
+                "quarkus.log.file.path = node.log # rotated | line of its own",
+                "data = \"/srv/gramme\" | quotes",
+                "data := /srv/gramme | single =",
+                "data = /srv/gramme\u00a0 | invisible",
+                "data = ~/gramme | './~/gramme'",
+                "data = /srv/$USER/gramme | only a shell",
+                "cluster-key-file = new.key, $HOME/old.key | only a shell",
+                "`zone = a\ngramme.zone = b` | both zone=a and gramme.zone=b"
+            })
+    void a_line_that_would_be_misread_is_refused(String text, String explanation) throws IOException {
+        Path file = Files.writeString(directory.resolve("gramme.conf"), text);
+        Terminal.Run run = print("--config", file.toString());
+        assertThat(run.status()).isEqualTo(ExitStatus.USAGE);
+        assertThat(run.err()).contains(explanation, file.toString());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/srv/gramme # the SSD", "./~/gramme", "/./srv/$USER"})
+    void a_directory_with_an_odd_name_can_still_be_used(String data) {
+        assertThat(print("--data", data).out()).contains(data);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    void a_file_may_begin_with_a_byte_order_mark(Charset charset) throws IOException {
+        Path file =
+                Files.writeString(directory.resolve("gramme.conf"), "\uFEFF# gramme.conf\ndata\u00a0= disk#2", charset);
+        assertThat(print("--config", file.toString()).out()).containsPattern("data +disk#2 ");
+    }
+
+    @Test
+    void invalid_settings_are_reported_in_the_format_of_the_log() throws IOException {
+        Path file = Files.writeString(directory.resolve("gramme.conf"), "log-format = json\nreplica = 3");
+        for (Terminal.Run run :
+                List.of(print("--config", file.toString()), print("--replica=3", "--log-format", "json"))) {
+            JsonObject line = new JsonObject(run.err());
+            assertThat(line.getString("level")).isEqualTo("ERROR");
+            assertThat(line.getString("message")).contains("replica");
+        }
     }
 }

@@ -7,6 +7,7 @@ import dev.gramme.http.ProblemException;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.request.Quorum;
 import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.runtime.beans.QuorumLimit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -14,7 +15,8 @@ class RequestOptionsParserTest {
     private static final BucketProperties PLAIN = BucketProperties.defaults("carts", 6);
 
     private static Quorum quorum(String query, BucketProperties bucket) {
-        return RequestOptionsParser.parse(query, bucket, 6, null).quorum();
+        return RequestOptionsParser.parse(query, bucket, new QuorumLimit(6, false), null)
+                .quorum();
     }
 
     @Test

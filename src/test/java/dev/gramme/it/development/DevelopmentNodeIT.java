@@ -27,6 +27,13 @@ class DevelopmentNodeIT {
                     .post(node.url())
                     .then()
                     .statusCode(200);
+            gramme.configure("b", Map.of("r", 2, "w", 2));
+            RestAssured.given()
+                    .body("v")
+                    .put(node.url() + "/v1/kv/b/other?w=3")
+                    .then()
+                    .statusCode(204);
+            RestAssured.get(node.url() + "/v1/kv/b/other?r=3").then().statusCode(200);
             gramme.configure("names", Map.of("consistency", "strong"));
             assertThat(gramme.bucket("names", String.class).putIfAbsent("ann", "Ann"))
                     .isTrue();

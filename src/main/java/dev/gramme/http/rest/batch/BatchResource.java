@@ -128,7 +128,8 @@ public class BatchResource {
         /** @throws ProblemException if no operation could have these options */
         RequestOptions checkedOptions(Buckets buckets) {
             int replicas = buckets.replicas();
-            return RequestOptionsParser.parse(options, BucketProperties.defaults("any", replicas), replicas, null);
+            return RequestOptionsParser.parse(
+                    options, BucketProperties.defaults("any", replicas), buckets.quorumLimit(), null);
         }
     }
 }

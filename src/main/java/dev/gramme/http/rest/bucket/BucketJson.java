@@ -18,6 +18,7 @@ import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.deletion.BackgroundDeletes;
 import dev.gramme.runtime.beans.Buckets;
+import dev.gramme.runtime.beans.QuorumLimit;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -130,11 +131,12 @@ public final class BucketJson {
 
     private int quorum(String name, ObjectNode all) {
         int number = all.path(name).asInt(-1);
-        if (number >= 0 && number <= buckets.replicas()) {
-            return number;
+        QuorumLimit limit = buckets.quorumLimit();
+        if (number >= 0 && number <= limit.highest()) {
+            return limit.capped(number);
         }
-        throw JsonBody.invalid(name + " must be a number from 1 to " + buckets.replicas()
-                + ", or 0 for the default, not " + all.path(name));
+        throw JsonBody.invalid(name + " must be a number from 1 to " + limit.highest() + ", or 0 for the default, not "
+                + all.path(name));
     }
 
     /** Either of the fields {@code consistency} and {@code conflictPolicy} makes a bucket strong. */

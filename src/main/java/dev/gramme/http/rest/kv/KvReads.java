@@ -47,7 +47,7 @@ public final class KvReads {
     private Uni<Reply> read(
             KvRequest request, Function<GetCommand, Uni<GetOutcome>> get, Reservation memory, Runnable beforeAnswer) {
         BucketProperties bucket = buckets.properties(request.key().bucket());
-        ReadParameters parameters = ReadParameters.parse(request.query(), bucket, buckets.replicas());
+        ReadParameters parameters = ReadParameters.parse(request.query(), bucket, buckets.quorumLimit());
         if (parameters.conflicts() && bucket.policy() != ConflictPolicy.MERGE) {
             throw ProblemKind.BAD_PARAMETER.exception(
                     "conflicts=true is for documents, and the bucket "

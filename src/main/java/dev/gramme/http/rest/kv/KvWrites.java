@@ -210,7 +210,7 @@ public final class KvWrites {
         Conditions conditions = Conditions.of(headers);
         int bucketTtl = buckets.properties(key.bucket()).ttlSeconds();
         RequestOptions options = RequestOptionsParser.parse(
-                        request.query(), buckets.properties(key.bucket()), buckets.replicas(), null)
+                        request.query(), buckets.properties(key.bucket()), buckets.quorumLimit(), null)
                 .withTtlSeconds(ContentHeaders.renewedTtl(headers, bucketTtl));
         long beganNanos = requestContext.nanoTime();
         // A renewal reveals whether the key exists, so it needs the read permission. The access filter misses that if

@@ -9,9 +9,9 @@ import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Index;
 import dev.gramme.model.request.Quorum;
 import dev.gramme.model.request.RequestOptions;
-import dev.gramme.model.ring.Ring;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.index.IndexQuery;
+import dev.gramme.runtime.beans.QuorumLimit;
 import java.util.Base64;
 import java.util.List;
 import java.util.Set;
@@ -40,7 +40,7 @@ record IndexParameters(
     }
 
     /** @param text as in the request line, not decoded */
-    static IndexParameters parse(String text, BucketProperties bucket, Ring ring) {
+    static IndexParameters parse(String text, BucketProperties bucket, QuorumLimit quorums) {
         RangeParameters given = new RangeParameters(text, NAMES, Integer.MAX_VALUE);
         Index index = index(given, bucket);
         if (given.text("equals") == null) {
@@ -63,7 +63,7 @@ record IndexParameters(
                         ? ListPosition.MAX_LIMIT
                         : RequestOptionsParser.number("limit", limit, 1, ListPosition.MAX_LIMIT),
                 ValueForm.parse(given.text("values")),
-                options(given.others(), bucket, ring),
+                options(given.others(), bucket, quorums),
                 new RangeParameters(text, Set.of(AFTER), Integer.MAX_VALUE).others());
     }
 
@@ -71,8 +71,8 @@ record IndexParameters(
      * Parses the options of the read. The entries of an index are written to a majority of their owners, whatever the
      * bucket's W. So a query with {@code quorum=strict} and no {@code r} sees them all by reading a majority.
      */
-    private static RequestOptions options(String query, BucketProperties bucket, Ring ring) {
-        RequestOptions asked = RequestOptionsParser.parse(query, bucket, ring.replicas(), null);
+    private static RequestOptions options(String query, BucketProperties bucket, QuorumLimit quorums) {
+        RequestOptions asked = RequestOptionsParser.parse(query, bucket, quorums, null);
         return asked.quorum() == Quorum.STRICT && asked.r() == 0
                 ? RequestOptions.FROM_MAJORITY.withTimeoutMillis(asked.timeoutMillis())
                 : asked;

@@ -93,9 +93,7 @@ public final class KeyListings {
         // An index can find any key, and the next link reveals one, so a permission for a prefix is not enough.
         Client.check(http, bucket, Bytes.EMPTY, Permission.READ);
         IndexParameters asked = IndexParameters.parse(
-                String.valueOf(http.request().query()),
-                buckets.properties(bucket),
-                buckets.view().ring());
+                String.valueOf(http.request().query()), buckets.properties(bucket), buckets.quorumLimit());
         return builds.partitionsDone(bucket, asked.query().index())
                 .invoke(done -> refuseUnlessBuilt(asked.query().index(), done))
                 .chain(() -> new IndexListing(coordinator, BodyMemory.of(http).forReads(), buckets.partitions(), asked)

@@ -68,7 +68,7 @@ record ListQuery(ListPosition position, int parts, boolean asJson) {
                         ? ListPosition.MAX_LIMIT
                         : RequestOptionsParser.number("limit", limit, 1, ListPosition.MAX_LIMIT),
                 values != ValueForm.NONE,
-                RequestOptionsParser.parse(given.others(), buckets.properties(bucket), buckets.replicas(), null),
+                RequestOptionsParser.parse(given.others(), buckets.properties(bucket), buckets.quorumLimit(), null),
                 buckets.partitions());
         return new ListQuery(
                 first,

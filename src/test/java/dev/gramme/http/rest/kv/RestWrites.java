@@ -54,7 +54,7 @@ public final class RestWrites {
      */
     public Uni<Reply> put(Key key, Content content, int ttlSeconds, MultiMap conditions, String query) {
         RequestOptions options = RequestOptionsParser.parse(
-                        query, buckets.properties(key.bucket()), buckets.replicas(), null)
+                        query, buckets.properties(key.bucket()), buckets.quorumLimit(), null)
                 .withTtlSeconds(ttlSeconds);
         PutCommand command = new PutCommand(key, CausalContext.EMPTY, 0, content, options);
         ConditionalWrite write =

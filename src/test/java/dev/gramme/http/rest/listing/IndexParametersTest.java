@@ -10,6 +10,7 @@ import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Views;
 import dev.gramme.protocol.coordinator.QuorumRules;
 import dev.gramme.protocol.dataplane.MiniCluster;
+import dev.gramme.runtime.beans.QuorumLimit;
 import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,7 +24,8 @@ class IndexParametersTest {
                 BucketProperties.defaults("b", 9).with(Indexes.of(List.of(Index.of("city", List.of("/city")))));
 
         Ring ring = new MiniCluster(members, 9).ring;
-        RequestOptions options = IndexParameters.parse("index=city&equals=Rome&quorum=strict", bucket, ring)
+        RequestOptions options = IndexParameters.parse(
+                        "index=city&equals=Rome&quorum=strict", bucket, new QuorumLimit(ring.replicas(), false))
                 .options();
 
         assertThat(QuorumRules.ofListing(options, bucket, Views.of(ring, new TreeMap<>()), 0))

@@ -16,6 +16,7 @@ final class NodeContainer extends GenericContainer<NodeContainer> implements Sta
         super(DockerImageName.parse(image));
         withEnv(Map.of(
                 "GRAMME_NODE_ID", "dev", "GRAMME_REPLICAS", "1", "GRAMME_PARTITIONS", "8", "GRAMME_DYNAMODB", "true"));
+        withEnv("GRAMME_CAP_QUORUMS", "true");
         withCommand(Stream.concat(Stream.of("server"), arguments.stream()).toArray(String[]::new));
         withExposedPorts(HTTP_PORT);
         if (port != 0) {

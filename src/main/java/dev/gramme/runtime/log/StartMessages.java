@@ -1,0 +1,43 @@
+package dev.gramme.runtime.log;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.gramme.runtime.settings.LogStyle;
+import java.time.Instant;
+
+/**
+ * Prints what a node has to say outside its log, which does not exist before Quarkus has started, and which the operator
+ * may have turned off. As JSON, a message has the main fields of the log's lines, so that a collector can parse both.
+ */
+public final class StartMessages {
+    private final LogStyle style;
+
+    public StartMessages(LogStyle style) {
+        this.style = style;
+    }
+
+    public void info(String message) {
+        System.out.println(line("INFO", "", message));
+    }
+
+    public void warn(String message) {
+        System.err.println(line("WARN", "gramme: warning: ", message));
+    }
+
+    public void error(String message) {
+        System.err.println(line("ERROR", "gramme: ", message));
+    }
+
+    private String line(String level, String prefix, String message) {
+        return switch (style) {
+            case TEXT -> prefix + message;
+            case JSON ->
+                JsonNodeFactory.instance
+                        .objectNode()
+                        .put("timestamp", Instant.now().toString())
+                        .put("loggerName", "gramme")
+                        .put("level", level)
+                        .put("message", message)
+                        .toString();
+        };
+    }
+}
