@@ -222,6 +222,10 @@ public final class NodeProcess {
                 .orElse(0);
     }
 
+    public void hangReads(long nanos) {
+        Objects.requireNonNull(slowReads).hang(nanos);
+    }
+
     public ChangeStreams streams() {
         return streams;
     }

@@ -220,7 +220,7 @@ public record Scenario(
         return new Randomness(seed).fork("clients").chance(0.5) ? scenario.withMoreClients(WITH_INDEXES) : scenario;
     }
 
-    private Scenario withSlowReads() {
+    Scenario withSlowReads() {
         return new Scenario(
                 SLOW_READS + name,
                 nodes,

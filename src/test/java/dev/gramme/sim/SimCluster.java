@@ -79,6 +79,8 @@ public final class SimCluster {
     /** The scenario whose writes are not in the history. */
     private static final String COSTS = "costs";
 
+    private static final String LATENCIES = "latencies and " + COSTS;
+
     private final Scenario scenario;
     private final long seed;
     private final Tampering tampering;
@@ -241,6 +243,23 @@ public final class SimCluster {
                 .filter(cluster -> cluster.partitions() == 16)
                 .findFirst()
                 .orElseThrow();
+    }
+
+    /** Returns a cluster like {@link #forCosts}, with this many nodes. */
+    public static SimCluster forLatencies(Randomness dice, int nodes, boolean hasSlowReads, Tampering tampering) {
+        Scenario cached = Scenario.of(LATENCIES).withNodes(nodes, nodes);
+        Scenario scenario = hasSlowReads ? cached.withSlowReads() : cached;
+        Trace trace = new Trace(Boolean.getBoolean("sick.trace") ? System.out::println : null);
+        return LongStream.generate(dice::next)
+                .mapToObj(seed -> new SimCluster(scenario, seed, tampering, trace))
+                .filter(cluster ->
+                        !cluster.purging && cluster.hintLimits.equals(HintLimits.DEFAULT) && cluster.partitions() == 16)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    public boolean measuresLatencies() {
+        return scenario.name().endsWith(LATENCIES);
     }
 
     public ClustersStayApart separation() {
@@ -566,7 +585,7 @@ public final class SimCluster {
 
     private void recordStored(NodeId node, Key key, VersionSet state, long nowNanos, long aheadMillis) {
         if (state.register() == null
-                && !scenario.name().equals(COSTS)
+                && !scenario.name().endsWith(COSTS)
                 && !Bucket.hasDocuments(key)
                 && !Bucket.isStrong(key)
                 && !Bucket.isAboutIndexes(key)) {

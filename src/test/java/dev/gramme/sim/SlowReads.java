@@ -28,6 +28,7 @@ final class SlowReads {
     private final SimBulkStore bulk;
     private final SequencedSet<Key> cached = new LinkedHashSet<>();
     private Runnable keepLastFetched = () -> {};
+    private long hungUntilNanos;
 
     SlowReads(SimNode node, NodeProcess process, long bootId) {
         this.node = node;
@@ -35,6 +36,10 @@ final class SlowReads {
         this.random = node.cluster().random().fork("reads of " + node.id() + " in run " + bootId);
         this.capacity = random.pick(List.of(1, 4, 16));
         this.bulk = new SimBulkStore(node, random.fork("bulk copies"));
+    }
+
+    void hang(long nanos) {
+        hungUntilNanos = node.cluster().timeline().nowNanos() + nanos;
     }
 
     SimBulkStore bulk() {
@@ -87,6 +92,7 @@ final class SlowReads {
         // Requests need not succeed while a disk is slow.
         boolean mayStall = node.disk().isSlow() || read.lane() == ReadLane.BACKGROUND || read.lane() == ReadLane.BULK;
         long meanNanos = random.chance(0.03) ? (mayStall ? 150 : 5) * Timeline.MILLI : Timeline.MILLI / 2;
-        node.cluster().timeline().after(random.exponential(meanNanos), () -> node.run(process, step));
+        long hungNanos = Math.max(0, hungUntilNanos - node.cluster().timeline().nowNanos());
+        node.cluster().timeline().after(hungNanos + random.exponential(meanNanos), () -> node.run(process, step));
     }
 }

@@ -139,6 +139,9 @@ public final class Formats {
     /** The messages by which a node learns that its disk was rolled back. */
     public static final int DISK_MARKS = 16;
 
+    /** Forwarded puts that the receiver may decline. */
+    public static final int OFFERS = 16;
+
     /** The question whether an owner's copy of a partition is complete and readable. */
     public static final int WITNESSES = 16;
 

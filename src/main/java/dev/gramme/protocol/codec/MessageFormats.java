@@ -56,7 +56,11 @@ final class MessageFormats {
     }
 
     static int of(Message.CoordinatePut m) {
-        return max(ofPut(m.command()), when(m.bootId() != 0, Formats.BOOT_IDS), ofFence(m.fence()));
+        return max(
+                ofPut(m.command()),
+                when(m.bootId() != 0, Formats.BOOT_IDS),
+                when(m.isOffer(), Formats.OFFERS),
+                ofFence(m.fence()));
     }
 
     static int of(VoteRequest m) {

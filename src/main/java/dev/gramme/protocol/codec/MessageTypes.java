@@ -57,6 +57,8 @@ final class MessageTypes {
                 .codec(QuorumCodec::writeForwardReply, QuorumCodec::readForwardReply)
                 .withSize(m -> SMALL_BYTES + QuorumCodec.returnedBytes(m.outcome()))
                 .withLaterFormats(m -> MessageFormats.ofOutcome(m.outcome())),
+        row(80, Message.Declined.class, Formats.OFFERS, BY_SIZE)
+                .codec(QuorumCodec::writeDeclined, QuorumCodec::readDeclined),
         row(39, VoteRequest.class, Formats.STRONG_BUCKETS, BY_SIZE)
                 .codec(StrongCodec::writeRequest, StrongCodec::readRequest)
                 .withSize(m -> SMALL_BYTES + StrongCodec.payloadBytes(m))

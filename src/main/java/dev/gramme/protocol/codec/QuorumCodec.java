@@ -17,6 +17,9 @@ final class QuorumCodec {
         if (format >= Formats.BOOT_IDS) {
             out.int64(m.bootId());
         }
+        if (format >= Formats.OFFERS) {
+            out.int64(m.offerEndMillis());
+        }
     }
 
     static Message.CoordinatePut readForward(ByteReader in, int format) {
@@ -24,7 +27,16 @@ final class QuorumCodec {
                 FieldCodec.readId(in),
                 CommandCodec.readPut(in, format),
                 FieldCodec.readFence(in, format),
-                format >= Formats.BOOT_IDS ? in.int64("a run id") : 0);
+                format >= Formats.BOOT_IDS ? in.int64("a run id") : 0,
+                format >= Formats.OFFERS ? in.int64("the end of an offer") : 0);
+    }
+
+    static void writeDeclined(ByteWriter out, Message.Declined m) {
+        out.varint(m.id()).flag(m.isSlow()).flag(m.mayHaveActed());
+    }
+
+    static Message.Declined readDeclined(ByteReader in) {
+        return new Message.Declined(FieldCodec.readId(in), in.flag("is slow"), in.flag("may have acted"));
     }
 
     static int payloadBytes(PutCommand command) {

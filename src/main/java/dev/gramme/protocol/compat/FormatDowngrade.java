@@ -123,7 +123,7 @@ public final class FormatDowngrade {
             UnaryOperator<PutOutcome> outcomes) {
         return switch (message) {
             case Message.CoordinatePut m ->
-                new Message.CoordinatePut(m.id(), puts.apply(m.command()), m.fence(), m.bootId());
+                new Message.CoordinatePut(m.id(), puts.apply(m.command()), m.fence(), m.bootId(), m.offerEndMillis());
             case Message.CoordinatePutReply m -> new Message.CoordinatePutReply(m.id(), outcomes.apply(m.outcome()));
             case Message.ReplicaPut m ->
                 new Message.ReplicaPut(m.id(), m.key(), states.apply(m.state()), m.hintFor(), m.fence(), m.ring());

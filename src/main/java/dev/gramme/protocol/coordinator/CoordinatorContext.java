@@ -1,6 +1,7 @@
 package dev.gramme.protocol.coordinator;
 
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.coordinator.hedge.Hedging;
 import dev.gramme.protocol.core.LocalReplica;
 
 /**
@@ -9,7 +10,7 @@ import dev.gramme.protocol.core.LocalReplica;
  *
  * @param local this node's own replica
  * @param latency how fast the peers answer, and how many messages to them are in flight
- * @param hedges limits how often gets ask an extra replica
+ * @param hedging decides when requests ask a further node
  * @param incompleteReplicas the replicas that gets should ask last
  * @param operations the requests in progress
  * @param sharedVersions combines concurrent changes of one document
@@ -19,8 +20,9 @@ import dev.gramme.protocol.core.LocalReplica;
 public record CoordinatorContext(
         CoordinatorLimits limits,
         LocalReplica local,
+        OwnDisk ownDisk,
         PeerLatency latency,
-        HedgeBudget hedges,
+        Hedging hedging,
         IncompleteReplicas incompleteReplicas,
         OperationTable operations,
         SharedVersions sharedVersions,

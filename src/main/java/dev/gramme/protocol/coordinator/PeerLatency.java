@@ -1,37 +1,27 @@
 package dev.gramme.protocol.coordinator;
 
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.coordinator.hedge.UsualLatency;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How fast each peer has answered reads lately, and how many messages to it are unanswered: decides which replica to
- * ask first, and how long to wait for it before asking another.
- *
- * <p>The mean is an exponentially weighted one. The 95th percentile is approached in steps: up by 0.95 of a step for
- * each reply that took longer, down by 0.05 of a step for each other one. So it rests where 5% of the replies take
- * longer, and no samples need to be kept.
- *
- * <p>Each data loop has its own instance. For puts it also keeps {@link Congestion} averages, by which their timeouts
- * grow under load.
+ * What one data loop knows about each peer: how fast it has answered lately, and how many messages to it are unanswered.
+ * Reads ask the replicas in the order of their exponentially weighted mean latency.
  */
 public final class PeerLatency {
     private static final double MEAN_WEIGHT = 0.1;
     private static final double DECAY_PER_SKIP = 0.999;
-    private static final double PERCENTILE = 0.95;
-    private static final double STEP_SHARE_OF_MEAN = 0.25;
-    private static final double MIN_NANOS = 10_000;
 
     private static final class Peer {
-        final Congestion congestion = new Congestion();
+        final UsualLatency writes = new UsualLatency();
+
         int inFlight;
         double meanNanos;
-        double percentileNanos;
     }
 
     private final int maxInFlight;
-    private final Congestion congestion = new Congestion();
     private final Map<NodeId, Peer> peers = new HashMap<>();
     /** While requests begin {@link #together}: whether each node had room for the first of them. */
     private @Nullable Map<NodeId, Boolean> roomForAll;
@@ -42,13 +32,8 @@ public final class PeerLatency {
     }
 
     /** The delay of the writes that this peer stores. */
-    public Congestion congestionOf(NodeId node) {
-        return of(node).congestion;
-    }
-
-    /** The delay of each put's fastest replica. If even that one is slow, no fallback would answer sooner. */
-    public Congestion congestion() {
-        return congestion;
+    public UsualLatency writesOf(NodeId node) {
+        return of(node).writes;
     }
 
     private Peer of(NodeId node) {
@@ -89,13 +74,9 @@ public final class PeerLatency {
         Peer peer = of(node);
         if (peer.meanNanos == 0) {
             peer.meanNanos = nanos;
-            peer.percentileNanos = 2.0 * nanos;
             return;
         }
         peer.meanNanos += MEAN_WEIGHT * (nanos - peer.meanNanos);
-        double step = STEP_SHARE_OF_MEAN * Math.max(peer.meanNanos, MIN_NANOS);
-        peer.percentileNanos += nanos > peer.percentileNanos ? step * PERCENTILE : -step * (1 - PERCENTILE);
-        peer.percentileNanos = Math.max(peer.percentileNanos, MIN_NANOS);
     }
 
     /**
@@ -109,11 +90,5 @@ public final class PeerLatency {
     /** 0 if {@code node} never answered a read, which makes it worth a try. */
     double meanNanos(NodeId node) {
         return of(node).meanNanos;
-    }
-
-    /** How long a read waits for {@code node} before it asks another replica. */
-    public long patienceNanos(NodeId node, long capNanos) {
-        double percentile = of(node).percentileNanos;
-        return percentile == 0 ? capNanos : Math.min((long) percentile, capNanos);
     }
 }

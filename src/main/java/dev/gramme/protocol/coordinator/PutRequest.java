@@ -122,8 +122,9 @@ public record PutRequest(ReplyTarget replyTarget, ClientWrite write, int partiti
      * Answers that the put was refused. If this node knows an earlier attempt of the same put, the outcome is
      * indeterminate, because that attempt may still appear.
      */
-    public void refuse(PutOutcome.Failed refusal, LocalReplica local, EventContext event) {
-        boolean isKnown = knowsEarlierAttempt(refusal.failure(), local, event);
+    public void refuse(PutOutcome.Failed refusal, CoordinatorContext context, EventContext event) {
+        boolean isKnown = !context.ownDisk().isBypassed(key(), event.cluster())
+                && knowsEarlierAttempt(refusal.failure(), context.local(), event);
         answer(isKnown ? new PutOutcome.Indeterminate(1, needed, refusal.detail()) : refusal, event);
     }
 

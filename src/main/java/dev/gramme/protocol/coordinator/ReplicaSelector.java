@@ -11,6 +11,7 @@ import dev.gramme.protocol.core.EventContext;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Turns a key's preference list (DeCandia et al. 2007, 4.3) into the order in which a request tries the nodes:
@@ -35,13 +36,29 @@ public final class ReplicaSelector {
      * concurrent ones can be combined into one put ({@link SharedVersions}) and seldom make siblings.
      *
      * <p>Owners in this site come before those of other sites, so each site has its own first owner of a document.
+     * Within a site, slow owners come after the others.
      */
-    public static List<NodeId> coordinators(PutRequest request, ClusterState cluster, NodeId self) {
+    public static List<NodeId> coordinators(PutRequest request, EventContext event, CoordinatorContext context) {
+        NodeId self = context.self();
+        // The records of a batch need the same coordinator, whichever of them are in memory.
+        boolean avoidsDisk = request.isStrong()
+                ? context.ownDisk().isBypassed(request.key(), event.cluster())
+                : context.ownDisk().isStalled(request.key(), event.cluster());
+        List<NodeId> nodes = coordinators(
+                request, event.cluster(), self, node -> context.hedging().isSlow(node, event.nanos()));
+        if (avoidsDisk && nodes.remove(self)) {
+            nodes.add(self);
+        }
+        return nodes;
+    }
+
+    static List<NodeId> coordinators(PutRequest request, ClusterState cluster, NodeId self, Predicate<NodeId> isSlow) {
         if (request.isStrong()) {
-            return proposers(cluster.view(), request.partition());
+            return proposers(cluster.view(), request.partition(), isSlow);
         }
         PreferenceList list = cluster.forWrites(request.partition());
         List<NodeId> nodes = inPreferenceOrder(request, list, cluster, self);
+        moveSlowOwnersBack(nodes, request.partition(), cluster, isSlow);
         orderBySite(nodes, request.partition(), cluster);
         for (NodeId owner : list.missing()) {
             if (cluster.view().mayStore(owner)) {
@@ -49,14 +66,29 @@ public final class ReplicaSelector {
             }
         }
         if (cluster.policy(request.key()) == ConflictPolicy.MERGE) {
-            moveFirstOwnerToFront(nodes, list.partition(), cluster);
+            moveFirstOwnerToFront(nodes, list.partition(), cluster, isSlow);
         }
         return counting(nodes, request.quorum(), cluster);
     }
 
-    private static void moveFirstOwnerToFront(List<NodeId> nodes, int partition, ClusterState cluster) {
-        Ring settled = cluster.view().topology().settled();
-        for (NodeId owner : cluster.sites().nearFirst(settled.owners(partition))) {
+    /** Moves the slow owners behind the other owners. If all are slow, their order stays. */
+    public static void moveSlowOwnersBack(
+            List<NodeId> nodes, int partition, ClusterState cluster, Predicate<NodeId> isSlow) {
+        for (int i = 0; i < nodes.size(); i++) {
+            if (isSlow.test(nodes.get(i))) {
+                nodes.sort(Comparator.comparing((NodeId node) -> !cluster.owns(node, partition))
+                        .thenComparing(isSlow::test));
+                return;
+            }
+        }
+    }
+
+    private static void moveFirstOwnerToFront(
+            List<NodeId> nodes, int partition, ClusterState cluster, Predicate<NodeId> isSlow) {
+        List<NodeId> owners =
+                new ArrayList<>(cluster.view().topology().settled().owners(partition));
+        moveSlowOwnersBack(owners, partition, cluster, isSlow);
+        for (NodeId owner : cluster.sites().nearFirst(owners)) {
             if (cluster.view().isWritable(owner)) {
                 nodes.remove(owner);
                 nodes.add(0, owner);
@@ -88,16 +120,17 @@ public final class ReplicaSelector {
             int partition, boolean onlyOwners, Quorum quorum, EventContext event, CoordinatorContext context) {
         ClusterState cluster = event.cluster();
         List<NodeId> up = replicas(cluster.forReads(partition), context.self(), onlyOwners, context.latency());
+        moveSlowOwnersBack(up, partition, cluster, node -> context.hedging().isSlow(node, event.nanos()));
         orderBySite(up, partition, cluster);
         up = context.incompleteReplicas().moveBack(up, cluster, partition, event.nanos());
         return counting(withSuspects(up, partition, onlyOwners, cluster.view(), context.latency()), quorum, cluster);
     }
 
     /**
-     * Returns the owners that may run Paxos for a strong key, best first. All nodes that see the same members up pick
-     * the same one.
+     * Returns the owners that may run Paxos for a strong key, best first. All nodes that see the same members up, and
+     * find the same ones slow, pick the same one.
      */
-    private static List<NodeId> proposers(ClusterView view, int partition) {
+    private static List<NodeId> proposers(ClusterView view, int partition, Predicate<NodeId> isSlow) {
         List<NodeId> owners = new ArrayList<>(view.topology().settled().owners(partition));
         owners.removeIf(owner -> !view.mayAnswer(owner));
         // Suspects come last, and before them owners with a full disk, which can still read. An owner that leaves comes
@@ -105,7 +138,8 @@ public final class ReplicaSelector {
         owners.sort(Comparator.comparing((NodeId owner) -> !view.isReadable(owner))
                 .thenComparing(owner -> !view.isWritable(owner))
                 .thenComparing(owner ->
-                        view.isWritable(owner) && !view.topology().latest().owns(owner, partition)));
+                        view.isWritable(owner) && !view.topology().latest().owns(owner, partition))
+                .thenComparing(isSlow::test));
         return owners;
     }
 

@@ -6,6 +6,7 @@ import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.message.Message;
 import java.util.List;
 import java.util.Objects;
@@ -42,8 +43,25 @@ public sealed interface ReplyTarget {
         }
     }
 
-    /** A node that has forwarded its client's put. */
-    record Peer(NodeId node, long id) implements ReplyTarget {
+    /**
+     * A node that has forwarded its client's put.
+     *
+     * @param offerEndMillis as in {@link Message.CoordinatePut}
+     */
+    record Peer(NodeId node, long id, long offerEndMillis) implements ReplyTarget {
+        public boolean isOffer() {
+            return offerEndMillis != 0;
+        }
+
+        public boolean hasOfferEnded(long wallMillis) {
+            return isOffer() && wallMillis >= offerEndMillis;
+        }
+
+        public void decline(boolean isSlow, boolean mayHaveActed, EventContext event) {
+            event.out().count(MetricEvent.PUT_DECLINED);
+            event.out().send(node, new Message.Declined(id, isSlow, mayHaveActed));
+        }
+
         @Override
         public void answer(PutOutcome outcome, EventContext event) {
             event.out().send(node, new Message.CoordinatePutReply(id, outcome));

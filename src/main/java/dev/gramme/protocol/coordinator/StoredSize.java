@@ -16,7 +16,9 @@ public final class StoredSize {
     /** Returns 0 if this node does not own the key. It reads nothing if the request's memory is not counted. */
     public static long of(Key key, Reservation memory, EventContext event, CoordinatorContext context) {
         int partition = event.cluster().partitionOf(key);
-        if (memory.equals(Reservation.UNCOUNTED) || !event.cluster().owns(context.self(), partition)) {
+        if (memory.equals(Reservation.UNCOUNTED)
+                || context.ownDisk().isBypassed(key, event.cluster())
+                || !event.cluster().owns(context.self(), partition)) {
             return 0;
         }
         ReadResult own = context.local().read(partition, key, event.cluster());

@@ -9,6 +9,9 @@ package dev.gramme.protocol.core;
 public enum MetricEvent {
     PUT_FORWARDED,
     PUT_FORWARD_RETRIED,
+    PUT_HEDGED,
+    PUT_DECLINED,
+    PROPOSER_RESIGNED,
     PUT_COORDINATED,
     /** Refused a forwarded put that was meant for an earlier run of this node. */
     FORMER_LIFE_REFUSED,

@@ -108,8 +108,12 @@ public sealed interface DataEvent extends Event {
      */
     record Resumed(long id) implements DataEvent {}
 
-    /** The keys that a component has asked for are in memory now. Only the plane itself creates this event. */
-    record Loaded(Consumer<EventContext> then) implements DataEvent {}
+    /**
+     * The keys that a component has asked for are in memory now. Only the plane itself creates this event.
+     *
+     * @param get null unless the key is loaded for a get, which may do without it
+     */
+    record Loaded(Consumer<EventContext> then, @Nullable GetCommand get) implements DataEvent {}
 
     /** The control plane published a new view: the ring, and which members are up. */
     record ViewChanged(ClusterView view) implements DataEvent {}

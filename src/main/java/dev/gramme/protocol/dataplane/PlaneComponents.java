@@ -17,6 +17,7 @@ import dev.gramme.protocol.changes.Flushes;
 import dev.gramme.protocol.changes.Notices;
 import dev.gramme.protocol.coordinator.CoordinatorLimits;
 import dev.gramme.protocol.coordinator.dispatch.Coordinator;
+import dev.gramme.protocol.coordinator.hedge.Hedging;
 import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.BackgroundBudgets;
 import dev.gramme.protocol.core.BackgroundWork;
@@ -135,7 +136,8 @@ final class PlaneComponents {
         // Admission and reads.
         this.ringAccess = new RingAccess(self);
         this.loads = new KeyLoads(self, loopPartitions, store);
-        this.parked = new ParkedEvents(loads, staleRequestGuard, settings.loops());
+        Hedging hedging = new Hedging();
+        this.parked = new ParkedEvents(loads, hedging, staleRequestGuard, settings.loops());
         this.reads = new PlaneReads(store, incompletePartitions, parked, effects);
 
         // The two sides of a request.
@@ -144,6 +146,8 @@ final class PlaneComponents {
         this.coordinator = new Coordinator(
                 coordinatorLimits(settings),
                 replica,
+                loads,
+                hedging,
                 new LocalProposer(acceptor, loopPartitions, settings.heapBytes()),
                 topology.epoch());
 
@@ -254,7 +258,7 @@ final class PlaneComponents {
         return new Tasks()
                 .add(expiredValues::tick, expiredValues::isBusy)
                 .add(requests::tick, requests::isBusy)
-                .add(parked::tick, parked::isBusy)
+                .add(context -> parked.tick(context, effects.get()), parked::isBusy)
                 .add(outbox::tick, outbox::isScanning)
                 .add(context -> sweep.tick(context, this::reportOverdue))
                 .add(notices::tick, notices::isBusy)

@@ -50,6 +50,7 @@ public sealed interface Message
      */
     sealed interface KeyReply extends Message
             permits CoordinatePutReply,
+                    Declined,
                     ReplicaPutReply,
                     Outdated,
                     Progress,
@@ -183,8 +184,18 @@ public sealed interface Message
      * @param bootId the run of the receiver for which the request is meant, as in {@link MemberDescriptor#bootId}; 0 if
      *     the sender does not know it. A node that has restarted since does not carry the put out, because it can't
      *     know whether it has already done so
+     * @param offerEndMillis if not 0, the put is an offer, which the receiver must decline from this time of day on
      */
-    record CoordinatePut(long id, PutCommand command, PurgeFence fence, long bootId) implements KeyRequest {
+    record CoordinatePut(long id, PutCommand command, PurgeFence fence, long bootId, long offerEndMillis)
+            implements KeyRequest {
+        public CoordinatePut(long id, PutCommand command, PurgeFence fence, long bootId) {
+            this(id, command, fence, bootId, 0);
+        }
+
+        public boolean isOffer() {
+            return offerEndMillis != 0;
+        }
+
         @Override
         public Key key() {
             return command.key();
@@ -192,6 +203,14 @@ public sealed interface Message
     }
 
     record CoordinatePutReply(long id, PutOutcome outcome) implements KeyReply {}
+
+    /**
+     * Hands an offered put back to its sender.
+     *
+     * @param isSlow whether the reason is a slow disk; otherwise the offer has ended
+     * @param mayHaveActed whether the put was proposed before, and so may still take effect
+     */
+    record Declined(long id, boolean isSlow, boolean mayHaveActed) implements KeyReply {}
 
     /**
      * Asks a node to merge a state and store it. {@code hintFor} decides in which role:

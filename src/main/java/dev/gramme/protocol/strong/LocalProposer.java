@@ -143,6 +143,7 @@ public final class LocalProposer implements Proposer {
             return refusal;
         }
         StrongWrite write = new StrongWrite(request, mayHaveActed, this, event, context);
+        context.hedging().earn();
         context.operations().add(write);
         context.operations().stepped(write);
         if (pacedWrites.takes(write, event)) {

@@ -182,6 +182,11 @@ final class Poll {
         return granted.contains(self) && majority.isReachedBy(granted::contains);
     }
 
+    /** Whether the other owners are a majority by themselves, and only this node's disk holds the poll up. */
+    boolean lacksOnlyOwnVote() {
+        return !granted.contains(self) && majority.isReachedBy(granted::contains);
+    }
+
     /** Whether too few owners are left that can vote. */
     boolean isLost() {
         return refusing.containsKey(self) || !majority.isReachedBy(owner -> !refusing.containsKey(owner));

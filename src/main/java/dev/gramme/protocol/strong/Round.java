@@ -2,6 +2,7 @@ package dev.gramme.protocol.strong;
 
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.BucketProperty;
+import dev.gramme.model.request.Action;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
@@ -129,6 +130,13 @@ final class Round extends Operation {
         closePoll(Phase.PAUSED);
         outcomes.clear();
         timers.cancel();
+        if (highest.isAbove(Ballot.NONE)) {
+            // The rival may be carrying out hedges of these very commands.
+            writes.forEach(write -> write.declineIfOfferEnded(event));
+            if (endIfUnwanted(event)) {
+                return;
+            }
+        }
         PutOutcome.Failed refusal = proposer.refusal(partition, event, context.self());
         if (refusal != null) {
             fail(refusal, event);
@@ -180,6 +188,12 @@ final class Round extends Operation {
     private void propose(Majority majority, Ballot ballot, VersionSet latest, EventContext event) {
         // Answer the commands whose deadlines have passed, as after a long GC pause, so that they are not proposed.
         List.copyOf(writes).forEach(write -> write.wake(event));
+        if (phase == Phase.PREPARING) {
+            // If a hedge has won, the transaction may be over, and its late lock would block the key until the sweep.
+            writes.stream()
+                    .filter(write -> write.command().action() instanceof Action.Lock)
+                    .forEach(lock -> lock.declineIfOfferEnded(event));
+        }
         if (endIfUnwanted(event)) {
             return;
         }
@@ -296,6 +310,9 @@ final class Round extends Operation {
             votedLate(from, vote, event);
         } else if (poll != null && !vote.lacksBase()) {
             poll.add(from, vote);
+            if (poll.lacksOnlyOwnVote()) {
+                timers.othersVoted(event);
+            }
             advance(event);
         } else if (poll != null
                 && vote.ballot().equals(lastBallot)
@@ -448,6 +465,9 @@ final class Round extends Operation {
         if (phase == Phase.LINGERING && timers.isPauseOver(event)) {
             phase = Phase.ENDED;
         }
+        if (poll != null && timers.isResignDue(event)) {
+            resign(event);
+        }
         if (isAnswered() || endIfUnwanted(event)) {
             return;
         }
@@ -461,6 +481,15 @@ final class Round extends Operation {
             begin(event);
         } else if (poll != null) {
             advance(event);
+        }
+    }
+
+    private void resign(EventContext event) {
+        timers.scheduleResign(event);
+        if (context.hedging().mayHedge(context.self(), timers.openedNanos(), event.nanos())) {
+            event.out().count(MetricEvent.PROPOSER_RESIGNED);
+            context.hedging().overtaken(context.self(), event.nanos());
+            List.copyOf(writes).forEach(write -> write.resign(event));
         }
     }
 

@@ -3,12 +3,14 @@ package dev.gramme.protocol.strong;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.coordinator.Operation;
+import dev.gramme.protocol.coordinator.hedge.Hedging;
+import dev.gramme.protocol.coordinator.hedge.UsualLatency;
 import dev.gramme.protocol.core.Backoff;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.RetryTimeout;
 
 /**
- * The three timers of a {@link Round}. They affect only progress, never safety.
+ * The timers of a {@link Round}. They affect only progress, never safety.
  *
  * <ul>
  *   <li><b>Repeat:</b> the owners that have not voted are asked again.
@@ -16,6 +18,7 @@ import dev.gramme.protocol.core.RetryTimeout;
  *       they do not turn to another proposer.
  *   <li><b>Pause:</b> the round begins again after it was outbid or found no majority. The same timer limits how long a
  *       decided round lingers for late votes.
+ *   <li><b>Resign:</b> this node's own vote is much slower than the others', so the commands go to another owner.
  * </ul>
  */
 final class RoundTimers {
@@ -48,6 +51,8 @@ final class RoundTimers {
     private long votesDueNanos = NEVER;
 
     private long reportNanos = NEVER;
+    private long resignNanos = NEVER;
+    private long openedNanos;
 
     /** The end of a pause, or of lingering. */
     private long pauseEndNanos = NEVER;
@@ -72,6 +77,8 @@ final class RoundTimers {
     void pollOpened(EventContext event) {
         cancel();
         votesDueNanos = NEVER;
+        resignNanos = NEVER;
+        openedNanos = event.nanos();
         scheduleReport(event);
         repeats.reset();
     }
@@ -80,6 +87,27 @@ final class RoundTimers {
     void ownVoteEnded(long latencyNanos, EventContext event) {
         votesDueNanos = event.nanos() + 2 * latencyNanos;
         repeatNanos = event.nanosIn(slowMillis + repeats.nextMillis()) + latencyNanos;
+    }
+
+    /** Notes that the other owners are a majority, while this node's own vote is not durable yet. */
+    void othersVoted(EventContext event) {
+        if (resignNanos == NEVER) {
+            long patienceNanos = UsualLatency.PATIENCE_FACTOR * (event.nanos() - openedNanos);
+            resignNanos = openedNanos + Math.max(Hedging.MIN_PATIENCE_NANOS, patienceNanos);
+        }
+    }
+
+    long openedNanos() {
+        return openedNanos;
+    }
+
+    boolean isResignDue(EventContext event) {
+        return event.nanos() >= resignNanos;
+    }
+
+    /** Sets the timer again, for the commands that join the round later. */
+    void scheduleResign(EventContext event) {
+        resignNanos = event.nanos() + Hedging.MIN_PATIENCE_NANOS;
     }
 
     boolean isRepeatDue(EventContext event) {
@@ -145,7 +173,9 @@ final class RoundTimers {
 
     /** Returns when the next timer is due. Repeats and reports count only while a poll is open. */
     long nextNanos(boolean hasOpenPoll) {
-        return hasOpenPoll ? Math.min(pauseEndNanos, Math.min(repeatNanos, reportNanos)) : pauseEndNanos;
+        return hasOpenPoll
+                ? Math.min(Math.min(pauseEndNanos, resignNanos), Math.min(repeatNanos, reportNanos))
+                : pauseEndNanos;
     }
 
     private long timeoutNanos(EventContext event) {

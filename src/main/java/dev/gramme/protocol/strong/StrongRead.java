@@ -20,6 +20,9 @@ import dev.gramme.protocol.coordinator.ReplicaSelector;
 import dev.gramme.protocol.coordinator.ReplyTarget;
 import dev.gramme.protocol.coordinator.Wait;
 import dev.gramme.protocol.coordinator.dispatch.Coordinator;
+import dev.gramme.protocol.coordinator.hedge.Hedging;
+import dev.gramme.protocol.coordinator.hedge.RequestKind;
+import dev.gramme.protocol.coordinator.put.ForwardedPut;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.UnsentChanges;
@@ -69,9 +72,13 @@ final class StrongRead extends Operation {
 
     /** 0 until the own state is read. A Look with 0 returns the state, and any other only compares it. */
     private long ownDigest;
-    /** When to ask all remaining candidates too, because the first ones are slow. */
+
     private long hedgeNanos;
 
+    /** When another owner was last asked. */
+    private long askedNanos;
+
+    private boolean hasDissent;
     private boolean over;
 
     private StrongRead(PutRequest request, LocalProposer proposer, EventContext event, CoordinatorContext context) {
@@ -83,6 +90,11 @@ final class StrongRead extends Operation {
         this.context = context;
         this.majority = Majority.of(view, partition);
         this.candidates = ReplicaSelector.replicas(view.forReads(partition), context.self(), true, context.latency());
+        ReplicaSelector.moveSlowOwnersBack(
+                candidates,
+                partition,
+                event.cluster(),
+                node -> context.hedging().isSlow(node, event.nanos()));
         ReplicaSelector.orderBySite(candidates, partition, event.cluster());
         for (NodeId owner : majority.owners()) {
             if (!candidates.contains(owner) && view.mayAnswer(owner)) {
@@ -96,7 +108,6 @@ final class StrongRead extends Operation {
                 request.deadlineNanos(),
                 event.nanosIn(
                         context.limits().replicaTimeoutMillis() + view.sites().roundTripMillis()));
-        this.hedgeNanos = event.nanosIn(context.limits().hedgeCapMillis());
     }
 
     /** Begins a client's read: here if that is possible, and otherwise at the proposer. */
@@ -110,7 +121,9 @@ final class StrongRead extends Operation {
         PutCommand read = new PutCommand(
                 command.key(), CausalContext.EMPTY, 0, new Action.Read(), command.options(), 0, Preconditions.NONE);
         PutRequest request = PutRequest.of(new ReplyTarget.Reader(requester), read, event);
-        if (!look(request, proposer, event, context)) {
+        boolean isSlowHere = context.hedging().isSlow(context.self(), event.nanos())
+                || context.ownDisk().isBypassed(command.key(), event.cluster());
+        if (isSlowHere || !look(request, proposer, event, context)) {
             Coordinator.put(request, event, context);
         }
     }
@@ -131,7 +144,9 @@ final class StrongRead extends Operation {
             return false;
         }
         context.operations().add(read);
+        context.hedging().earn();
         read.advance(event);
+        read.armHedge(event);
         read.candidates.forEach(context.latency()::skipped);
         context.operations().stepped(read);
         return true;
@@ -226,6 +241,7 @@ final class StrongRead extends Operation {
     private void askNext(EventContext event) {
         NodeId owner = candidates.removeFirst();
         waiting.add(owner);
+        askedNanos = event.nanos();
         event.out().send(owner, lookRequest());
     }
 
@@ -249,12 +265,15 @@ final class StrongRead extends Operation {
     public void replied(NodeId from, Message.KeyReply reply, EventContext event) {
         if (reply instanceof Vote vote && waiting.contains(from)) {
             context.latency().measured(from, event.nanos() - beganNanos);
+            context.hedging()
+                    .answered(RequestKind.READ, from, from.equals(waiting.getLast()) ? askedNanos : beganNanos, event);
             answered(from, majority.counts(from, vote) && vote.unchanged(), event);
         }
     }
 
     private void answered(NodeId owner, boolean agrees, EventContext event) {
         if (!over && waiting.remove(owner)) {
+            hasDissent |= !agrees;
             if (agrees) {
                 agreeing.add(owner);
             }
@@ -276,7 +295,7 @@ final class StrongRead extends Operation {
         }
     }
 
-    /** Asks all other owners if the first ones are slow, and the proposer if all are. */
+    /** Asks another owner if one is slow, and the proposer if all are. */
     @Override
     public void wake(EventContext event) {
         if (over || event.nanos() < wakeNanos()) {
@@ -286,11 +305,38 @@ final class StrongRead extends Operation {
             fallBackToRound(event);
             return;
         }
-        hedgeNanos = NEVER;
-        while (!candidates.isEmpty()) {
-            event.out().count(MetricEvent.GET_HEDGED);
-            askNext(event);
+        NodeId silent = waiting.getLast();
+        boolean isOverdue = event.nanos() - beganNanos >= Hedging.MIN_PATIENCE_NANOS;
+        if (silent.equals(context.self())) {
+            if (isOverdue && request.replyTarget() instanceof ReplyTarget.Reader && mayHedge(silent, event)) {
+                over = true;
+                ForwardedPut.takeOver(request, beganNanos, event, context);
+            }
+        } else if (!candidates.isEmpty()) {
+            if (mayHedge(silent, event)) {
+                context.latency().measured(silent, event.nanos() - askedNanos);
+                askNext(event);
+            }
+        } else if (isOverdue && hasDissent && mayHedge(silent, event)) {
+            // The owners that answer disagree, which a round settles without the silent one.
+            fallBackToRound(event);
         }
+        armHedge(event);
+    }
+
+    private boolean mayHedge(NodeId silent, EventContext event) {
+        boolean isAllowed = context.hedging().mayHedge(silent, beganNanos, event.nanos());
+        if (isAllowed) {
+            event.out().count(MetricEvent.GET_HEDGED);
+        }
+        return isAllowed;
+    }
+
+    private void armHedge(EventContext event) {
+        int farMillis = waiting.isEmpty() ? 0 : event.cluster().sites().extraMillis(waiting.getLast());
+        hedgeNanos = event.nanosIn(farMillis)
+                + context.hedging()
+                        .patienceNanos(RequestKind.READ, context.limits().hedgeCapMillis());
     }
 
     @Override

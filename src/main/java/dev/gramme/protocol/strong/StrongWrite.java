@@ -9,7 +9,9 @@ import dev.gramme.protocol.coordinator.CoordinatorContext;
 import dev.gramme.protocol.coordinator.Operation;
 import dev.gramme.protocol.coordinator.Proposer;
 import dev.gramme.protocol.coordinator.PutRequest;
+import dev.gramme.protocol.coordinator.ReplyTarget;
 import dev.gramme.protocol.coordinator.Wait;
+import dev.gramme.protocol.coordinator.put.ForwardedPut;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
 
@@ -53,6 +55,17 @@ final class StrongWrite extends Operation {
     /** The earliest time for the next {@link #reportProgress}. Most commands are answered before the first. */
     private long reportNanos;
 
+    /** Whether the command may go to another owner if this node's disk is slow. */
+    private final boolean mayMove;
+
+    private final long beganNanos;
+
+    /**
+     * Halfway through an offer, its sender hears that this node is alive. A rival would not help with a lock, a busy key or
+     * an overload, and if this node's disk is to blame, it resigns by itself.
+     */
+    private long reassureNanos = NEVER;
+
     private boolean hasMetLock;
     /** Whether some owner may hold a state with this write, or may still propose one. */
     private boolean mayHaveActed;
@@ -77,6 +90,11 @@ final class StrongWrite extends Operation {
         this.waitsForHistoryUntilNanos = Math.min(
                 event.nanosIn(MAX_HISTORY_WAIT_MILLIS), event.nanos() + (request.deadlineNanos() - event.nanos()) / 2);
         this.reportNanos = patientUntilNanos;
+        this.beganNanos = event.nanos();
+        this.mayMove = request.replyTarget() instanceof ReplyTarget.Peer sender ? sender.isOffer() : !mayHaveActed;
+        if (request.replyTarget() instanceof ReplyTarget.Peer sender && sender.isOffer()) {
+            reassureNanos = event.nanosIn((sender.offerEndMillis() - event.now().wallMillis()) / 2);
+        }
     }
 
     private long waitMillis() {
@@ -180,6 +198,34 @@ final class StrongWrite extends Operation {
         }
     }
 
+    /** Hands the command to another owner, if it can, because this node's disk is slow. */
+    void resign(EventContext event) {
+        if (answered || !mayMove || event.nanos() >= lateNanos) {
+            return;
+        }
+        endWithoutOutcome();
+        if (request.replyTarget() instanceof ReplyTarget.Peer sender) {
+            sender.decline(/* isSlow= */ true, mayHaveActed, event);
+        } else {
+            ForwardedPut.takeOver(request, beganNanos, event, context);
+        }
+    }
+
+    /** Hands back an offer that has ended, since its sender may have turned to another proposer. */
+    void declineIfOfferEnded(EventContext event) {
+        if (!answered
+                && request.replyTarget() instanceof ReplyTarget.Peer sender
+                && sender.hasOfferEnded(event.now().wallMillis())) {
+            endWithoutOutcome();
+            sender.decline(/* isSlow= */ false, mayHaveActed, event);
+        }
+    }
+
+    private void endWithoutOutcome() {
+        answered = true;
+        context.operations().stepped(this);
+    }
+
     /** Notes that the command is in a proposal, so that it may take effect even if its round fails. */
     void proposed() {
         mayHaveActed = true;
@@ -222,6 +268,10 @@ final class StrongWrite extends Operation {
 
     @Override
     public void wake(EventContext event) {
+        if (!answered && event.nanos() >= reassureNanos) {
+            reassureNanos = NEVER;
+            request.replyTarget().progressed(event);
+        }
         boolean isParked = retryNanos != NEVER;
         if (!answered && event.nanos() >= request.deadlineNanos()) {
             event.out().count(MetricEvent.REQUEST_TIMED_OUT);
@@ -245,7 +295,7 @@ final class StrongWrite extends Operation {
 
     @Override
     public long wakeNanos() {
-        return Math.min(retryNanos, request.deadlineNanos());
+        return Math.min(Math.min(reassureNanos, retryNanos), request.deadlineNanos());
     }
 
     @Override

@@ -9,6 +9,11 @@ final class EventDescriptions {
     static String of(MetricEvent event) {
         return switch (event) {
             case PUT_FORWARDED -> "Writes that this node forwarded to an owner of the key";
+            case PUT_HEDGED -> "Forwarded writes that also went to a second owner because the first was slow";
+            case PUT_DECLINED ->
+                "Forwarded writes that this node handed back, because they came late or its disk was slow";
+            case PROPOSER_RESIGNED ->
+                "Rounds for strong keys that this node gave up because its disk was slower than the others'";
             case PUT_FORWARD_RETRIED ->
                 "Writes that this node forwarded to another owner because the first did not answer";
             case PUT_COORDINATED -> "Writes that this node coordinated as an owner of the key";

@@ -282,7 +282,10 @@ final class RandomMessages {
                         PurgeFence.of(fence()));
             case 52 -> new IntactRequest(number(), count() % 64);
             case 53 -> new IntactReply(number(), status());
-            case 44 -> new Message.Progress(number());
+            case 44 ->
+                random.nextBoolean()
+                        ? new Message.Progress(number())
+                        : new Message.Declined(number(), random.nextBoolean(), random.nextBoolean());
             case 54 ->
                 new Message.DiskMarks(
                         random.nextLong(),

@@ -1,34 +1,16 @@
 package dev.gramme.protocol.coordinator;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.model.ring.NodeId;
-import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class PeerLatencyTest {
     private static final NodeId PEER = new NodeId("peer");
-    private static final long CAP = 20_000_000;
 
     private final PeerLatency latency = new PeerLatency(2);
-
-    @Test
-    void patience_follows_the_high_percentile_and_never_exceeds_the_cap() {
-        assertEquals(CAP, latency.patienceNanos(PEER, CAP));
-        Random random = new Random(7);
-        for (int i = 0; i < 5_000; i++) {
-            latency.measured(PEER, 1_000_000 + random.nextInt(1_000_000));
-        }
-        long patience = latency.patienceNanos(PEER, CAP);
-        assertTrue(patience > 1_700_000 && patience < 2_400_000, "patience " + patience);
-        for (int i = 0; i < 5_000; i++) {
-            latency.measured(PEER, 100_000_000);
-        }
-        assertEquals(CAP, latency.patienceNanos(PEER, CAP));
-    }
 
     @Test
     void a_peer_has_room_for_a_limited_number_of_unanswered_messages() {

@@ -35,7 +35,7 @@ class ReplicaSelectorTest {
                         .withTimeoutMillis(1_000)
                         .withPreferred(preferred));
         PutRequest request = new PutRequest(new ReplyTarget.Client(1), command, FiveNodes.PARTITION, 2, 0);
-        return ReplicaSelector.coordinators(request, FiveNodes.without(), self);
+        return ReplicaSelector.coordinators(request, FiveNodes.without(), self, node -> false);
     }
 
     private List<NodeId> replicas(boolean strict, NodeId self, ClusterState cluster) {

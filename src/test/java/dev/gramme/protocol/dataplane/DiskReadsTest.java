@@ -84,7 +84,22 @@ class DiskReadsTest {
     }
 
     @Test
+    void the_other_owners_serve_a_key_whose_read_hangs() {
+        long first = get(COLD);
+        nodes.pass(1_100);
+        assertThat(values(first)).containsExactly("old");
+
+        PutOutcome outcome =
+                nodes.put(self, nodes.command(COLD, nodes.held(peer, COLD).context(), "new"));
+        assertThat(((PutOutcome.Written) outcome).coordinator()).isNotEqualTo(self);
+        long second = get(COLD);
+        nodes.pass(10);
+        assertThat(values(second)).containsExactly("new");
+    }
+
+    @Test
     void a_put_whose_client_has_given_up_is_never_written() {
+        nodes.knownDown(peer);
         PutOutcome outcome = nodes.put(self, nodes.command(COLD, CausalContext.EMPTY, "late"));
         nodes.endReads();
         assertThat(outcome).isInstanceOf(PutOutcome.Failed.class);

@@ -47,6 +47,10 @@ public final class UnreliableClient implements LocalClient, Transactions.Node {
     @Override
     public void put(PutCommand command, BiConsumer<PutOutcome, Now> then) {
         Consumer<Now> send = now -> process.put(command, outcome -> after(0, at -> then.accept(outcome, at)));
+        if (node.cluster().measuresLatencies()) {
+            send.accept(node.now());
+            return;
+        }
         if (random.chance(STALLED_SHARE)) {
             stalled++;
             after(Sweep.PATIENCE_MILLIS + random.below(900), send.andThen(now -> stalled--));

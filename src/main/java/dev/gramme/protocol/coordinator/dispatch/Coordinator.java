@@ -18,10 +18,10 @@ import dev.gramme.protocol.coordinator.Admission;
 import dev.gramme.protocol.coordinator.BundleSizes;
 import dev.gramme.protocol.coordinator.CoordinatorContext;
 import dev.gramme.protocol.coordinator.CoordinatorLimits;
-import dev.gramme.protocol.coordinator.HedgeBudget;
 import dev.gramme.protocol.coordinator.IncompleteReplicas;
 import dev.gramme.protocol.coordinator.Operation;
 import dev.gramme.protocol.coordinator.OperationTable;
+import dev.gramme.protocol.coordinator.OwnDisk;
 import dev.gramme.protocol.coordinator.PeerLatency;
 import dev.gramme.protocol.coordinator.Proposer;
 import dev.gramme.protocol.coordinator.PutRequest;
@@ -30,10 +30,12 @@ import dev.gramme.protocol.coordinator.ReplyTarget;
 import dev.gramme.protocol.coordinator.StoredSize;
 import dev.gramme.protocol.coordinator.Wait;
 import dev.gramme.protocol.coordinator.get.GetOperation;
+import dev.gramme.protocol.coordinator.hedge.Hedging;
 import dev.gramme.protocol.coordinator.list.DotsOperation;
 import dev.gramme.protocol.coordinator.list.ListOperation;
 import dev.gramme.protocol.coordinator.put.ForwardedPut;
 import dev.gramme.protocol.coordinator.put.ForwardedPutFilter;
+import dev.gramme.protocol.coordinator.put.Offers;
 import dev.gramme.protocol.coordinator.put.WaitingChanges;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.LocalReplica;
@@ -67,13 +69,20 @@ public final class Coordinator {
     private final ForwardedPutFilter forwardedPuts;
 
     /** @param epoch of the current topology: see {@link #isCaughtUp} */
-    public Coordinator(CoordinatorLimits limits, LocalReplica local, Proposer proposer, long epoch) {
+    public Coordinator(
+            CoordinatorLimits limits,
+            LocalReplica local,
+            OwnDisk ownDisk,
+            Hedging hedging,
+            Proposer proposer,
+            long epoch) {
         this.operations = new OperationTable(limits.maxRequests(), epoch);
         this.context = new CoordinatorContext(
                 limits,
                 local,
+                ownDisk,
                 new PeerLatency(limits.maxInFlightPerPeer()),
-                new HedgeBudget(),
+                hedging,
                 new IncompleteReplicas(),
                 operations,
                 new WaitingChanges(),
@@ -162,7 +171,7 @@ public final class Coordinator {
             request.answer(refusal, event);
             return;
         }
-        List<NodeId> candidates = ReplicaSelector.coordinators(request, event.cluster(), context.self());
+        List<NodeId> candidates = ReplicaSelector.coordinators(request, event, context);
         boolean isBestHere = !candidates.isEmpty() && candidates.getFirst().equals(context.self());
         if (candidates.isEmpty()) {
             refusal = request.isStrong()
@@ -225,8 +234,11 @@ public final class Coordinator {
      */
     public void coordinatePut(NodeId from, Message.CoordinatePut message, EventContext event) {
         if (!forwardedPuts.turnsAway(from, message, event)) {
-            ReplyTarget peer = new ReplyTarget.Peer(from, message.id());
-            coordinateHere(PutRequest.of(peer, message.command(), event), event);
+            ReplyTarget peer = new ReplyTarget.Peer(from, message.id(), message.offerEndMillis());
+            PutRequest request = PutRequest.of(peer, message.command(), event);
+            if (!Offers.declines(request, event, context)) {
+                coordinateHere(request, event);
+            }
         }
     }
 
@@ -240,7 +252,7 @@ public final class Coordinator {
             refusal = begin(request, event, context);
         }
         if (refusal != null) {
-            request.refuse(refusal, context.local(), event);
+            request.refuse(refusal, context, event);
         }
     }
 

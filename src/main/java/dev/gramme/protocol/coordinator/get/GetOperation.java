@@ -17,6 +17,7 @@ import dev.gramme.protocol.coordinator.CoordinatorContext;
 import dev.gramme.protocol.coordinator.GetRequest;
 import dev.gramme.protocol.coordinator.Operation;
 import dev.gramme.protocol.coordinator.Wait;
+import dev.gramme.protocol.coordinator.hedge.RequestKind;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.RequestOrigin;
@@ -123,7 +124,7 @@ public final class GetOperation extends Operation {
             return;
         }
         event.out().count(MetricEvent.GET_COORDINATED);
-        context.hedges().earn();
+        context.hedging().earn();
         GetOperation get = new GetOperation(
                 event.out().nextId(RequestOrigin.COORDINATOR), request, requester, candidates, event, context);
         context.operations().add(get);
@@ -149,11 +150,12 @@ public final class GetOperation extends Operation {
     /** Sets when to ask one more replica. A fallback is asked only when the owners have had time to answer. */
     private void armHedge(EventContext event) {
         if (replicas.isAnyLeft()) {
-            long capNanos = context.limits().hedgeCapMillis() * EventContext.NANOS_PER_MILLI;
+            long nearNanos = context.hedging()
+                    .patienceNanos(RequestKind.READ, context.limits().hedgeCapMillis());
             boolean isFallback = replicas.isNextFallback(event);
             schedule.armHedge(
                     event.nanos(),
-                    attempts.patienceNanos(capNanos, event.cluster().sites()),
+                    attempts.patienceNanos(nearNanos, event.cluster().sites()),
                     isFallback);
         } else {
             schedule.disarmHedge();
@@ -168,6 +170,9 @@ public final class GetOperation extends Operation {
                 // The reply may tell of a purge that makes earlier answers too old to count.
                 if (attempts.purged(reply.purgedFence(), event) && !isAnswered) {
                     askUntilEnough(event);
+                }
+                if (!isAnswered) {
+                    context.hedging().answered(RequestKind.READ, from, attempt.askedNanos, event);
                 }
                 replicas.take(reply, attempt, event);
                 replaceUnlessComplete(attempt, event);
@@ -225,11 +230,10 @@ public final class GetOperation extends Operation {
             repeat(event);
         }
         if (schedule.isHedgeDue(event.nanos())) {
-            // Hedges are rationed, except for a get that is already late. Either way, the time for which the silent
-            // replicas have kept it waiting goes into their latency, so that later gets prefer others.
+            // The wait for the silent replicas goes into their latency, so that later gets prefer others.
             if (!replicas.isAnyLeft()) {
                 attempts.measureSilent(event.nanos());
-            } else if (schedule.isLate(event.nanos()) || context.hedges().take()) {
+            } else if (mayAskAnother(event)) {
                 event.out().count(MetricEvent.GET_HEDGED);
                 attempts.measureSilent(event.nanos());
                 replicas.askNext(event);
@@ -237,6 +241,19 @@ public final class GetOperation extends Operation {
             armHedge(event);
             answerIfDecided(event);
         }
+    }
+
+    /** A get that is already late may ask all owners, even if the budget is used up. */
+    private boolean mayAskAnother(EventContext event) {
+        ReadAttempt silent = attempts.lastSilent();
+        if (silent == null) {
+            return true;
+        }
+        if (!replicas.isNextOwner(event)) {
+            return context.hedging().mayAskFallback(RequestKind.READ, silent.askedNanos, event.nanos());
+        }
+        return schedule.isLate(event.nanos())
+                || context.hedging().mayHedge(silent.node, silent.askedNanos, event.nanos());
     }
 
     /** Asks the silent replicas again: a message may be lost, and there may be no other replica. */

@@ -197,15 +197,24 @@ final class ReadAttempts {
     }
 
     /** How long to wait for the silent replicas before another one is asked. */
-    long patienceNanos(long capNanos, Sites sites) {
+    long patienceNanos(long nearNanos, Sites sites) {
         long patience = 0;
         for (ReadAttempt attempt : all) {
             if (attempt.isWaiting()) {
                 long farNanos = sites.extraMillis(attempt.node) * EventContext.NANOS_PER_MILLI;
-                patience = Math.max(patience, latency.patienceNanos(attempt.node, capNanos + farNanos));
+                patience = Math.max(patience, nearNanos + farNanos);
             }
         }
         return patience;
+    }
+
+    /** Returns the latest attempt without an answer; null if there is none. */
+    @Nullable
+    ReadAttempt lastSilent() {
+        return all.reversed().stream()
+                .filter(ReadAttempt::isWaiting)
+                .findFirst()
+                .orElse(null);
     }
 
     /** The silent replicas take longer than expected: their latency is at least the time since they were asked. */

@@ -57,18 +57,28 @@ final class ReplicaReader {
 
     /** Returns the nodes that a get may ask under the current view, best first. */
     static List<NodeId> candidatesFor(GetRequest request, EventContext event, CoordinatorContext context) {
-        return ReplicaSelector.forReads(request.partition(), request.strict(), request.quorum(), event, context);
+        List<NodeId> nodes =
+                ReplicaSelector.forReads(request.partition(), request.strict(), request.quorum(), event, context);
+        if (context.ownDisk().isBypassed(request.key(), event.cluster())) {
+            ReplicaSelector.moveSlowOwnersBack(nodes, request.partition(), event.cluster(), context.self()::equals);
+        }
+        return nodes;
     }
 
     boolean isAnyLeft() {
         return next < candidates.size();
     }
 
-    /** Whether the next candidate is a last resort: a spare node beyond the preference list, or a suspect. */
+    boolean isNextOwner(EventContext event) {
+        return event.cluster().owns(candidates.get(next), partition);
+    }
+
+    /** Whether the next candidate is a last resort: a spare node, a suspect, or this node with a stalled disk. */
     boolean isNextFallback(EventContext event) {
         NodeId node = candidates.get(next);
         return event.cluster().forReads(partition).spare().contains(node)
-                || !event.cluster().view().isReadable(node);
+                || !event.cluster().view().isReadable(node)
+                || (node.equals(context.self()) && context.ownDisk().isBypassed(request.key(), event.cluster()));
     }
 
     /** Tells {@link PeerLatency} which candidates were passed over, so that a later get tries them again. */

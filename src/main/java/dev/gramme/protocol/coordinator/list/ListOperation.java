@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * R.
  *
  * <ol>
- *   <li>Ask R owners for their pages, and others in place of those that do not answer, suspects last. A strict listing
+ *   <li>Ask R owners for their pages, and others in place of those that are slow, suspects last. A strict listing
  *       asks so many that one of them has each acknowledged write.
  *   <li>Merge the pages, as far as the shortest one reaches ({@link KeyPageMerge}).
  *   <li>Get each key on which the owners differ ({@link ListedKeyReads}): one of them may have missed its last write or
@@ -58,6 +58,7 @@ public final class ListOperation extends Operation {
 
     private final List<NodeId> candidates;
     private final long deadlineNanos;
+    private final PageHedge hedge;
 
     /** The index of the first candidate that has not been asked. */
     private int next;
@@ -95,6 +96,7 @@ public final class ListOperation extends Operation {
         this.client = client;
         this.command = plan.command();
         this.context = context;
+        this.hedge = new PageHedge(context);
         this.needed = plan.needed();
         this.strict = command.options().strict();
         this.strictRing = strict ? event.cluster().view().ring().version() : 0;
@@ -149,6 +151,7 @@ public final class ListOperation extends Operation {
     }
 
     private void ask(NodeId node, EventContext event) {
+        hedge.asked(node, event);
         long ring = event.cluster().strictRing(strictRing, node);
         ListRequest request = switch (command) {
             case ListCommand.Keys keys ->
@@ -188,13 +191,14 @@ public final class ListOperation extends Operation {
     private boolean sendsStates(NodeId node, ListCommand.Keys keys, EventContext event) {
         return keys.values()
                 && keys.range().hasRecords()
-                && node.equals(candidates.getFirst())
+                && (node.equals(candidates.getFirst()) || (next > needed && waiting.contains(candidates.getFirst())))
                 && event.cluster().bucket(keys.range().bucket()).policy() != ConflictPolicy.STRONG;
     }
 
     @Override
     public void replied(NodeId from, Message.KeyReply message, EventContext event) {
         if (message instanceof ListReply reply && waiting.remove(from) && reads == null) {
+            hedge.answered(from, waiting, event);
             take(from, reply, event);
             askUntilEnough(event);
             mergeIfEnough(event);
@@ -217,6 +221,7 @@ public final class ListOperation extends Operation {
 
     @Override
     public void progressed(NodeId node, EventContext event) {
+        hedge.cancel();
         askAgainNanos = event.nanos() + patienceNanos;
     }
 
@@ -344,6 +349,12 @@ public final class ListOperation extends Operation {
             answerFailed(Failure.TIMEOUT, " owners answered before the deadline", event);
         } else if (reads == null && event.nanos() >= askAgainNanos) {
             askAgain(event);
+        } else if (reads == null && event.nanos() >= hedge.dueNanos()) {
+            hedge.cancel();
+            if (next < candidates.size() && hedge.take(waiting, event)) {
+                ask(candidates.get(next++), event);
+                mergeIfEnough(event);
+            }
         }
     }
 
@@ -378,7 +389,7 @@ public final class ListOperation extends Operation {
 
     @Override
     public long wakeNanos() {
-        return reads == null ? Math.min(askAgainNanos, deadlineNanos) : deadlineNanos;
+        return reads == null ? Math.min(Math.min(hedge.dueNanos(), askAgainNanos), deadlineNanos) : deadlineNanos;
     }
 
     @Override

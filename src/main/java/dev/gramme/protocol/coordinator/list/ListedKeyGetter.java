@@ -16,7 +16,6 @@ import dev.gramme.protocol.coordinator.GetRequest;
 import dev.gramme.protocol.coordinator.get.GetOperation;
 import dev.gramme.protocol.coordinator.get.ReservedRead;
 import dev.gramme.protocol.core.EventContext;
-import java.util.List;
 
 /**
  * Reads the value of one key for a listing. By then the listing has asked R owners for a page of key names each and
@@ -66,7 +65,7 @@ final class ListedKeyGetter {
         long leftMillis = (listing.deadlineNanos() - event.nanos()) / EventContext.NANOS_PER_MILLI;
         int partitions = event.cluster().view().ring().partitions();
         Key key = Key.of(command.range().bucket(), listed.name(), partitions);
-        event.out().reads().load(List.of(key), event, at -> {
+        event.out().reads().loadFor(new GetCommand(key, command.options()), event, at -> {
             if (!listing.isFinished()) {
                 // Reads may have switched to a ring with another N since the pages were requested.
                 int r = ListPlan.quorumOf(command, at.cluster());

@@ -5,35 +5,37 @@ import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.Quorum;
+import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Sites;
-import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.KeyLock;
-import dev.gramme.protocol.codec.CommandCodec;
+import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.coordinator.BundleSizes;
 import dev.gramme.protocol.coordinator.CoordinatorContext;
-import dev.gramme.protocol.coordinator.CoordinatorLimits;
 import dev.gramme.protocol.coordinator.Operation;
 import dev.gramme.protocol.coordinator.Proposer;
 import dev.gramme.protocol.coordinator.PutRequest;
 import dev.gramme.protocol.coordinator.ReplicaSelector;
 import dev.gramme.protocol.coordinator.Wait;
+import dev.gramme.protocol.coordinator.hedge.Hedging;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.RequestOrigin;
-import dev.gramme.protocol.core.RetryTimeout;
 import dev.gramme.protocol.core.UnsentChanges;
 import dev.gramme.protocol.message.Message;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A client's put at a node that does not coordinate it itself, usually because it does not own the key (DeCandia et al.
  * 2007, 4.5). This operation forwards the put to the best {@linkplain ReplicaSelector#coordinators candidate}, and
  * relays the outcome. If the candidate refuses or stays silent, the put goes to the best one that has not had it yet,
- * by the current view. That may be this node itself.
+ * by the current view. That may be this node itself. A small put is hedged long before that timeout, under the rules
+ * of {@link Offers}.
  *
  * <p>Two coordinators may both write the put. That is safe: their versions bear the same idempotency key and collapse
  * into one. So this node also tries the next candidate when a coordinator answers that the outcome is indeterminate.
@@ -50,16 +52,29 @@ public final class ForwardedPut extends Operation {
     private final PutCommand command;
     private final CoordinatorContext context;
     /** Candidates that have the put and have not answered. */
-    private final List<NodeId> silent = new ArrayList<>(2);
+    private final List<ForwardAttempt> silent = new ArrayList<>(2);
 
-    /** Candidates that were sent the put, and this node if it has tried to coordinate it. None is tried twice. */
+    /** Candidates that were sent the put, and this node if it has tried to coordinate it. */
     private final List<NodeId> tried = new ArrayList<>(2);
+
+    /** Candidates that have handed the put back. Only these may be tried a second time. */
+    private final List<NodeId> declined = new ArrayList<>(0);
+
+    private final boolean isHedgeable;
+    private boolean isForwarded;
+    private boolean isHedged;
+
+    /** {@link #NEVER} unless the only silent candidate has an offer. */
+    private long hedgeNanos = NEVER;
+
+    /** The outcome, while it is held back until {@link #releaseNanos}. */
+    private @Nullable PutOutcome decided;
 
     /**
      * After this time a write to a strong key goes to no further candidate, because the key may have forgotten that it
      * has applied an earlier copy: see {@link Proposer#FRESH_MILLIS}. Other puts have no such limit.
      */
-    private final long freshUntilNanos;
+    private long freshUntilNanos;
 
     /** Set by a refusal that {@linkplain #isFinal is final}. The silent candidates are still waited for. */
     private boolean hasFinalRefusal;
@@ -84,6 +99,7 @@ public final class ForwardedPut extends Operation {
         this.command = (PutCommand) request.write();
         this.refusal = refusal;
         this.context = context;
+        this.isHedgeable = Offers.suit(request, context);
     }
 
     /**
@@ -102,9 +118,27 @@ public final class ForwardedPut extends Operation {
         if (isRefusedHere) {
             put.tried.add(context.self());
         }
-        context.operations().add(put);
-        put.tryNext(candidates, event);
-        context.operations().stepped(put);
+        put.begin(candidates, event);
+    }
+
+    /**
+     * Forwards a command for a strong key that this node has begun, and gives up because its disk is slow.
+     *
+     * @param beganNanos when the command began here
+     */
+    public static void takeOver(PutRequest request, long beganNanos, EventContext event, CoordinatorContext context) {
+        ForwardedPut put = new ForwardedPut(request, UNREACHABLE, event, context);
+        put.freshUntilNanos -= event.nanos() - beganNanos;
+        put.mayHaveActed(context.self() + " has a slow disk");
+        put.declined.add(context.self());
+        put.begin(put.healthyOwnersFirst(ReplicaSelector.coordinators(request, event, context), event), event);
+    }
+
+    private void begin(List<NodeId> candidates, EventContext event) {
+        context.hedging().earn();
+        context.operations().add(this);
+        tryNext(candidates, event);
+        context.operations().stepped(this);
     }
 
     @Override
@@ -113,7 +147,7 @@ public final class ForwardedPut extends Operation {
     }
 
     private void tryNext(EventContext event) {
-        tryNext(ReplicaSelector.coordinators(request, event.cluster(), context.self()), event);
+        tryNext(ReplicaSelector.coordinators(request, event, context), event);
     }
 
     /**
@@ -122,29 +156,58 @@ public final class ForwardedPut extends Operation {
      */
     private void tryNext(List<NodeId> candidates, EventContext event) {
         retryNanos = NEVER;
-
+        hedgeNanos = NEVER;
         for (NodeId candidate : candidates) {
-            if (hasFinalRefusal || event.nanos() >= freshUntilNanos || tried.contains(candidate)) {
+            if (!mayTry(candidate, event)) {
                 continue;
             }
-            if (candidate.equals(context.self())) {
-                tried.add(candidate);
-                PutOutcome.Failed refused = context.operations().startInPlaceOf(this, () -> startHere(event));
-                if (refused == null) {
-                    answered = true; // The new operation answers the client.
-                    return;
-                }
-                refused(refused);
-            } else if (context.latency().hasRoom(candidate)) {
+            if (!candidate.equals(context.self())) {
+                event.out().count(isForwarded ? MetricEvent.PUT_FORWARD_RETRIED : MetricEvent.PUT_FORWARDED);
+                isForwarded = true;
                 forward(candidate, event);
                 return;
             }
+            if (takeHere(event)) {
+                return;
+            }
         }
+
         if (silent.isEmpty()) {
             answer(indeterminate == null ? refusal : indeterminate, event);
-        } else if (silent.stream().noneMatch(event.cluster().view()::mayAnswer)) {
-            answerIndeterminate("no answer from " + silent + ", which can no longer be reached", event);
+        } else if (silentNodes().noneMatch(event.cluster().view()::mayAnswer)) {
+            answerIndeterminate("no answer from " + silentNodes().toList() + ", which can no longer be reached", event);
         }
+    }
+
+    private boolean mayTry(NodeId candidate, EventContext event) {
+        return !hasFinalRefusal
+                && event.nanos() < freshUntilNanos
+                && !tried.contains(candidate)
+                && (candidate.equals(context.self()) || context.latency().hasRoom(candidate));
+    }
+
+    private Stream<NodeId> silentNodes() {
+        return silent.stream().map(attempt -> attempt.node);
+    }
+
+    private @Nullable ForwardAttempt attemptAt(NodeId node) {
+        for (ForwardAttempt attempt : silent) {
+            if (attempt.node.equals(node)) {
+                return attempt;
+            }
+        }
+        return null;
+    }
+
+    /** Returns whether a new operation at this node has taken over, and will answer the client. */
+    private boolean takeHere(EventContext event) {
+        tried.add(context.self());
+        PutOutcome.Failed refused = context.operations().startInPlaceOf(this, () -> startHere(event));
+        if (refused != null) {
+            refused(refused);
+        }
+        answered = refused == null;
+        return answered;
     }
 
     /** Coordinates the put at this node. Returns null if it has begun; else why nothing was written. */
@@ -159,58 +222,56 @@ public final class ForwardedPut extends Operation {
                 : PutOperation.start(request, event, context);
     }
 
-    /**
-     * Returns how long to wait for a candidate before the next one is tried. An ordinary coordinator gets time to
-     * replace a silent replica by a fallback. The proposer of a strong key has no fallbacks, and gets less. A read of a
-     * strong key gets least, because any owner can answer it.
-     */
-    private long patienceMillis() {
-        CoordinatorLimits limits = context.limits();
-        if (request.isRead()) {
-            return 3L * limits.hedgeCapMillis();
-        }
-        if (request.key().isRecord() && !request.isStrong()) {
-            // The records of a batch must turn to the next coordinator together, whatever their sizes.
-            return 3L * limits.replicaTimeoutMillis();
-        }
-        // A second coordinator would only get in the way of one that works on a large value.
-        Bytes value = switch (command.action()) {
-            case Action.Put put -> put.content().value();
-            case Action.ItemChange item -> item.write();
-            case Action.Patch patch -> patch.change();
-            case Action.Repeatable other -> CommandCodec.contentOf(other).value();
-        };
-        return RetryTimeout.millis((request.isStrong() ? 1L : 3L) * limits.replicaTimeoutMillis(), value.size());
-    }
-
-    /**
-     * Returns the time to add for other sites: the round trip to the candidate, and the candidate's own round trips to
-     * the replicas. A proposer needs up to three: one to end the round in progress, and two for the next.
-     */
-    private long crossSiteMillis(NodeId candidate, Sites sites) {
-        int roundTrips = request.isStrong() ? 3 : request.quorum() == Quorum.LOCAL ? 0 : 1;
-        return sites.extraMillis(candidate) + (long) roundTrips * sites.roundTripMillis();
-    }
-
     private void forward(NodeId candidate, EventContext event) {
-        boolean isFirst = tried.size() == (tried.contains(context.self()) ? 1 : 0);
-        event.out().count(isFirst ? MetricEvent.PUT_FORWARDED : MetricEvent.PUT_FORWARD_RETRIED);
-        long leftMillis = Math.max(1, (request.deadlineNanos() - event.nanos()) / EventContext.NANOS_PER_MILLI);
-        long crossSiteMillis = crossSiteMillis(candidate, event.cluster().sites());
-        long underLoadMillis = context.latency().congestion().patienceMillis(event.nanos());
-        // Wait longer under load, but leave half of the remaining time for the next candidate.
-        long waitMillis = Math.min(leftMillis / 2, Math.max(patienceMillis(), underLoadMillis) + crossSiteMillis);
-        // A strong write always waits for the round trips between sites, however short its timeout. Trying the next
-        // candidate sooner would only make each owner a proposer, and stall other clients too.
-        retryNanos = event.nanosIn(request.isStrong() ? Math.max(waitMillis, crossSiteMillis) : waitMillis);
+        // A second request to the same node has an id of its own, or it would count as a duplicate.
+        boolean isRepeated = declined.contains(candidate);
+        long messageId = isRepeated ? context.operations().furtherId(this, event) : id;
+        ForwardAttempt attempt = new ForwardAttempt(candidate, messageId, request, event, context);
+        ClusterView view = event.cluster().view();
+        boolean isOffer = isHedgeable && !isRepeated && view.understands(candidate, Formats.OFFERS);
+        long offerEndMillis = isOffer ? attempt.offer(event) : 0;
+        hedgeNanos = isOffer && silent.isEmpty() ? attempt.openUntilNanos() : NEVER;
+        retryNanos = event.nanosIn(attempt.timeoutMillis(event));
         tried.add(candidate);
-        silent.add(candidate);
+        silent.add(attempt);
         context.latency().sent(candidate);
+
+        long leftMillis = Math.max(1, (request.deadlineNanos() - event.nanos()) / EventContext.NANOS_PER_MILLI);
         PutCommand rest = command.withTimeoutMillis((int) leftMillis);
         // The candidate does not carry out the put if it has restarted since (another boot id), or has purged
         // tombstones since the put began (a higher fence). In both cases a late copy could bring back a deleted value.
-        long bootId = event.cluster().view().bootId(candidate);
-        event.out().send(candidate, new Message.CoordinatePut(id, rest, fence, bootId), lastSendNanos());
+        Message message = new Message.CoordinatePut(messageId, rest, fence, view.bootId(candidate), offerEndMillis);
+        event.out().send(candidate, message, lastSendNanos());
+    }
+
+    /** Gives the put to a second owner, because the offer to the first has ended. */
+    private void hedge(EventContext event) {
+        ForwardAttempt first = silent.getFirst();
+        NodeId second = ReplicaSelector.coordinators(request, event, context).stream()
+                .filter(node -> mayTry(node, event) && isHealthyOwner(node, event))
+                .findFirst()
+                .orElse(null);
+        hedgeNanos = event.nanos() + Hedging.MIN_PATIENCE_NANOS;
+        if (second != null
+                && first.isNeglected(event)
+                && context.hedging().mayHedge(first.node, first.sentNanos, event.nanos())) {
+            event.out().count(request.isRead() ? MetricEvent.GET_HEDGED : MetricEvent.PUT_HEDGED);
+            isHedged = true;
+            if (!second.equals(context.self())) {
+                forward(second, event);
+            } else if (takeHere(event)) {
+                context.hedging().overtaken(first.node, event.nanos());
+            }
+        }
+    }
+
+    private boolean isHealthyOwner(NodeId node, EventContext event) {
+        ClusterView view = event.cluster().view();
+        return view.topology().settled().owns(node, partition)
+                && view.isWritable(node)
+                && view.understands(node, Formats.OFFERS)
+                && !declined.contains(node)
+                && !(node.equals(context.self()) && context.ownDisk().isBypassed(request.key(), event.cluster()));
     }
 
     /**
@@ -226,57 +287,110 @@ public final class ForwardedPut extends Operation {
     /** A large put is still advancing at {@code node} or on the way there, so the next candidate is tried later. */
     @Override
     public void progressed(NodeId node, EventContext event) {
-        if (silent.contains(node)) {
-            long millis = Math.max(patienceMillis(), context.limits().replicaTimeoutMillis());
-            retryNanos = Math.max(
-                    retryNanos,
-                    event.nanosIn(millis + crossSiteMillis(node, event.cluster().sites())));
+        if (attemptAt(node) instanceof ForwardAttempt attempt) {
+            retryNanos = Math.max(retryNanos, attempt.progressed(event));
         }
     }
 
     @Override
     public void replied(NodeId from, Message.KeyReply reply, EventContext event) {
-        if (answered || !silent.contains(from)) {
+        ForwardAttempt attempt = attemptAt(from);
+        if (answered || attempt == null || attempt.id != reply.id()) {
             return;
         }
-        if (reply instanceof Message.Outdated) {
+        if (decided != null) {
+            stopWaitingFor(attempt);
+            wake(event);
+        } else if (reply instanceof Message.Outdated) {
             String detail = from + " has purged tombstones since the put began: try again";
             refused(new PutOutcome.Failed(Failure.UNAVAILABLE, detail));
-            failedAt(from, event);
+            failedAt(attempt, event);
+        } else if (reply instanceof Message.Declined declining) {
+            declinedAt(attempt, declining, event);
         } else if (reply instanceof Message.CoordinatePutReply coordinated) {
-            switch (coordinated.outcome()) {
-                case PutOutcome.Written written
-                when hasChangedSites(from, event) -> {
-                    indeterminate = new PutOutcome.Indeterminate(
-                            1,
-                            request.needed(),
-                            from + " is no longer in this node's site; retry with the same idempotency key");
-                    failedAt(from, event);
-                }
-                case PutOutcome.Written written -> answer(written, event);
-                case PutOutcome.Indeterminate unknown -> {
-                    indeterminate = unknown;
-                    failedAt(from, event);
-                }
-                // The key remembers the refusal, so no other proposer carries the put out.
-                case PutOutcome.Failed failed
-                when request.isStrong() && failed.failure().isSameEverywhere() -> answer(failed, event);
-                case PutOutcome.Failed failed -> {
-                    refused(failed);
-                    failedAt(from, event);
-                }
+            take(coordinated.outcome(), attempt, event);
+        }
+    }
+
+    private void take(PutOutcome outcome, ForwardAttempt attempt, EventContext event) {
+        switch (outcome) {
+            case PutOutcome.Written written
+            when hasChangedSites(attempt.node, event) -> {
+                mayHaveActed(attempt.node + " is no longer in this node's site");
+                failedAt(attempt, event);
+            }
+            case PutOutcome.Written written -> decide(written, attempt, event);
+            case PutOutcome.Indeterminate unknown -> {
+                indeterminate = unknown;
+                failedAt(attempt, event);
+            }
+            // The key remembers the refusal, so no other proposer carries the put out.
+            case PutOutcome.Failed failed
+            when request.isStrong() && failed.failure().isSameEverywhere() -> decide(failed, attempt, event);
+            case PutOutcome.Failed failed -> {
+                refused(failed);
+                failedAt(attempt, event);
             }
         }
     }
 
+    private void mayHaveActed(String why) {
+        indeterminate =
+                new PutOutcome.Indeterminate(1, request.needed(), why + "; retry with the same idempotency key");
+    }
+
+    private void decide(PutOutcome outcome, ForwardAttempt winner, EventContext event) {
+        if (isHedgeable) {
+            winner.measure(event);
+        }
+        if (!silent.getFirst().equals(winner)) {
+            context.hedging().overtaken(silent.getFirst().node, event.nanos());
+        }
+        stopWaitingFor(winner);
+        decided = outcome;
+        wake(event);
+    }
+
+    /** Returns when the client may learn the outcome: once no other copy of a hedged write can still be taken. */
+    private long releaseNanos() {
+        boolean isCopyLeft = isHedged && !request.isRead() && !silent.isEmpty();
+        return isCopyLeft ? Math.min(silent.getLast().openUntilNanos(), request.deadlineNanos()) : Long.MIN_VALUE;
+    }
+
+    /** The candidate may get the put once more: after the other owners if it is slow, and otherwise at once. */
+    private void declinedAt(ForwardAttempt attempt, Message.Declined reply, EventContext event) {
+        if (reply.mayHaveActed()) {
+            mayHaveActed(attempt.node + " has handed the write back");
+        }
+        if (event.nanos() >= hedgeNanos) {
+            hedge(event);
+        }
+        boolean isHedgeInFlight = !silent.getLast().equals(attempt) && retryNanos != NEVER;
+        if (reply.isSlow()) {
+            context.hedging().overtaken(attempt.node, event.nanos());
+        }
+        tried.remove(attempt.node);
+        declined.add(attempt.node);
+        stopWaitingFor(attempt);
+        if (event.nanos() < request.deadlineNanos() && !answered && !isHedgeInFlight) {
+            List<NodeId> candidates = ReplicaSelector.coordinators(request, event, context);
+            tryNext(reply.isSlow() ? healthyOwnersFirst(candidates, event) : candidates, event);
+        }
+    }
+
+    private List<NodeId> healthyOwnersFirst(List<NodeId> candidates, EventContext event) {
+        candidates.sort(Comparator.comparing(node -> !isHealthyOwner(node, event)));
+        return candidates;
+    }
+
     @Override
     public void undeliverable(NodeId to, EventContext event) {
-        if (!answered && silent.contains(to)) {
+        if (!answered && decided == null && attemptAt(to) instanceof ForwardAttempt attempt) {
             // The refusal of a node that has answered says more.
             if (refusal.equals(UNREACHABLE)) {
                 refusal = new PutOutcome.Failed(Failure.UNAVAILABLE, to + " can't be reached");
             }
-            failedAt(to, event);
+            failedAt(attempt, event);
         }
     }
 
@@ -311,10 +425,15 @@ public final class ForwardedPut extends Operation {
                 || refusal.equals(BundleSizes.FULL);
     }
 
-    /** {@code node} will not write the put any more: tries the next candidate, if there is time. */
-    private void failedAt(NodeId node, EventContext event) {
-        silent.remove(node);
-        context.latency().ended(node);
+    private void stopWaitingFor(ForwardAttempt attempt) {
+        silent.remove(attempt);
+        context.latency().ended(attempt.node);
+        hedgeNanos = NEVER;
+    }
+
+    /** The candidate will not write the put any more: tries the next one, if there is time. */
+    private void failedAt(ForwardAttempt attempt, EventContext event) {
+        stopWaitingFor(attempt);
         if (event.nanos() < request.deadlineNanos()) {
             tryNext(event);
         } else if (silent.isEmpty()) {
@@ -327,8 +446,9 @@ public final class ForwardedPut extends Operation {
     public void viewChanged(EventContext event) {
         boolean hasRunOutOfCandidates = retryNanos == NEVER;
         if (!answered
+                && decided == null
                 && (hasRunOutOfCandidates
-                        || silent.stream().noneMatch(event.cluster().view()::isReadable))) {
+                        || silentNodes().noneMatch(event.cluster().view()::isReadable))) {
             tryNext(event);
         }
     }
@@ -338,11 +458,27 @@ public final class ForwardedPut extends Operation {
         if (answered) {
             return;
         }
-        if (event.nanos() >= request.deadlineNanos()) {
+        if (decided != null) {
+            if (event.nanos() >= releaseNanos()) {
+                answer(decided, event);
+            }
+        } else if (event.nanos() >= request.deadlineNanos()) {
             event.out().count(MetricEvent.REQUEST_TIMED_OUT);
-            answerIndeterminate("no answer from " + silent + " before the deadline", event);
+            answerIndeterminate("no answer from " + silentNodes().toList() + " before the deadline", event);
         } else if (event.nanos() >= retryNanos) {
+            timedOut(event);
+        } else if (event.nanos() >= hedgeNanos) {
+            hedge(event);
+        }
+    }
+
+    /** Tries the next candidate, unless all nodes are slow. */
+    private void timedOut(EventContext event) {
+        ForwardAttempt last = silent.getLast();
+        if (context.hedging().mayAskFallback(last.kind, last.sentNanos, event.nanos())) {
             tryNext(event);
+        } else {
+            retryNanos = event.nanosIn(context.limits().replicaTimeoutMillis());
         }
     }
 
@@ -355,7 +491,7 @@ public final class ForwardedPut extends Operation {
     private void answer(PutOutcome outcome, EventContext event) {
         answered = true;
         if (outcome instanceof PutOutcome.Failed failed) {
-            request.refuse(failed, context.local(), event);
+            request.refuse(failed, context, event);
         } else {
             request.answer(outcome, event);
         }
@@ -367,12 +503,12 @@ public final class ForwardedPut extends Operation {
         boolean isLockedOut = lock != null
                 && !(command.action() instanceof Action.Lock own
                         && own.attempt().equals(lock.attempt()));
-        observer.waits(command.key(), isLockedOut ? Wait.LOCK : Wait.forSilent(silent.stream(), context.self()));
+        observer.waits(command.key(), isLockedOut ? Wait.LOCK : Wait.forSilent(silentNodes(), context.self()));
     }
 
     @Override
     public long wakeNanos() {
-        return Math.min(retryNanos, request.deadlineNanos());
+        return decided != null ? releaseNanos() : Math.min(Math.min(hedgeNanos, retryNanos), request.deadlineNanos());
     }
 
     @Override
@@ -382,8 +518,8 @@ public final class ForwardedPut extends Operation {
 
     @Override
     public void release() {
-        for (NodeId node : silent) {
-            context.latency().ended(node);
+        for (ForwardAttempt attempt : silent) {
+            context.latency().ended(attempt.node);
         }
         silent.clear();
     }

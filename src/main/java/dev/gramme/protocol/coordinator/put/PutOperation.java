@@ -160,6 +160,7 @@ final class PutOperation extends Operation implements WriteWaiter {
         context.sharedVersions().written(request);
         context.bundleSizes().written(request.write(), version.state());
         context.operations().add(this);
+        context.hedging().earn();
         for (WriteAttempt attempt : attempts) {
             if (attempt.node.equals(self)) {
                 // The write in start() has covered this attempt, so writeEnded() settles it.
@@ -298,8 +299,7 @@ final class PutOperation extends Operation implements WriteWaiter {
                 continue;
             }
             if (attempt.state == State.WAITING) {
-                // Once the client has its answer, a slow node may get more time before a hint replaces it.
-                attempt.state = isAnswered && sender.extendTimer(attempt, event) ? State.WAITING : State.LATE;
+                sender.timedOut(attempt, isAnswered, event);
             } else if (context.latency().hasRoom(attempt.node)) {
                 // The attempt is NOT_YET. Its retry is LATE from the start, so that the plan does not rely on it.
                 event.out().count(MetricEvent.PUT_ASKED_AGAIN);

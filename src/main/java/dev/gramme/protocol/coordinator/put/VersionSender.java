@@ -5,6 +5,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.coordinator.CoordinatorContext;
+import dev.gramme.protocol.coordinator.hedge.RequestKind;
 import dev.gramme.protocol.coordinator.put.WriteAttempt.State;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
@@ -81,20 +82,32 @@ final class VersionSender {
         long idleMillis = RetryTimeout.millis(millis, key.isRecord() ? 0 : StateCodec.sizeHint(state));
         // A fallback must still have time to answer.
         long halfLeftMillis = (put.deadlineNanos() - event.nanos()) / EventContext.NANOS_PER_MILLI / 2;
-        long underLoadMillis =
-                Math.min(halfLeftMillis, context.latency().congestion().patienceMillis(event.nanos()));
+        long underLoadMillis = Math.min(
+                halfLeftMillis, context.hedging().usual(RequestKind.STORE).underLoadMillis(event.nanos()));
         attempt.dueNanos = event.nanosIn(Math.max(idleMillis, underLoadMillis));
+    }
+
+    /** Gives up on a silent node, so that the plan looks for a fallback, unless all nodes are slow. */
+    void timedOut(WriteAttempt attempt, boolean isAnswered, EventContext event) {
+        if (isAnswered && extendTimer(attempt, event)) {
+            return;
+        }
+        if (context.hedging().mayAskFallback(RequestKind.STORE, attempt.sentNanos, event.nanos())) {
+            attempt.state = State.LATE;
+        } else {
+            startTimer(attempt, event);
+        }
     }
 
     /**
      * Gives more time to a node that lags behind the quorum but keeps storing writes. It will get to this one too, and
      * would then have to take the hint as well. Returns false if the node is late even by its own standard.
      */
-    boolean extendTimer(WriteAttempt attempt, EventContext event) {
+    private boolean extendTimer(WriteAttempt attempt, EventContext event) {
         if (key.isRecord() || StateCodec.sizeHint(state) > MAX_LINGERING_BYTES) {
             return false;
         }
-        long millis = context.latency().congestionOf(attempt.node).patienceMillis(event.nanos());
+        long millis = context.latency().writesOf(attempt.node).underLoadMillis(event.nanos());
         attempt.dueNanos = attempt.sentNanos + millis * EventContext.NANOS_PER_MILLI;
         return attempt.dueNanos > event.nanos();
     }
@@ -144,10 +157,10 @@ final class VersionSender {
     private void measure(WriteAttempt attempt, EventContext event) {
         long farNanos = event.cluster().sites().extraMillis(attempt.node) * EventContext.NANOS_PER_MILLI;
         long waitedNanos = event.nanos() - attempt.sentNanos - farNanos;
-        context.latency().congestionOf(attempt.node).measured(waitedNanos, event.nanos());
+        context.latency().writesOf(attempt.node).measured(waitedNanos, event.nanos());
         if (!isMeasured) {
             isMeasured = true;
-            context.latency().congestion().measured(waitedNanos, event.nanos());
+            context.hedging().usual(RequestKind.STORE).measured(waitedNanos, event.nanos());
         }
     }
 }

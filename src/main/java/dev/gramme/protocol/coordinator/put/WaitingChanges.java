@@ -105,7 +105,7 @@ public final class WaitingChanges implements SharedVersions {
             PutOutcome.Failed own =
                     refusal.failure().isSameEverywhere() ? PutOperation.start(request, event, context) : refusal;
             if (own != null) {
-                request.refuse(own, context.local(), event);
+                request.refuse(own, context, event);
             }
         }
     }

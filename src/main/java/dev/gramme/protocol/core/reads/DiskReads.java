@@ -1,5 +1,6 @@
 package dev.gramme.protocol.core.reads;
 
+import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.ring.Key;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.PurgeFences;
@@ -27,6 +28,11 @@ public interface DiskReads {
      * reads them from the store as usual.
      */
     void load(List<Key> keys, EventContext event, Consumer<EventContext> then);
+
+    /** Loads the key of a get, unless the disk stalls and the other owners can answer. */
+    default void loadFor(GetCommand get, EventContext event, Consumer<EventContext> then) {
+        load(List.of(get.key()), event, then);
+    }
 
     /**
      * Reads a page, a batch of one partition's keys. It shows each key as it was at some moment between this call and

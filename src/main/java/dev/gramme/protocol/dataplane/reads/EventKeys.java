@@ -1,6 +1,9 @@
 package dev.gramme.protocol.dataplane.reads;
 
+import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.Quorum;
 import dev.gramme.model.ring.Key;
+import dev.gramme.protocol.coordinator.QuorumRules;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.index.IndexUpkeep;
@@ -38,6 +41,26 @@ final class EventKeys {
             return several.all().stream().map(Message.KeyRequest::key).toList();
         }
         return message instanceof Message.KeyRequest request ? List.of(request.key()) : List.of();
+    }
+
+    /** Whether a majority of the key's other owners could serve this request without this node's replica. */
+    static boolean mayGoElsewhere(DataEvent event, ClusterState cluster) {
+        return switch (event) {
+            case DataEvent.Get get -> needsAtMostMajority(get.command(), cluster);
+            case DataEvent.Put put -> put.command().options().quorum() != Quorum.LOCAL;
+            case DataEvent.PutTogether batch -> mayGoElsewhere(batch.puts().getFirst(), cluster);
+            case DataEvent.Loaded loaded -> loaded.get() instanceof GetCommand get && needsAtMostMajority(get, cluster);
+            case DataEvent.Received received ->
+                received.message() instanceof Message.CoordinatePut put && put.isOffer();
+            default -> false;
+        };
+    }
+
+    private static boolean needsAtMostMajority(GetCommand get, ClusterState cluster) {
+        int r = QuorumRules.ofGet(
+                get.options(), cluster.bucket(get.key().bucket()), cluster.view(), cluster.partitionOf(get.key()));
+        return get.options().quorum() != Quorum.LOCAL
+                && r <= cluster.view().ring().majority();
     }
 
     /** Returns the keys of any other event. Requests may overtake it. */

@@ -3,6 +3,8 @@ package dev.gramme.protocol.dataplane.reads;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.protocol.coordinator.OwnDisk;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.Mutation;
@@ -12,7 +14,7 @@ import dev.gramme.protocol.dataplane.DataEffect;
 import dev.gramme.protocol.dataplane.PlaneEffects;
 import dev.gramme.protocol.replica.ReplicaStore;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -23,11 +25,13 @@ import org.jspecify.annotations.Nullable;
  * Everything that waits for the same key shares one read. If the loop changes the key during the read, the result is
  * discarded. Not thread-safe.
  */
-public final class KeyLoads {
+public final class KeyLoads implements OwnDisk {
     /** A larger state is read by the threads of {@link ReadLane#LARGE}, so that it does not delay the small reads. */
     public static final int MAX_SMALL_BYTES = 128 << 10;
 
     interface Listener {
+        boolean hasEnded();
+
         /** @param sizeBytes 0 if the read has failed */
         void loaded(int sizeBytes, ClusterState cluster, PlaneEffects out);
     }
@@ -36,8 +40,10 @@ public final class KeyLoads {
     private final LoopPartitions loopPartitions;
     private final ReplicaStore store;
 
-    /** Used only for lookups. */
-    private final Map<Key, Load> inFlight = new HashMap<>();
+    /** The oldest first. */
+    private final Map<Key, Load> inFlight = new LinkedHashMap<>();
+
+    private boolean isStalled;
 
     public KeyLoads(NodeId self, LoopPartitions loopPartitions, ReplicaStore store) {
         this.self = self;
@@ -54,12 +60,52 @@ public final class KeyLoads {
                 && store.hasFile(partition);
     }
 
+    /**
+     * Decides whether the disk is stalled, and returns the age of the overdue read, or 0. Reads are timed from the first
+     * call that sees them.
+     */
+    long checkForStall(long patienceNanos, long nowNanos) {
+        isStalled = false;
+        for (Load load : inFlight.values()) {
+            load.sinceNanos = Math.min(load.sinceNanos, nowNanos);
+            if (load.lane == ReadLane.SMALL && nowNanos - load.sinceNanos >= patienceNanos) {
+                isStalled = true;
+                return nowNanos - load.sinceNanos;
+            }
+        }
+        return 0;
+    }
+
+    int inFlight() {
+        return inFlight.size();
+    }
+
+    @Override
+    public boolean isStalled(Key key, ClusterState cluster) {
+        if (!isStalled) {
+            return false;
+        }
+        Ring ring = cluster.view().ring();
+        long others = ring.owners(cluster.partitionOf(key)).stream()
+                .filter(owner -> !owner.equals(self) && cluster.view().isWritable(owner))
+                .count();
+        return others >= ring.majority();
+    }
+
+    @Override
+    public boolean isBypassed(Key key, ClusterState cluster) {
+        return isStalled(key, cluster) && isOnDisk(key, cluster);
+    }
+
     void load(int partition, Key key, Listener listener, PlaneEffects out) {
         Load load = inFlight.get(key);
         if (load == null) {
             load = new Load(partition, key);
             inFlight.put(key, load);
             out.add(new DataEffect.Read(load));
+        }
+        if (isStalled) {
+            load.listeners.removeIf(Listener::hasEnded);
         }
         load.listeners.add(listener);
     }
@@ -95,6 +141,7 @@ public final class KeyLoads {
         private final Key key;
         private final List<Listener> listeners = new ArrayList<>(1);
         private ReadLane lane = ReadLane.SMALL;
+        private long sinceNanos = Long.MAX_VALUE;
         /**
          * Set by {@link #run} on another thread. Null afterwards if the read failed, or the state is too large for the
          * lane.

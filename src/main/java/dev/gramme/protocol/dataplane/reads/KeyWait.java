@@ -50,7 +50,8 @@ final class KeyWait implements KeyLoads.Listener {
 
     /** Begins the next loads. It stops after a few MiB, because further states would evict the first from the cache. */
     void proceed(ClusterState cluster, PlaneEffects out) {
-        while (keys.hasNext()
+        while (!hasEnded
+                && keys.hasNext()
                 && loadedBytes < ReadWindow.MAX_BYTES
                 && loadsInFlight < window.size(MAX_LOADS_IN_FLIGHT)) {
             Key key = keys.next();
@@ -64,6 +65,18 @@ final class KeyWait implements KeyLoads.Listener {
         }
     }
 
+    /** Ends the wait without its loads. */
+    void abandon(PlaneEffects out) {
+        if (!hasEnded) {
+            end(out);
+        }
+    }
+
+    @Override
+    public boolean hasEnded() {
+        return hasEnded;
+    }
+
     @Override
     public void loaded(int sizeBytes, ClusterState cluster, PlaneEffects out) {
         loadsInFlight--;
@@ -73,7 +86,7 @@ final class KeyWait implements KeyLoads.Listener {
     }
 
     private boolean isReady() {
-        return loadsInFlight == 0 && predecessors == 0;
+        return !hasEnded && loadsInFlight == 0 && predecessors == 0;
     }
 
     /** Ends this wait and those that only waited for it. There may be too many of them for a recursion. */

@@ -6,6 +6,8 @@ import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.Key;
 import dev.gramme.protocol.codec.MessageCodec;
+import dev.gramme.protocol.coordinator.hedge.Hedging;
+import dev.gramme.protocol.coordinator.hedge.RequestKind;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.EventContext;
@@ -31,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  * <p>{@link #admits} parks an event and starts a {@link KeyWait}. When its keys are loaded, the runtime delivers a
  * {@link DataEvent.Resumed}, for which the plane calls {@link #unwrap} and then {@link #resume}. Requests for one key
  * resume in order of arrival. Background work is parked too, but is neither ordered nor timed out.
+ *
+ * <p>This node's disk is just one replica. While it is much slower than the peers' reads, requests that the other owners
+ * can serve do not wait for it ({@link KeyLoads#isBypassed}).
  */
 public final class ParkedEvents {
     /** Beyond this, clients get the answer "overloaded", and messages are dropped. */
@@ -45,6 +50,8 @@ public final class ParkedEvents {
      */
     static final int MAX_WAIT_MILLIS = RequestOptions.DEFAULT_TIMEOUT_MILLIS;
 
+    private static final int HUNG_MILLIS = 1_000;
+
     private static final String TOO_MANY =
             "more than " + MAX_EVENTS + " requests already wait for this node's disk: try again later";
     private static final String TOO_SLOW =
@@ -52,6 +59,7 @@ public final class ParkedEvents {
 
     private static final class Parked {
         private final KeyWait wait;
+        private final Key firstKey;
         /** The keys for which later requests must queue behind this one; empty for background work. */
         private final List<Key> orderedKeys;
 
@@ -67,11 +75,13 @@ public final class ParkedEvents {
         Parked(
                 DataEvent event,
                 KeyWait wait,
+                Key firstKey,
                 List<Key> orderedKeys,
                 long sinceNanos,
                 StaleRequestGuard.Refused refused) {
             this.event = event;
             this.wait = wait;
+            this.firstKey = firstKey;
             this.orderedKeys = orderedKeys;
             this.sinceNanos = sinceNanos;
             this.refused = refused;
@@ -81,6 +91,7 @@ public final class ParkedEvents {
     }
 
     private final KeyLoads loads;
+    private final Hedging hedging;
     private final StaleRequestGuard guard;
     private final int maxMessageBytes;
     private final Map<Long, Parked> byId = new LinkedHashMap<>();
@@ -88,10 +99,14 @@ public final class ParkedEvents {
     /** By key, the wait of the last request that has not resumed yet. Used only for lookups. */
     private final Map<Key, KeyWait> lastOfKey = new HashMap<>();
 
+    /** Whether a read has taken so long that the loop drops messages rather than read their keys itself. */
+    private boolean isHung;
+
     private long lastId;
     private long messageBytes;
 
-    public ParkedEvents(KeyLoads loads, StaleRequestGuard guard, int loops) {
+    public ParkedEvents(KeyLoads loads, Hedging hedging, StaleRequestGuard guard, int loops) {
+        this.hedging = hedging;
         this.loads = loads;
         this.guard = guard;
         this.maxMessageBytes = MAX_MESSAGE_BYTES / loops;
@@ -105,10 +120,22 @@ public final class ParkedEvents {
         List<Key> keys = EventKeys.ofRequest(event);
         for (int i = 0; i < keys.size(); i++) {
             if (lastOfKey.containsKey(keys.get(i)) || loads.isOnDisk(keys.get(i), cluster)) {
-                return hasBytesFor(event);
+                // A request that bypasses the disk still follows a parked one for its key, with the next tick.
+                return bypassesDisk(event, keys.get(i), cluster)
+                        ? lastOfKey.containsKey(keys.get(i)) && !isFullFor(event)
+                        : hasBytesFor(event) || isHung;
             }
         }
         return false;
+    }
+
+    private boolean bypassesDisk(DataEvent event, Key key, ClusterState cluster) {
+        return loads.isStalled(key, cluster) && EventKeys.mayGoElsewhere(event, cluster);
+    }
+
+    /** Hung reads outlive their events, so they count too. */
+    private boolean isFullFor(DataEvent event) {
+        return byId.size() >= MAX_EVENTS || !hasBytesFor(event) || (isHung && loads.inFlight() >= MAX_EVENTS);
     }
 
     private boolean hasBytesFor(DataEvent event) {
@@ -120,7 +147,7 @@ public final class ParkedEvents {
         if (!holdsBackRequest(event, context.cluster())) {
             return admits(event, EventKeys.ofBackgroundWork(event, context.cluster()), context, out);
         }
-        if (byId.size() < MAX_EVENTS) {
+        if (!isFullFor(event)) {
             List<Key> keys = EventKeys.ofRequest(event);
             out.count(MetricEvent.REQUEST_WAITED_FOR_DISK);
             park(event, keys, keys, context, out);
@@ -132,7 +159,10 @@ public final class ParkedEvents {
 
     /** The same for other work than a request. That is never refused: if there is no room, its loop reads the keys. */
     boolean admits(DataEvent event, List<Key> keys, EventContext context, PlaneEffects out) {
-        if (keys.isEmpty() || byId.size() >= MAX_EVENTS || !hasBytesFor(event)) {
+        if (keys.isEmpty()
+                || byId.size() >= MAX_EVENTS
+                || !hasBytesFor(event)
+                || bypassesDisk(event, keys.getFirst(), context.cluster())) {
             return true;
         }
         for (int i = 0; i < keys.size(); i++) {
@@ -146,7 +176,7 @@ public final class ParkedEvents {
 
     private void park(DataEvent event, List<Key> keys, List<Key> orderedKeys, EventContext context, PlaneEffects out) {
         KeyWait wait = new KeyWait(++lastId, keys, loads);
-        Parked parked = new Parked(event, wait, orderedKeys, context.nanos(), guard.refused());
+        Parked parked = new Parked(event, wait, keys.getFirst(), orderedKeys, context.nanos(), guard.refused());
         byId.put(lastId, parked);
         messageBytes += parked.messageBytes;
         for (Key key : orderedKeys) {
@@ -186,8 +216,17 @@ public final class ParkedEvents {
         return !byId.isEmpty();
     }
 
-    public void tick(EventContext context) {
-        byId.values().forEach(parked -> expireIfDue(parked, context));
+    public void tick(EventContext context, PlaneEffects out) {
+        long patienceNanos = Math.max(Hedging.MIN_PATIENCE_NANOS, hedging.patienceNanos(RequestKind.READ, HUNG_MILLIS));
+        long farNanos = context.cluster().sites().roundTripMillis() * EventContext.NANOS_PER_MILLI;
+        isHung = loads.checkForStall(patienceNanos + farNanos, context.nanos())
+                >= HUNG_MILLIS * EventContext.NANOS_PER_MILLI;
+        for (Parked parked : byId.values()) {
+            expireIfDue(parked, context);
+            if (parked.event == null || bypassesDisk(parked.event, parked.firstKey, context.cluster())) {
+                parked.wait.abandon(out);
+            }
+        }
     }
 
     private static void expireIfDue(Parked parked, EventContext context) {

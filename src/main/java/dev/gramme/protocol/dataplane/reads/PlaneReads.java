@@ -1,5 +1,6 @@
 package dev.gramme.protocol.dataplane.reads;
 
+import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.ring.Key;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.IncompletePartitions;
@@ -60,7 +61,14 @@ public final class PlaneReads implements DiskReads {
 
     @Override
     public void load(List<Key> keys, EventContext event, Consumer<EventContext> then) {
-        if (parked.admits(new DataEvent.Loaded(then), keys, event, effects.get())) {
+        if (parked.admits(new DataEvent.Loaded(then, null), keys, event, effects.get())) {
+            then.accept(event);
+        }
+    }
+
+    @Override
+    public void loadFor(GetCommand get, EventContext event, Consumer<EventContext> then) {
+        if (parked.admits(new DataEvent.Loaded(then, get), List.of(get.key()), event, effects.get())) {
             then.accept(event);
         }
     }

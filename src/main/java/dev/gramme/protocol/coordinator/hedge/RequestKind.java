@@ -1,0 +1,17 @@
+package dev.gramme.protocol.coordinator.hedge;
+
+/** Requests to other nodes that take about equally long in a healthy cluster. */
+public enum RequestKind {
+    /** A replica reads one key. */
+    READ,
+    /** A replica reads a page of a listing. */
+    PAGE,
+    /** A replica stores a version. */
+    STORE,
+    /** An owner coordinates a put. */
+    FORWARDED_PUT,
+    /** An owner coordinates the read of a strong key. */
+    FORWARDED_READ,
+    /** A proposer carries out any other command for a strong key. */
+    PROPOSAL
+}

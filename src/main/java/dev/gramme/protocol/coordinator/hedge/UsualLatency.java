@@ -1,0 +1,59 @@
+package dev.gramme.protocol.coordinator.hedge;
+
+import dev.gramme.protocol.core.EventContext;
+
+/**
+ * How long some requests have taken lately. This is a moving geometric mean, because an arithmetic one would follow a
+ * single sick node so far that the node no longer stood out.
+ */
+public final class UsualLatency {
+    /** A healthy node seldom takes longer than this multiple of the mean. */
+    public static final int PATIENCE_FACTOR = 6;
+
+    /** The mean covers about this time, within the two limits on the weight of a sample. */
+    private static final double WINDOW_NANOS = 500e6;
+
+    private static final double MIN_WEIGHT = 1.0 / 64;
+    private static final double MAX_WEIGHT = 1.0 / 4;
+    private static final long MIN_SAMPLE_NANOS = 50_000;
+
+    /** Without a sample for this long, the queues have drained. */
+    private static final long QUIET_NANOS = 1_000 * EventContext.NANOS_PER_MILLI;
+
+    private double meanLogarithm;
+    private long patienceNanos;
+    private long measuredNanos;
+
+    public void measured(long waitedNanos, long nowNanos) {
+        boolean hasRecovered = isQuiet(nowNanos) && waitedNanos < meanNanos();
+        double weight = patienceNanos == 0 || hasRecovered
+                ? 1
+                : Math.clamp((nowNanos - measuredNanos) / WINDOW_NANOS, MIN_WEIGHT, MAX_WEIGHT);
+        meanLogarithm += weight * (StrictMath.log((double) Math.max(MIN_SAMPLE_NANOS, waitedNanos)) - meanLogarithm);
+        patienceNanos = Math.round(PATIENCE_FACTOR * StrictMath.exp(meanLogarithm));
+        measuredNanos = nowNanos;
+    }
+
+    /** Returns how long a healthy node may take; 0 before the first sample. */
+    long patienceNanos() {
+        return patienceNanos;
+    }
+
+    /** Returns the patience in milliseconds, or 0 if the load that it was measured under has ended. */
+    public long underLoadMillis(long nowNanos) {
+        return isQuiet(nowNanos) ? 0 : patienceNanos / EventContext.NANOS_PER_MILLI;
+    }
+
+    /** Whether a request from that time has waited twice as long as others that were answered meanwhile. */
+    boolean isOutrun(long sentNanos, long nowNanos) {
+        return patienceNanos > 0 && measuredNanos >= sentNanos && nowNanos - sentNanos >= 2 * meanNanos();
+    }
+
+    private long meanNanos() {
+        return patienceNanos / PATIENCE_FACTOR;
+    }
+
+    private boolean isQuiet(long nowNanos) {
+        return nowNanos - measuredNanos > QUIET_NANOS;
+    }
+}

@@ -1,0 +1,19 @@
+/**
+ * Keeps one sick node out of the tail latency (Dean and Barroso 2013, "The Tail at Scale"). Gets, pages, forwarded puts
+ * and the commands for strong keys all follow the same three rules, through {@link Hedging}:
+ *
+ * <ol>
+ *   <li>A request that has taken several times the {@link UsualLatency} of its kind is <em>hedged</em>: it also goes to
+ *       the next owner.
+ *   <li>A node that hedges keep overtaking is asked last for a while ({@link SlowNodes}). It is never excluded.
+ *   <li>Slow means slower than the others. When all nodes are slow, the usual latency grows, and until it has, hedges
+ *       and fallbacks share one {@link HedgeBudget}.
+ * </ol>
+ *
+ * <p>Nothing here is gossiped, so a node also avoids a peer that is slow only from where it stands. These rules affect
+ * only speed. {@code coordinator.put.Offers} explains why a hedged write is safe.
+ */
+@NullMarked
+package dev.gramme.protocol.coordinator.hedge;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,67 @@
+package dev.gramme.protocol.coordinator.list;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.coordinator.CoordinatorContext;
+import dev.gramme.protocol.coordinator.Operation;
+import dev.gramme.protocol.coordinator.hedge.RequestKind;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.MetricEvent;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Times the owners that one listing asks, and says when it should ask one more. */
+final class PageHedge {
+    private final CoordinatorContext context;
+    private final SortedMap<NodeId, Long> askedNanos = new TreeMap<>();
+
+    private long dueNanos = Operation.NEVER;
+
+    /** The owner for whose silence another was asked. */
+    private @Nullable NodeId overdue;
+
+    PageHedge(CoordinatorContext context) {
+        this.context = context;
+        context.hedging().earn();
+    }
+
+    void asked(NodeId owner, EventContext event) {
+        askedNanos.putIfAbsent(owner, event.nanos());
+        dueNanos = event.nanosIn(event.cluster().sites().extraMillis(owner))
+                + context.hedging()
+                        .patienceNanos(RequestKind.PAGE, context.limits().replicaTimeoutMillis());
+    }
+
+    void answered(NodeId owner, Set<NodeId> silent, EventContext event) {
+        if (!owner.equals(context.self())) {
+            context.hedging().answered(RequestKind.PAGE, owner, askedNanos.getOrDefault(owner, event.nanos()), event);
+        }
+        if (overdue != null && silent.size() == 1 && silent.contains(overdue)) {
+            context.hedging().overtaken(overdue, event.nanos());
+        }
+    }
+
+    /** Whether to ask one more owner now. */
+    boolean take(SortedSet<NodeId> silent, EventContext event) {
+        if (silent.isEmpty()) {
+            return false;
+        }
+        NodeId owner = silent.getFirst();
+        if (!context.hedging().mayHedge(owner, askedNanos.getOrDefault(owner, event.nanos()), event.nanos())) {
+            return false;
+        }
+        event.out().count(MetricEvent.GET_HEDGED);
+        overdue = owner;
+        return true;
+    }
+
+    void cancel() {
+        dueNanos = Operation.NEVER;
+    }
+
+    long dueNanos() {
+        return dueNanos;
+    }
+}

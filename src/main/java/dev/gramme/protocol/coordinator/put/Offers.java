@@ -1,0 +1,75 @@
+package dev.gramme.protocol.coordinator.put;
+
+import dev.gramme.model.request.Action;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.HybridLogicalClock;
+import dev.gramme.protocol.codec.CommandCodec;
+import dev.gramme.protocol.coordinator.CoordinatorContext;
+import dev.gramme.protocol.coordinator.PutRequest;
+import dev.gramme.protocol.coordinator.ReplyTarget;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.ReadResult;
+
+/**
+ * Keeps the losing copy of a hedged put from acting late. Its idempotency key is not enough for that: the slow node may
+ * not have heard of the winning copy, or a busy key may have forgotten it, and the late copy would undo later writes.
+ *
+ * <p>So a put that may be hedged is forwarded as an <em>offer</em>, which ends at the time of the hedge. The receiver
+ * declines an offer that has ended, and the sender does not answer its client while another offer is open. A copy is thus
+ * taken only before the client can have written anything newer.
+ *
+ * <p>If the receiver's clock is ahead, it declines needlessly, and gets the put again without an offer. If it is behind,
+ * offers last that much longer, but the time of a newer version ends them too.
+ */
+public final class Offers {
+    /** A larger value takes longer than usual, and a second coordinator would only get in the way. */
+    static final int MAX_HEDGED_BYTES = 64 << 10;
+
+    private Offers() {}
+
+    /** Whether the sender may hedge this put, which must have just begun. */
+    static boolean suit(PutRequest request, CoordinatorContext context) {
+        Action action = ((PutCommand) request.write()).action();
+        if (action instanceof Action.Restore || valueBytes(action) > MAX_HEDGED_BYTES) {
+            return false;
+        }
+        // The records of a batch must all reach the same coordinator.
+        if (context.operations().isTogether() && !request.isStrong()) {
+            return false;
+        }
+        return action instanceof Action.Repeatable || !action.idempotencyKey().isEmpty();
+    }
+
+    static int valueBytes(Action action) {
+        Bytes value = switch (action) {
+            case Action.Put put -> put.content().value();
+            case Action.ItemChange item -> item.write();
+            case Action.Patch patch -> patch.change();
+            case Action.Repeatable other -> CommandCodec.contentOf(other).value();
+        };
+        return value.size();
+    }
+
+    /** Declines an offer that has ended, or that would wait for this node's slow disk. Returns whether it did. */
+    public static boolean declines(PutRequest request, EventContext event, CoordinatorContext context) {
+        if (!(request.replyTarget() instanceof ReplyTarget.Peer sender) || !sender.isOffer()) {
+            return false;
+        }
+        boolean isSlow = context.ownDisk().isBypassed(request.key(), event.cluster())
+                || (request.isStrong() && context.hedging().isSlow(context.self(), event.nanos()));
+        if (isSlow || (!request.isRead() && sender.hasOfferEnded(latestMillis(request, event, context)))) {
+            sender.decline(isSlow, /* mayHaveActed= */ false, event);
+            return true;
+        }
+        return false;
+    }
+
+    private static long latestMillis(PutRequest request, EventContext event, CoordinatorContext context) {
+        ReadResult held =
+                request.isStrong() ? null : context.local().read(request.partition(), request.key(), event.cluster());
+        return Math.max(
+                event.now().wallMillis(),
+                held == null ? 0 : HybridLogicalClock.millis(held.state().latestTime()));
+    }
+}
