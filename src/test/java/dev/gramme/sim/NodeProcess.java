@@ -605,8 +605,7 @@ public final class NodeProcess {
     }
 
     public void note(Object what) {
-        // Buckets without tagged properties keep the trace hashes that they have in earlier versions.
-        String text = (node.id() + " " + what).replace(", tagged=[]", "");
+        String text = node.id() + " " + what;
         cluster.trace().note(cluster.timeline().nowNanos(), text);
     }
 }

@@ -20,7 +20,7 @@
  * there share the next round. A proposer whose own state still shows its last ballot needs no new promise: it asks the
  * owners to accept the next step of the same ballot (Lamport 2001, section 3). So most writes take one round. A ballot
  * names the proposer's actor, which changes whenever a node may have forgotten something, and so no step is taken
- * twice.
+ * twice. A proposer whose disk is much slower than the others' resigns, and its commands go to the next owner.
  *
  * <p>A read goes to any owner, which compares states without changing them. If a majority of the owners, including
  * itself, holds the same state, and has promised nothing higher, that is the answer. Otherwise the read goes to the

@@ -99,7 +99,7 @@ class DiskReadsTest {
 
     @Test
     void a_put_whose_client_has_given_up_is_never_written() {
-        nodes.knownDown(peer);
+        nodes.down(peer);
         PutOutcome outcome = nodes.put(self, nodes.command(COLD, CausalContext.EMPTY, "late"));
         nodes.endReads();
         assertThat(outcome).isInstanceOf(PutOutcome.Failed.class);

@@ -26,6 +26,7 @@ import dev.gramme.sim.history.StrongOperation.Result;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -146,7 +147,7 @@ public final class ItemClient {
             Table table, String what, String condition, Returned returned, StrongOperation operation) {
         Value tags = new Value.SetOf(Value.Type.SS, Set.of(new Value.Text(operation.name())));
         Map<String, Value> values =
-                Map.of("n", ItemWrites.number(1), "tags", tags, "most", ItemWrites.number(MOST_NAMES));
+                new TreeMap<>(Map.of("n", ItemWrites.number(1), "tags", tags, "most", ItemWrites.number(MOST_NAMES)));
         return ItemWrites.of(table, what, condition, returned, values);
     }
 

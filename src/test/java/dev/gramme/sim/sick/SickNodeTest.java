@@ -50,12 +50,6 @@ class SickNodeTest {
         List<Sample> slow = run.samples.stream()
                 .filter(sample -> sample.nanos() > boundMillis(sample.request()) * Timeline.MILLI)
                 .toList();
-        System.out.println("DBG " + sickness + " " + slow.size()
-                + slow.stream()
-                        .limit(12)
-                        .map(s -> s.request() + "@" + s.node() + " " + s.sentNanos() / 1000000 + ":"
-                                + s.nanos() / 1000000)
-                        .toList());
         assertThat(slow).hasSizeLessThanOrEqualTo(run.samples.size() / 1_000);
     }
 
@@ -86,8 +80,6 @@ class SickNodeTest {
         run.load(nodes, List.of(Request.PUT), 4_000);
         run.pass(6_000);
 
-        System.out.println("DBG fallbacks " + run.count(MetricEvent.FALLBACK_ASKED) + " coordinated "
-                + run.count(MetricEvent.PUT_COORDINATED));
         assertThat(run.count(MetricEvent.FALLBACK_ASKED)).isLessThan(run.samples.size());
         assertThat(run.samples).noneMatch(sample -> sample.nanos() == Long.MAX_VALUE);
     }

@@ -199,7 +199,7 @@ public final class SessionTables {
         TableLife.Session session = new TableLife.Session(
                 Key.of(life.bucket, "session" + ++requests), endsSeconds, life.disabling == TableLife.Progress.DONE);
         Map<String, Value> item =
-                Map.of(TableLife.CONTENT, new Value.Text("tea"), TableLife.EXPIRY, seconds(endsSeconds));
+                new TreeMap<>(Map.of(TableLife.CONTENT, new Value.Text("tea"), TableLife.EXPIRY, seconds(endsSeconds)));
         write(process, session, ItemWrites.of(life.table, "PUT", "", ItemWrite.Returned.NONE, item), () -> {
             life.sessions.add(session);
             if (random.chance(0.3)) {

@@ -249,6 +249,9 @@ public final class GetOperation extends Operation {
         if (silent == null) {
             return true;
         }
+        if (replicas.isNextStalled(event)) {
+            return schedule.isFallbackTime(event.nanos());
+        }
         if (!replicas.isNextOwner(event)) {
             return context.hedging().mayAskFallback(RequestKind.READ, silent.askedNanos, event.nanos());
         }

@@ -73,12 +73,17 @@ final class ReplicaReader {
         return event.cluster().owns(candidates.get(next), partition);
     }
 
-    /** Whether the next candidate is a last resort: a spare node, a suspect, or this node with a stalled disk. */
+    /** Whether the next candidate is a last resort: a spare node beyond the preference list, or a suspect. */
     boolean isNextFallback(EventContext event) {
         NodeId node = candidates.get(next);
         return event.cluster().forReads(partition).spare().contains(node)
-                || !event.cluster().view().isReadable(node)
-                || (node.equals(context.self()) && context.ownDisk().isBypassed(request.key(), event.cluster()));
+                || !event.cluster().view().isReadable(node);
+    }
+
+    /** Whether the next candidate is this node, and asking it would block the loop on a stalled disk. */
+    boolean isNextStalled(EventContext event) {
+        return candidates.get(next).equals(context.self())
+                && context.ownDisk().isBypassed(request.key(), event.cluster());
     }
 
     /** Tells {@link PeerLatency} which candidates were passed over, so that a later get tries them again. */
