@@ -417,6 +417,14 @@ class LauncherTest {
         assertTrue(run.errors.contains("./mvnw spotless:apply"), run.errors);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"process-test-classes", "default-test", "rest-test"})
+    void test_fails_if_any_of_its_builds_does(String goal) throws Exception {
+        script(checkout.resolve("mvnw"), "case \"$*\" in *" + goal + "*) exit 1 ;; esac");
+
+        assertEquals(1, gramme("test").status);
+    }
+
     @Test
     void test_refuses_an_unknown_option() throws Exception {
         Run run = gramme("test", "--everything");
