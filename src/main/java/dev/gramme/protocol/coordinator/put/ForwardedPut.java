@@ -5,16 +5,13 @@ import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.Quorum;
-import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Sites;
 import dev.gramme.model.version.KeyLock;
-import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.coordinator.BundleSizes;
 import dev.gramme.protocol.coordinator.CoordinatorContext;
 import dev.gramme.protocol.coordinator.Operation;
-import dev.gramme.protocol.coordinator.Proposer;
 import dev.gramme.protocol.coordinator.PutRequest;
 import dev.gramme.protocol.coordinator.ReplicaSelector;
 import dev.gramme.protocol.coordinator.Wait;
@@ -24,10 +21,7 @@ import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.core.UnsentChanges;
 import dev.gramme.protocol.message.Message;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,16 +45,8 @@ public final class ForwardedPut extends Operation {
     private final PutRequest request;
     private final PutCommand command;
     private final CoordinatorContext context;
-    /** Candidates that have the put and have not answered. */
-    private final List<ForwardAttempt> silent = new ArrayList<>(2);
+    private final ForwardCandidates candidates;
 
-    /** Candidates that were sent the put, and this node if it has tried to coordinate it. */
-    private final List<NodeId> tried = new ArrayList<>(2);
-
-    /** Candidates that have handed the put back. Only these may be tried a second time. */
-    private final List<NodeId> declined = new ArrayList<>(0);
-
-    private final boolean isHedgeable;
     private boolean isForwarded;
     private boolean isHedged;
 
@@ -69,15 +55,6 @@ public final class ForwardedPut extends Operation {
 
     /** The outcome, while it is held back until {@link #releaseNanos}. */
     private @Nullable PutOutcome decided;
-
-    /**
-     * After this time a write to a strong key goes to no further candidate, because the key may have forgotten that it
-     * has applied an earlier copy: see {@link Proposer#FRESH_MILLIS}. Other puts have no such limit.
-     */
-    private long freshUntilNanos;
-
-    /** Set by a refusal that {@linkplain #isFinal is final}. The silent candidates are still waited for. */
-    private boolean hasFinalRefusal;
 
     /** When the next candidate is tried; {@link #NEVER} if there was none left to try. */
     private long retryNanos = NEVER;
@@ -89,36 +66,39 @@ public final class ForwardedPut extends Operation {
     private boolean answered;
 
     private ForwardedPut(
-            PutRequest request, PutOutcome.Failed refusal, EventContext event, CoordinatorContext context) {
+            PutRequest request,
+            PutOutcome.Failed refusal,
+            long beganNanos,
+            EventContext event,
+            CoordinatorContext context) {
         super(
                 event.out().nextId(RequestOrigin.COORDINATOR),
                 request.partition(),
                 event.cluster().purgeFences().fence(request.partition()));
-        this.freshUntilNanos = request.isStrong() && !request.isRead() ? event.nanosIn(Proposer.FRESH_MILLIS) : NEVER;
         this.request = request;
         this.command = (PutCommand) request.write();
         this.refusal = refusal;
         this.context = context;
-        this.isHedgeable = Offers.suit(request, context);
+        this.candidates = new ForwardCandidates(this, request, beganNanos, context);
     }
 
     /**
-     * @param candidates best first; this node may be one of them
+     * @param nodes the candidates, best first; this node may be one of them
      * @param isRefusedHere whether this node has refused to coordinate the put
      * @param refusal the client's answer if no candidate can be reached
      */
     public static void start(
             PutRequest request,
-            List<NodeId> candidates,
+            List<NodeId> nodes,
             boolean isRefusedHere,
             PutOutcome.Failed refusal,
             EventContext event,
             CoordinatorContext context) {
-        ForwardedPut put = new ForwardedPut(request, refusal, event, context);
+        ForwardedPut put = new ForwardedPut(request, refusal, event.nanos(), event, context);
         if (isRefusedHere) {
-            put.tried.add(context.self());
+            put.candidates.triedHere();
         }
-        put.begin(candidates, event);
+        put.begin(nodes, event);
     }
 
     /**
@@ -127,17 +107,17 @@ public final class ForwardedPut extends Operation {
      * @param beganNanos when the command began here
      */
     public static void takeOver(PutRequest request, long beganNanos, EventContext event, CoordinatorContext context) {
-        ForwardedPut put = new ForwardedPut(request, UNREACHABLE, event, context);
-        put.freshUntilNanos -= event.nanos() - beganNanos;
+        ForwardedPut put = new ForwardedPut(request, UNREACHABLE, beganNanos, event, context);
         put.mayHaveActed(context.self() + " has a slow disk");
-        put.declined.add(context.self());
-        put.begin(put.healthyOwnersFirst(ReplicaSelector.coordinators(request, event, context), event), event);
+        put.candidates.declined(context.self());
+        put.begin(
+                put.candidates.healthyOwnersFirst(ReplicaSelector.coordinators(request, event, context), event), event);
     }
 
-    private void begin(List<NodeId> candidates, EventContext event) {
+    private void begin(List<NodeId> nodes, EventContext event) {
         context.hedging().earn();
         context.operations().add(this);
-        tryNext(candidates, event);
+        tryNext(nodes, event);
         context.operations().stepped(this);
     }
 
@@ -154,11 +134,11 @@ public final class ForwardedPut extends Operation {
      * Gives the put to the first candidate that has not had it and has room for another message. If there is none,
      * answers the client, unless a silent candidate may still reply.
      */
-    private void tryNext(List<NodeId> candidates, EventContext event) {
+    private void tryNext(List<NodeId> nodes, EventContext event) {
         retryNanos = NEVER;
         hedgeNanos = NEVER;
-        for (NodeId candidate : candidates) {
-            if (!mayTry(candidate, event)) {
+        for (NodeId candidate : nodes) {
+            if (!candidates.mayTry(candidate, event)) {
                 continue;
             }
             if (!candidate.equals(context.self())) {
@@ -172,36 +152,17 @@ public final class ForwardedPut extends Operation {
             }
         }
 
-        if (silent.isEmpty()) {
+        if (candidates.silent().isEmpty()) {
             answer(indeterminate == null ? refusal : indeterminate, event);
-        } else if (silentNodes().noneMatch(event.cluster().view()::mayAnswer)) {
-            answerIndeterminate("no answer from " + silentNodes().toList() + ", which can no longer be reached", event);
+        } else if (candidates.silentNodes().noneMatch(event.cluster().view()::mayAnswer)) {
+            answerIndeterminate(
+                    "no answer from " + candidates.silentNodes().toList() + ", which can no longer be reached", event);
         }
-    }
-
-    private boolean mayTry(NodeId candidate, EventContext event) {
-        return !hasFinalRefusal
-                && event.nanos() < freshUntilNanos
-                && !tried.contains(candidate)
-                && (candidate.equals(context.self()) || context.latency().hasRoom(candidate));
-    }
-
-    private Stream<NodeId> silentNodes() {
-        return silent.stream().map(attempt -> attempt.node);
-    }
-
-    private @Nullable ForwardAttempt attemptAt(NodeId node) {
-        for (ForwardAttempt attempt : silent) {
-            if (attempt.node.equals(node)) {
-                return attempt;
-            }
-        }
-        return null;
     }
 
     /** Returns whether a new operation at this node has taken over, and will answer the client. */
     private boolean takeHere(EventContext event) {
-        tried.add(context.self());
+        candidates.triedHere();
         PutOutcome.Failed refused = context.operations().startInPlaceOf(this, () -> startHere(event));
         if (refused != null) {
             refused(refused);
@@ -214,7 +175,8 @@ public final class ForwardedPut extends Operation {
     private PutOutcome.@Nullable Failed startHere(EventContext event) {
         if (request.isStrong()) {
             // The flag tells the proposer that another owner may have applied the write already.
-            return context.proposer().propose(request, !silent.isEmpty() || indeterminate != null, event, context);
+            return context.proposer()
+                    .propose(request, !candidates.silent().isEmpty() || indeterminate != null, event, context);
         }
         // The table must not fill up between two records of a batch.
         return request.key().isRecord()
@@ -223,32 +185,16 @@ public final class ForwardedPut extends Operation {
     }
 
     private void forward(NodeId candidate, EventContext event) {
-        // A second request to the same node has an id of its own, or it would count as a duplicate.
-        boolean isRepeated = declined.contains(candidate);
-        long messageId = isRepeated ? context.operations().furtherId(this, event) : id;
-        ForwardAttempt attempt = new ForwardAttempt(candidate, messageId, request, event, context);
-        ClusterView view = event.cluster().view();
-        boolean isOffer = isHedgeable && !isRepeated && view.understands(candidate, Formats.OFFERS);
-        long offerEndMillis = isOffer ? attempt.offer(event) : 0;
-        hedgeNanos = isOffer && silent.isEmpty() ? attempt.openUntilNanos() : NEVER;
+        ForwardAttempt attempt = candidates.send(candidate, event);
+        hedgeNanos = attempt.isOffer() && candidates.silent().size() == 1 ? attempt.openUntilNanos() : NEVER;
         retryNanos = event.nanosIn(attempt.timeoutMillis(event));
-        tried.add(candidate);
-        silent.add(attempt);
-        context.latency().sent(candidate);
-
-        long leftMillis = Math.max(1, (request.deadlineNanos() - event.nanos()) / EventContext.NANOS_PER_MILLI);
-        PutCommand rest = command.withTimeoutMillis((int) leftMillis);
-        // The candidate does not carry out the put if it has restarted since (another boot id), or has purged
-        // tombstones since the put began (a higher fence). In both cases a late copy could bring back a deleted value.
-        Message message = new Message.CoordinatePut(messageId, rest, fence, view.bootId(candidate), offerEndMillis);
-        event.out().send(candidate, message, lastSendNanos());
     }
 
     /** Gives the put to a second owner, because the offer to the first has ended. */
     private void hedge(EventContext event) {
-        ForwardAttempt first = silent.getFirst();
+        ForwardAttempt first = candidates.silent().getFirst();
         NodeId second = ReplicaSelector.coordinators(request, event, context).stream()
-                .filter(node -> mayTry(node, event) && isHealthyOwner(node, event))
+                .filter(node -> candidates.mayTry(node, event) && candidates.isHealthyOwner(node, event))
                 .findFirst()
                 .orElse(null);
         hedgeNanos = event.nanos() + Hedging.MIN_PATIENCE_NANOS;
@@ -265,36 +211,17 @@ public final class ForwardedPut extends Operation {
         }
     }
 
-    private boolean isHealthyOwner(NodeId node, EventContext event) {
-        ClusterView view = event.cluster().view();
-        return view.topology().settled().owns(node, partition)
-                && view.isWritable(node)
-                && view.understands(node, Formats.OFFERS)
-                && !declined.contains(node)
-                && !(node.equals(context.self()) && context.ownDisk().isBypassed(request.key(), event.cluster()));
-    }
-
-    /**
-     * Returns when the message is dropped if it is still queued. A strong write must not wait there until its key has
-     * forgotten an earlier copy. A {@code Repeatable} action is safe to apply twice, so it has only its deadline.
-     */
-    private long lastSendNanos() {
-        return command.action() instanceof Action.Repeatable
-                ? request.deadlineNanos()
-                : Math.min(request.deadlineNanos(), freshUntilNanos);
-    }
-
     /** A large put is still advancing at {@code node} or on the way there, so the next candidate is tried later. */
     @Override
     public void progressed(NodeId node, EventContext event) {
-        if (attemptAt(node) instanceof ForwardAttempt attempt) {
+        if (candidates.attemptAt(node) instanceof ForwardAttempt attempt) {
             retryNanos = Math.max(retryNanos, attempt.progressed(event));
         }
     }
 
     @Override
     public void replied(NodeId from, Message.KeyReply reply, EventContext event) {
-        ForwardAttempt attempt = attemptAt(from);
+        ForwardAttempt attempt = candidates.attemptAt(from);
         if (answered || attempt == null || attempt.id != reply.id()) {
             return;
         }
@@ -340,11 +267,11 @@ public final class ForwardedPut extends Operation {
     }
 
     private void decide(PutOutcome outcome, ForwardAttempt winner, EventContext event) {
-        if (isHedgeable) {
+        if (candidates.isHedgeable()) {
             winner.measure(event);
         }
-        if (!silent.getFirst().equals(winner)) {
-            context.hedging().overtaken(silent.getFirst().node, event.nanos());
+        if (!candidates.silent().getFirst().equals(winner)) {
+            context.hedging().overtaken(candidates.silent().getFirst().node, event.nanos());
         }
         stopWaitingFor(winner);
         decided = outcome;
@@ -353,8 +280,11 @@ public final class ForwardedPut extends Operation {
 
     /** Returns when the client may learn the outcome: once no other copy of a hedged write can still be taken. */
     private long releaseNanos() {
-        boolean isCopyLeft = isHedged && !request.isRead() && !silent.isEmpty();
-        return isCopyLeft ? Math.min(silent.getLast().openUntilNanos(), request.deadlineNanos()) : Long.MIN_VALUE;
+        boolean isCopyLeft =
+                isHedged && !request.isRead() && !candidates.silent().isEmpty();
+        return isCopyLeft
+                ? Math.min(candidates.silent().getLast().openUntilNanos(), request.deadlineNanos())
+                : Long.MIN_VALUE;
     }
 
     /** The candidate may get the put once more: after the other owners if it is slow, and otherwise at once. */
@@ -365,27 +295,21 @@ public final class ForwardedPut extends Operation {
         if (event.nanos() >= hedgeNanos) {
             hedge(event);
         }
-        boolean isHedgeInFlight = !silent.getLast().equals(attempt) && retryNanos != NEVER;
+        boolean isHedgeInFlight = !candidates.silent().getLast().equals(attempt) && retryNanos != NEVER;
         if (reply.isSlow()) {
             context.hedging().overtaken(attempt.node, event.nanos());
         }
-        tried.remove(attempt.node);
-        declined.add(attempt.node);
+        candidates.declined(attempt.node);
         stopWaitingFor(attempt);
         if (event.nanos() < request.deadlineNanos() && !answered && !isHedgeInFlight) {
-            List<NodeId> candidates = ReplicaSelector.coordinators(request, event, context);
-            tryNext(reply.isSlow() ? healthyOwnersFirst(candidates, event) : candidates, event);
+            List<NodeId> nodes = ReplicaSelector.coordinators(request, event, context);
+            tryNext(reply.isSlow() ? candidates.healthyOwnersFirst(nodes, event) : nodes, event);
         }
-    }
-
-    private List<NodeId> healthyOwnersFirst(List<NodeId> candidates, EventContext event) {
-        candidates.sort(Comparator.comparing(node -> !isHealthyOwner(node, event)));
-        return candidates;
     }
 
     @Override
     public void undeliverable(NodeId to, EventContext event) {
-        if (!answered && decided == null && attemptAt(to) instanceof ForwardAttempt attempt) {
+        if (!answered && decided == null && candidates.attemptAt(to) instanceof ForwardAttempt attempt) {
             // The refusal of a node that has answered says more.
             if (refusal.equals(UNREACHABLE)) {
                 refusal = new PutOutcome.Failed(Failure.UNAVAILABLE, to + " can't be reached");
@@ -402,7 +326,9 @@ public final class ForwardedPut extends Operation {
 
     private void refused(PutOutcome.Failed failed) {
         refusal = failed;
-        hasFinalRefusal |= isFinal(failed);
+        if (isFinal(failed)) {
+            candidates.tryNoMore();
+        }
     }
 
     @Override
@@ -426,8 +352,7 @@ public final class ForwardedPut extends Operation {
     }
 
     private void stopWaitingFor(ForwardAttempt attempt) {
-        silent.remove(attempt);
-        context.latency().ended(attempt.node);
+        candidates.stopWaitingFor(attempt);
         hedgeNanos = NEVER;
     }
 
@@ -436,7 +361,7 @@ public final class ForwardedPut extends Operation {
         stopWaitingFor(attempt);
         if (event.nanos() < request.deadlineNanos()) {
             tryNext(event);
-        } else if (silent.isEmpty()) {
+        } else if (candidates.silent().isEmpty()) {
             answer(indeterminate == null ? refusal : indeterminate, event);
         }
     }
@@ -448,7 +373,7 @@ public final class ForwardedPut extends Operation {
         if (!answered
                 && decided == null
                 && (hasRunOutOfCandidates
-                        || silentNodes().noneMatch(event.cluster().view()::isReadable))) {
+                        || candidates.silentNodes().noneMatch(event.cluster().view()::isReadable))) {
             tryNext(event);
         }
     }
@@ -464,7 +389,7 @@ public final class ForwardedPut extends Operation {
             }
         } else if (event.nanos() >= request.deadlineNanos()) {
             event.out().count(MetricEvent.REQUEST_TIMED_OUT);
-            answerIndeterminate("no answer from " + silentNodes().toList() + " before the deadline", event);
+            answerIndeterminate("no answer from " + candidates.silentNodes().toList() + " before the deadline", event);
         } else if (event.nanos() >= retryNanos) {
             timedOut(event);
         } else if (event.nanos() >= hedgeNanos) {
@@ -474,7 +399,7 @@ public final class ForwardedPut extends Operation {
 
     /** Tries the next candidate, unless all nodes are slow. */
     private void timedOut(EventContext event) {
-        ForwardAttempt last = silent.getLast();
+        ForwardAttempt last = candidates.silent().getLast();
         if (context.hedging().mayAskFallback(last.kind, last.sentNanos, event.nanos())) {
             tryNext(event);
         } else {
@@ -503,7 +428,8 @@ public final class ForwardedPut extends Operation {
         boolean isLockedOut = lock != null
                 && !(command.action() instanceof Action.Lock own
                         && own.attempt().equals(lock.attempt()));
-        observer.waits(command.key(), isLockedOut ? Wait.LOCK : Wait.forSilent(silentNodes(), context.self()));
+        observer.waits(
+                command.key(), isLockedOut ? Wait.LOCK : Wait.forSilent(candidates.silentNodes(), context.self()));
     }
 
     @Override
@@ -518,9 +444,6 @@ public final class ForwardedPut extends Operation {
 
     @Override
     public void release() {
-        for (ForwardAttempt attempt : silent) {
-            context.latency().ended(attempt.node);
-        }
-        silent.clear();
+        List.copyOf(candidates.silent()).forEach(candidates::stopWaitingFor);
     }
 }

@@ -1,0 +1,148 @@
+package dev.gramme.protocol.coordinator.put;
+
+import dev.gramme.model.request.Action;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.codec.Formats;
+import dev.gramme.protocol.coordinator.CoordinatorContext;
+import dev.gramme.protocol.coordinator.Operation;
+import dev.gramme.protocol.coordinator.Proposer;
+import dev.gramme.protocol.coordinator.PutRequest;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.message.Message;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Sends a {@link ForwardedPut} to candidates, and knows which of them have it and which may still get it. */
+final class ForwardCandidates {
+    private final Operation put;
+    private final PutRequest request;
+    private final PutCommand command;
+    private final CoordinatorContext context;
+    private final boolean isHedgeable;
+    private final List<ForwardAttempt> silent = new ArrayList<>(2);
+
+    /** Candidates that were sent the put, and this node if it has tried to coordinate it. */
+    private final List<NodeId> tried = new ArrayList<>(2);
+
+    /** Candidates that have handed the put back. Only these may be tried a second time. */
+    private final List<NodeId> declined = new ArrayList<>(0);
+
+    /**
+     * After this time a write to a strong key goes to no further candidate, because the key may have forgotten that it
+     * has applied an earlier copy: see {@link Proposer#FRESH_MILLIS}. Other puts have no such limit.
+     */
+    private final long freshUntilNanos;
+
+    private boolean triesNoMore;
+
+    ForwardCandidates(Operation put, PutRequest request, long beganNanos, CoordinatorContext context) {
+        this.put = put;
+        this.request = request;
+        this.command = (PutCommand) request.write();
+        this.context = context;
+        this.isHedgeable = Offers.suit(request, context);
+        this.freshUntilNanos = request.isStrong() && !request.isRead()
+                ? beganNanos + Proposer.FRESH_MILLIS * EventContext.NANOS_PER_MILLI
+                : Operation.NEVER;
+    }
+
+    boolean isHedgeable() {
+        return isHedgeable;
+    }
+
+    /** Returns the copies that are not answered yet, the oldest first. */
+    List<ForwardAttempt> silent() {
+        return silent;
+    }
+
+    Stream<NodeId> silentNodes() {
+        return silent.stream().map(attempt -> attempt.node);
+    }
+
+    @Nullable
+    ForwardAttempt attemptAt(NodeId node) {
+        for (ForwardAttempt attempt : silent) {
+            if (attempt.node.equals(node)) {
+                return attempt;
+            }
+        }
+        return null;
+    }
+
+    void stopWaitingFor(ForwardAttempt attempt) {
+        silent.remove(attempt);
+        context.latency().ended(attempt.node);
+    }
+
+    void triedHere() {
+        tried.add(context.self());
+    }
+
+    void declined(NodeId node) {
+        tried.remove(node);
+        declined.add(node);
+    }
+
+    /** The silent candidates are still waited for. */
+    void tryNoMore() {
+        triesNoMore = true;
+    }
+
+    boolean mayTry(NodeId candidate, EventContext event) {
+        return !triesNoMore
+                && event.nanos() < freshUntilNanos
+                && !tried.contains(candidate)
+                && (candidate.equals(context.self()) || context.latency().hasRoom(candidate));
+    }
+
+    /** Sorts the list, and returns it. */
+    List<NodeId> healthyOwnersFirst(List<NodeId> nodes, EventContext event) {
+        nodes.sort(Comparator.comparing(node -> !isHealthyOwner(node, event)));
+        return nodes;
+    }
+
+    boolean isHealthyOwner(NodeId node, EventContext event) {
+        ClusterView view = event.cluster().view();
+        return view.topology().settled().owns(node, put.partition)
+                && view.isWritable(node)
+                && view.understands(node, Formats.OFFERS)
+                && !declined.contains(node)
+                && !(node.equals(context.self()) && context.ownDisk().isBypassed(request.key(), event.cluster()));
+    }
+
+    ForwardAttempt send(NodeId candidate, EventContext event) {
+        // A second request to the same node has an id of its own, or it would count as a duplicate.
+        boolean isRepeated = declined.contains(candidate);
+        long id = isRepeated ? context.operations().furtherId(put, event) : put.id;
+        ForwardAttempt attempt = new ForwardAttempt(candidate, id, request, event, context);
+        ClusterView view = event.cluster().view();
+        boolean isOffer = isHedgeable && !isRepeated && view.understands(candidate, Formats.OFFERS);
+        long offerEndMillis = isOffer ? attempt.offer(event) : 0;
+        tried.add(candidate);
+        silent.add(attempt);
+        context.latency().sent(candidate);
+
+        long leftMillis = Math.max(1, (request.deadlineNanos() - event.nanos()) / EventContext.NANOS_PER_MILLI);
+        PutCommand rest = command.withTimeoutMillis((int) leftMillis);
+        // The candidate does not carry out the put if it has restarted since (another boot id), or has purged
+        // tombstones since the put began (a higher fence). In both cases a late copy could bring back a deleted value.
+        Message message = new Message.CoordinatePut(id, rest, put.fence, view.bootId(candidate), offerEndMillis);
+        event.out().send(candidate, message, lastSendNanos());
+        return attempt;
+    }
+
+    /**
+     * Returns when the message is dropped if it is still queued. A strong write must not wait there until its key has
+     * forgotten an earlier copy. A {@code Repeatable} action is safe to apply twice, so it has only its deadline.
+     */
+    private long lastSendNanos() {
+        return command.action() instanceof Action.Repeatable
+                ? request.deadlineNanos()
+                : Math.min(request.deadlineNanos(), freshUntilNanos);
+    }
+}
