@@ -306,6 +306,8 @@
                     <bundledSignature>jdk-internal</bundledSignature>
                     <bundledSignature>jdk-reflection</bundledSignature>
                   </bundledSignatures>
+                  <!-- The client compares and caches the private fields of an application's objects. -->
+                  <excludes><exclude>dev/gramme/client/values/Fields.class</exclude></excludes>
                 </configuration>
               </execution>
               <execution>

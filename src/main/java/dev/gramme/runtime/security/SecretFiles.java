@@ -1,8 +1,7 @@
 package dev.gramme.runtime.security;
 
-import dev.gramme.model.access.SecretText;
+import dev.gramme.client.Secrets;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
@@ -11,7 +10,6 @@ import org.jboss.logging.Logger;
 /** Reads secrets of access keys from files, and finds files with secrets that every user of this machine can read. */
 public final class SecretFiles {
     private static final Logger LOG = Logger.getLogger("gramme");
-    private static final int MAX_BYTES = 4_096;
 
     private SecretFiles() {}
 
@@ -21,25 +19,7 @@ public final class SecretFiles {
      * @throws IOException if the file can't hold one; the message says what to do
      */
     public static String read(Path file) throws IOException {
-        if (Files.size(file) > MAX_BYTES) {
-            throw new IOException(file + " is not a key file: it has more than " + MAX_BYTES + " bytes");
-        }
-        String secret = text(Files.readAllBytes(file)).strip();
-        if (secret.length() < SecretText.MIN_CHARACTERS || !secret.chars().allMatch(c -> c > ' ' && c < 0x7F)) {
-            throw new IOException(
-                    file + " is not a key file: a secret is one word of at least " + SecretText.MIN_CHARACTERS
-                            + " letters and digits. Create a new one with: openssl rand -hex 32 > NEW-FILE");
-        }
-        return secret;
-    }
-
-    /** Windows writes UTF-16 with a byte-order mark, or puts one before UTF-8. */
-    private static String text(byte[] content) {
-        String text = new String(content, StandardCharsets.ISO_8859_1);
-        if (text.startsWith("\u00ff\u00fe") || text.startsWith("\u00fe\u00ff")) {
-            return new String(content, StandardCharsets.UTF_16);
-        }
-        return text.startsWith("\u00ef\u00bb\u00bf") ? text.substring(3) : text;
+        return Secrets.read(file);
     }
 
     /** Whether every user of this machine can read the file. False if the system does not tell. */

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
+import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import dev.gramme.client.Gramme;
 import dev.gramme.http.RestServer;
 import jakarta.enterprise.context.Dependent;
@@ -95,12 +97,14 @@ class DocumentedJavaTest {
             Path classes = compile(
                     program("README.md", "Readme", "%s", server),
                     program("docs/java-client.md", "Manual", "%s", server),
+                    program("docs/locks.md", "Locking", "%s", server),
                     program("docs/transactions.md", "Transfer", TRANSFER, server),
                     program("docs/changes.md", "Copy", COPY, server));
             try (URLClassLoader loader =
                     new URLClassLoader(new URL[] {classes.toUri().toURL()}, Gramme.class.getClassLoader())) {
                 assertThat(run(loader, "Readme")).isEqualTo(1);
                 assertThat(run(loader, "Manual")).isGreaterThanOrEqualTo(7);
+                assertThat(run(loader, "Locking")).isEqualTo(3);
                 assertThat(run(loader, "Transfer")).isEqualTo(1);
                 assertThat(run(loader, "Copy")).isEqualTo(1);
             }
@@ -128,6 +132,8 @@ class DocumentedJavaTest {
         String libraries = Stream.of(
                         ObjectMapper.class,
                         JsonParser.class,
+                        JavaTimeModule.class,
+                        Jdk8Module.class,
                         JsonProperty.class,
                         Nullable.class,
                         Dependent.class,
@@ -139,8 +145,10 @@ class DocumentedJavaTest {
         Path classes = directory.resolve("classes");
         List<String> arguments =
                 new ArrayList<>(List.of("--release", "17", "-proc:none", "-cp", libraries, "-d", classes.toString()));
-        try (Stream<Path> client = Files.list(Path.of("clients/java/src/main/java/dev/gramme/client"))) {
-            Stream.concat(client, Stream.of(programs)).map(Path::toString).forEach(arguments::add);
+        try (Stream<Path> client = Files.walk(Path.of("clients/java/src/main/java/dev/gramme/client"))) {
+            Stream.concat(client.filter(Files::isRegularFile), Stream.of(programs))
+                    .map(Path::toString)
+                    .forEach(arguments::add);
         }
         ByteArrayOutputStream messages = new ByteArrayOutputStream();
         int status =

@@ -4,13 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.client.Gramme;
 import dev.gramme.http.RestServer;
+import dev.gramme.project.released.Release;
 import java.io.File;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
-import java.nio.file.FileSystem;
-import java.nio.file.FileSystems;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,43 +16,32 @@ import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** A program that was compiled against client 0.4.0 runs unchanged. */
+/** A program that was compiled against a released client runs unchanged. */
 @Tag("slow")
 @Timeout(120)
 class ReleasedApplicationTest {
-    private static final String PROGRAM = "ProgramOfVersion04";
-
     @TempDir
-    static Path directory;
-
-    private static Path releasedJar;
-
-    @BeforeAll
-    static void unpack() throws IOException {
-        try (FileSystem zip = FileSystems.newFileSystem(Path.of("src/test/resources/released/70e39fcb/program.zip"))) {
-            releasedJar = Files.copy(zip.getPath("app/gramme.jar"), directory.resolve("released.jar"));
-        }
-    }
+    private Path directory;
 
     private static Path currentClasses() throws Exception {
         return Path.of(
                 Gramme.class.getProtectionDomain().getCodeSource().getLocation().toURI());
     }
 
-    private static List<Path> classPath(Path client) {
+    private List<Path> classPath(Path client) {
         Stream<Path> jackson = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
                 .filter(jar -> jar.matches(".*/jackson-(core|databind|annotations|datatype)-[^/]*"))
                 .map(Path::of);
         return Stream.concat(Stream.of(directory, client), jackson).toList();
     }
 
-    private static URLClassLoader loader(Path client) throws IOException {
+    private URLClassLoader loader(Path client) throws IOException {
         List<URL> urls = new ArrayList<>();
         for (Path each : classPath(client)) {
             urls.add(each.toUri().toURL());
@@ -62,8 +49,11 @@ class ReleasedApplicationTest {
         return new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
     }
 
-    @Test
-    void the_same_class_files_see_the_same_with_both_clients() throws Exception {
+    @ParameterizedTest
+    @CsvSource({"FOURTH, ProgramOfVersion04", "FIFTH, ProgramOfVersion04", "FIFTH, ProgramOfVersion05"})
+    void the_same_class_files_see_the_same_with_both_clients(Release release, String program) throws Exception {
+        Path releasedJar =
+                release.unpack("program", directory.resolve("release")).resolve("app/gramme.jar");
         String libraries =
                 classPath(releasedJar).stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator));
         assertThat(ToolProvider.getSystemJavaCompiler()
@@ -76,13 +66,13 @@ class ReleasedApplicationTest {
                                 libraries,
                                 "-d",
                                 directory.toString(),
-                                "src/test/resources/client/" + PROGRAM + ".java"))
+                                "src/test/resources/client/" + program + ".java"))
                 .isZero();
 
         try (RestServer server = new RestServer(directory.resolve("data"))) {
-            String released = run(releasedJar, server, "released");
+            String released = run(program, releasedJar, server, "released");
 
-            assertThat(run(currentClasses(), server, "current"))
+            assertThat(run(program, currentClasses(), server, "current"))
                     .isEqualTo(released)
                     .contains("due=2026-02-02");
         }
@@ -90,12 +80,12 @@ class ReleasedApplicationTest {
 
     /** Jackson finds its modules through the context class loader. */
     @SuppressWarnings("unchecked")
-    private static String run(Path client, RestServer server, String bucket) throws Exception {
+    private String run(String program, Path client, RestServer server, String bucket) throws Exception {
         ClassLoader before = Thread.currentThread().getContextClassLoader();
         try (URLClassLoader loader = loader(client)) {
             Thread.currentThread().setContextClassLoader(loader);
             return ((BiFunction<String, String, String>)
-                            loader.loadClass(PROGRAM).getConstructor().newInstance())
+                            loader.loadClass(program).getConstructor().newInstance())
                     .apply(server.url(), bucket);
         } finally {
             Thread.currentThread().setContextClassLoader(before);

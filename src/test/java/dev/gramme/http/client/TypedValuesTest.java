@@ -1,8 +1,10 @@
 package dev.gramme.http.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
@@ -14,11 +16,13 @@ import dev.gramme.client.Gramme;
 import dev.gramme.client.Range;
 import dev.gramme.client.RequestFailedException;
 import dev.gramme.http.RestServer;
+import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.OffsetDateTime;
+import java.time.ZonedDateTime;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -164,7 +168,7 @@ class TypedValuesTest {
     void a_subclass_without_a_type_id_keeps_its_fields() {
         interface Animal {}
         record Dog(String name) implements Animal {}
-        gramme.bucket("plain", new TypeReference<List<Animal>>() {}).put("dogs", List.of(new Dog("Rex")));
+        gramme.bucket("plain", new TypeReference<List<Animal>>() {}).unchecked().put("dogs", List.of(new Dog("Rex")));
 
         assertThat(gramme.bucket("plain", String.class).get("dogs")).contains("[{\"name\":\"Rex\"}]");
     }
@@ -198,5 +202,101 @@ class TypedValuesTest {
 
         texts.putBlind("same", "{\"b\":2, \"a\":1}");
         assertThat(gramme.bucket("plain", Object.class).get("same")).contains(Map.of("a", 1, "b", 2));
+    }
+
+    static class Tariff {
+        public int price = 100;
+    }
+
+    static final class Reduced extends Tariff {
+        private final transient int less;
+
+        Reduced(int less) {
+            this.less = less;
+        }
+    }
+
+    static final class Hidden {
+        private String name;
+        private int logins;
+
+        @JsonIgnore
+        boolean isSelected;
+
+        public String getName() {
+            return name == null ? "guest" : name;
+        }
+    }
+
+    private static <T> void assertRefused(Class<T> type, T value, String reason) {
+        Bucket<T> bucket = gramme.bucket("refused", type);
+        assertThatThrownBy(() -> bucket.put("k", value))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining(reason);
+        assertThat(bucket.get("k")).isEmpty();
+    }
+
+    @Test
+    void a_value_that_would_not_come_back_is_refused() {
+        record Plans(Set<Tariff> all) {}
+        record Job(Runnable step) {}
+        record Step(int number) implements Runnable {
+            @Override
+            public void run() {}
+        }
+        assertRefused(Plans.class, new Plans(Set.of(new Reduced(30))), "value.all[] would come back as a");
+        assertRefused(Job.class, new Job(new Step(1)), "can't be read back");
+        assertRefused(Object.class, Map.of("pi", new BigDecimal("3.14159265358979323846")), "value[pi]");
+
+        gramme.bucket("plain", Hidden.class).put("hidden", new Hidden());
+        assertThatThrownBy(() -> gramme.bucket("plain", Hidden.class).update("hidden", null, old -> {
+                    old.logins++;
+                    return old;
+                }))
+                .hasMessageContaining("value.logins");
+    }
+
+    @Test
+    void a_loss_that_the_class_asks_for_is_accepted() {
+        record Form(
+                Set<Hidden> users,
+                Map<String, Object> any,
+                Optional<String> unset,
+                @JsonFormat(pattern = "yyyy-MM-dd HH:mmXXX") ZonedDateTime at) {}
+        Hidden user = new Hidden();
+        user.isSelected = true;
+        gramme.bucket("plain", Form.class)
+                .put(
+                        "form",
+                        new Form(
+                                Set.of(user, new Hidden()),
+                                Map.of("n", 7L, "day", DAY, "ids", Map.of(1, Set.of(0.1f))),
+                                null,
+                                ZonedDateTime.parse("2027-03-01T09:00:30+01:00[Europe/Rome]")));
+
+        assertThat(gramme.bucket("plain", String.class).get("form").orElseThrow())
+                .contains("\"2027-03-01 09:00+01:00\"");
+    }
+
+    @Test
+    void a_time_keeps_its_zone_and_an_index_also_finds_those_that_were_stored_without() {
+        record Meeting(String room, ZonedDateTime at) {}
+        ZonedDateTime at = ZonedDateTime.parse("2027-03-01T09:00+01:00[Europe/Rome]");
+        gramme.ensure("meetings", Map.of("indexes", Map.of("at", List.of("/at"), "room", List.of("/room", "/at"))));
+        Bucket<Meeting> meetings = gramme.bucket("meetings", Meeting.class);
+        meetings.put("new", new Meeting("a", at));
+        meetings.put("old", new Meeting("a", at.withFixedOffsetZone()));
+
+        assertThat(meetings.get("new")).contains(new Meeting("a", at));
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(1))
+                .ignoreExceptionsInstanceOf(RequestFailedException.class)
+                .untilAsserted(() -> {
+                    assertThat(meetings.query("at", at, Range.all().pageSize(1)))
+                            .hasSize(2);
+                    assertThat(meetings.query("room", "a", Range.all().from(at)))
+                            .hasSize(2);
+                });
+        assertThat(meetings.query("room", "a", Range.all().to(at))).isEmpty();
     }
 }

@@ -81,7 +81,12 @@ public class AsyncBucket<T> {
 
     /** See {@link Bucket#lease}. */
     public CompletionStage<Optional<Lease>> lease(String key, T holder, Duration duration) {
-        return calls.start(tasks.lease(key, holder, duration));
+        return Leases.start(calls, tasks.lease(key, holder, duration), lease -> lease.ifPresent(Lease::abandon));
+    }
+
+    /** See {@link Bucket#unchecked}. */
+    public AsyncBucket<T> unchecked() {
+        return new AsyncBucket<>(calls, tasks.through(tasks.view().unchecked()));
     }
 
     /** See {@link Bucket#update}. It is atomic only in a strong bucket, so count with {@link #patch}. */

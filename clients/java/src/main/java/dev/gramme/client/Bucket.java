@@ -48,6 +48,14 @@ public class Bucket<T> {
         return new Bucket<>(calls, tasks.through(view().withMetadata(metadata)));
     }
 
+    /**
+     * Returns a view that does not read each value back before it writes it. By default, a write throws an {@link
+     * IllegalArgumentException} if the mapper would lose a part of its value.
+     */
+    public Bucket<T> unchecked() {
+        return new Bucket<>(calls, tasks.through(view().unchecked()));
+    }
+
     /** Returns a view of the records of a key. Its methods take sort keys. */
     public Bucket<T> records(String key) {
         return new Bucket<>(calls, tasks.through(view().records(key)));

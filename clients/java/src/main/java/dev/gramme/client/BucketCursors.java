@@ -3,8 +3,12 @@ package dev.gramme.client;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.gramme.client.values.Zones;
+import java.time.ZonedDateTime;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Creates the {@link Cursor}s for the methods of {@link Bucket} and {@link AsyncBucket} that return many results:
@@ -30,31 +34,42 @@ final class BucketCursors<T> {
     }
 
     Supplier<Cursor<Bucket.Entry<T>>> list(Range range) {
-        String path = path(range, Answer.JSON.missingNode());
+        List<String> paths = paths(range, Answer.JSON.missingNode());
         return () ->
-                new Listing<>(requests, new Task<>("list", view.name(), call -> completedFuture(path)), this::entry);
+                new Listing<>(requests, new Task<>("list", view.name(), call -> completedFuture(paths)), this::entry);
     }
 
     Supplier<Cursor<Bucket.Entry<T>>> query(String index, Object value, Range range) {
         Range query = range.with("index", index).with("equals", value);
-        Task<String> path = new Task<>(
+        Task<List<String>> paths = new Task<>(
                 "query",
                 view.name(),
                 call -> query.hasOnlyText()
-                        ? completedFuture(path(query, Answer.JSON.missingNode()))
-                        : properties.indexFields(call, view.name(), index).thenApply(fields -> path(query, fields)));
-        return () -> new Listing<>(requests, path, this::entry);
+                        ? completedFuture(paths(query, Answer.JSON.missingNode()))
+                        : properties.indexFields(call, view.name(), index).thenApply(fields -> paths(query, fields)));
+        return () -> new Listing<>(requests, paths, this::entry);
     }
 
-    /** @param indexFields the pointers of the index's fields, which say how to write the operands */
-    private String path(Range range, JsonNode indexFields) {
-        String query = range.with("values", "true")
-                .query((parameter, operand) -> view.codec()
-                        .operand(
-                                indexFields
-                                        .path(parameter.equals("equals") ? 0 : 1)
-                                        .textValue(),
-                                operand));
+    /**
+     * Returns one path, or two if a time is sought that may be stored with or without its zone. As a bound, the shorter
+     * form covers both.
+     *
+     * @param indexFields the pointers of the index's fields, which say how to write the operands
+     */
+    private List<String> paths(Range range, JsonNode indexFields) {
+        String path = path(range, indexFields, true);
+        return range.has(ZonedDateTime.class)
+                ? Stream.of(path(range, indexFields, false), path).distinct().toList()
+                : List.of(path);
+    }
+
+    private String path(Range range, JsonNode indexFields, boolean seeksZone) {
+        String query = range.with("values", "true").query((parameter, operand) -> {
+            boolean isSought = parameter.equals("equals");
+            String text =
+                    view.codec().operand(indexFields.path(isSought ? 0 : 1).textValue(), operand);
+            return isSought && seeksZone ? text : Zones.strip(operand, text);
+        });
         return view.rangePath() + query + requests.quorum();
     }
 
@@ -74,8 +89,8 @@ final class BucketCursors<T> {
     }
 
     Cursor<Feed.Event<T>> copyAndFollow() {
-        Task<String> strict =
-                new Task<>("", view.name(), call -> completedFuture(view.rangePath() + "values=true&quorum=strict"));
+        Task<List<String>> strict = new Task<>(
+                "", view.name(), call -> completedFuture(List.of(view.rangePath() + "values=true&quorum=strict")));
         return new CopyingFollower<>(after("now"), new Listing<>(requests, strict, Optional::of), view.codec());
     }
 }

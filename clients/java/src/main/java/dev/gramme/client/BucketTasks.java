@@ -24,13 +24,13 @@ import java.util.function.UnaryOperator;
  * it.
  */
 final class BucketTasks<T> {
-    private final Calls calls;
+    private final Leases leases;
     private final Requests requests;
     private final BucketProperties properties;
     private final BucketView<T> view;
 
-    BucketTasks(Calls calls, Requests requests, BucketProperties properties, BucketView<T> view) {
-        this.calls = calls;
+    BucketTasks(Leases leases, Requests requests, BucketProperties properties, BucketView<T> view) {
+        this.leases = leases;
         this.requests = requests;
         this.properties = properties;
         this.view = view;
@@ -41,7 +41,7 @@ final class BucketTasks<T> {
     }
 
     BucketTasks<T> through(BucketView<T> other) {
-        return new BucketTasks<>(calls, requests, properties, other);
+        return new BucketTasks<>(leases, requests, properties, other);
     }
 
     BucketCursors<T> cursors() {
@@ -94,32 +94,41 @@ final class BucketTasks<T> {
     }
 
     Task<Boolean> putIfAbsent(String key, T value) {
-        return task(
-                "putIfAbsent", call -> create(call, key, view.put(key, value)).thenApply(Optional::isPresent));
+        return task("putIfAbsent", call -> {
+            Operation put = view.put(key, value).with("ifNoneMatch", "*");
+            return requireStrong(call, key)
+                    .thenCompose(strong -> runIf(call, put))
+                    .thenApply(Optional::isPresent);
+        });
     }
 
     Task<Optional<Lease>> lease(String key, T holder, Duration duration) {
-        long askedNanos = System.nanoTime();
         return task(
-                "lease",
-                call -> create(call, key, view.expiringAfter(duration).put(key, holder))
-                        .thenApply(created -> created.map(etag ->
-                                new Lease(calls, requests, view.name(), view.path(key), etag, duration, askedNanos))));
+                "lease", call -> lease(call, key, view.expiringAfter(duration).put(key, holder), duration));
     }
 
-    /** Returns the ETag of the new value; empty if the key has one already. */
-    private CompletableFuture<Optional<String>> create(Call call, String key, Operation put) {
-        return properties.isStrong(call, view.name()).thenCompose(isStrong -> {
+    CompletableFuture<Optional<Lease>> lease(Call call, String key, Operation put, Duration duration) {
+        Operation create = put.with("ifNoneMatch", "*");
+        Leases.Terms terms = new Leases.Terms(view.name(), put.path(), duration);
+        return requireStrong(call, key)
+                .thenCompose(strong -> leases.acquire(call, terms, sender -> runIf(sender, create)));
+    }
+
+    CompletableFuture<Void> requireStrong(Call call, String key) {
+        return properties.isStrong(call, view.name()).thenAccept(isStrong -> {
             if (!isStrong) {
                 throw new IllegalStateException("the bucket " + view.name()
                         + " is not strong, so several clients could create " + key + ". Set its consistency to strong");
             }
-            CompletableFuture<Optional<String>> created = run(call, put.with("ifNoneMatch", "*"))
-                    .thenApply(
-                            answer -> Optional.of(answer.fields().path("etag").asText()));
-            return Call.recover(
-                    created, e -> e instanceof ConditionFailedException ? completedFuture(Optional.empty()) : created);
         });
+    }
+
+    /** Runs a write with a condition. The result is empty if that does not hold. */
+    CompletableFuture<Optional<Answer>> runIf(Call call, Operation write) {
+        CompletableFuture<Optional<Answer>> written =
+                run(call, write).thenApply(answer -> answer.isAbsent() ? Optional.empty() : Optional.of(answer));
+        return Call.recover(
+                written, e -> e instanceof ConditionFailedException ? completedFuture(Optional.empty()) : written);
     }
 
     Task<T> update(String key, T initial, UnaryOperator<T> function) {
@@ -246,7 +255,7 @@ final class BucketTasks<T> {
         return view.codec().value(key, Siblings.of(read));
     }
 
-    private CompletableFuture<Answer> fetch(Call call, String key) {
+    CompletableFuture<Answer> fetch(Call call, String key) {
         return run(call, view.operation("get", key));
     }
 

@@ -25,6 +25,10 @@ record BucketView<T>(
         return new BucketView<>(codec.mergingWith(function), ttlSeconds, metadata, parent);
     }
 
+    BucketView<T> unchecked() {
+        return new BucketView<>(codec.unchecked(), ttlSeconds, metadata, parent);
+    }
+
     BucketView<T> expiringAfter(Duration time) {
         if (time.isNegative() || time.isZero()) {
             throw new IllegalArgumentException("a time to live must be positive, not " + time);
@@ -34,6 +38,15 @@ record BucketView<T>(
 
     static long secondsRoundedUp(Duration time) {
         return time.minusNanos(1).toSeconds() + 1;
+    }
+
+    /** Refuses a time that a node could only round. */
+    static Duration wholeSeconds(String what, Duration time) {
+        if (time.toSeconds() < 1 || time.toNanosPart() != 0 || time.toDays() > 3_650) {
+            throw new IllegalArgumentException(
+                    what + " must be whole seconds, from one second to ten years, not " + time);
+        }
+        return time;
     }
 
     BucketView<T> withMetadata(Map<String, String> added) {

@@ -1,6 +1,7 @@
 package dev.gramme.client;
 
 import java.util.Map;
+import java.util.concurrent.CancellationException;
 import org.jspecify.annotations.Nullable;
 
 /** Observes the calls of a client, for metrics or tracing. Implementations must be thread-safe and must not block. */
@@ -14,6 +15,20 @@ public interface CallListener {
      * @param bucket empty if the call is not about one bucket
      */
     Observation started(String operation, String bucket);
+
+    /** Returns the tag for a call's end in metrics: ok, condition-failed, cancelled, unknown or failed. */
+    static String outcome(@Nullable Throwable failure) {
+        if (failure == null) {
+            return "ok";
+        }
+        if (failure instanceof ConditionFailedException) {
+            return "condition-failed";
+        }
+        if (failure instanceof CancellationException) {
+            return "cancelled";
+        }
+        return failure instanceof OutcomeUnknownException ? "unknown" : "failed";
+    }
 
     /** One call in flight. */
     @FunctionalInterface

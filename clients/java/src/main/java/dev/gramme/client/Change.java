@@ -3,6 +3,7 @@ package dev.gramme.client;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.util.RawValue;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -20,7 +21,7 @@ public final class Change {
     private record Step(List<String> path, @Nullable Object value) {
         JsonNode json(Operands operands) {
             String field = path.get(1);
-            String element = field + Operand.ANY_ELEMENT;
+            String element = field + "/~*";
             ArrayNode array = Answer.JSON.createArrayNode();
             return switch (path.get(0).equals("if") ? path.get(2) : path.get(0)) {
                 case "increment", "exists" -> array.pojoNode(value);
@@ -124,9 +125,9 @@ public final class Change {
         return onlyIf(field, "exists", true);
     }
 
-    /** Prepares a value for the application's mapper. */
+    /** Writes a value with the application's mapper. */
     interface Operands {
-        Operand at(String pointer, @Nullable Object value);
+        RawValue at(String pointer, @Nullable Object value);
     }
 
     /** Returns the body of the request. */

@@ -1,13 +1,14 @@
 package dev.gramme.client;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.ObjectWriter;
-import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.type.TypeFactory;
+import com.fasterxml.jackson.databind.util.RawValue;
+import dev.gramme.client.values.Comparison;
+import dev.gramme.client.values.Exemptions;
+import dev.gramme.client.values.ValueMapper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.reflect.Type;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -24,28 +25,32 @@ import org.jspecify.annotations.Nullable;
  */
 final class Codec<T> {
     private final String bucket;
-    private final ObjectMapper mapper;
-    private final JavaType type;
+    private final ValueMapper mapper;
+    /** Null if values are not checked. */
+    private final @Nullable Exemptions exemptions;
+
+    private final Type type;
     private final @Nullable BinaryOperator<T> merge;
 
-    Codec(String bucket, ObjectMapper mapper, JavaType type, @Nullable BinaryOperator<T> merge) {
+    Codec(
+            String bucket,
+            ValueMapper mapper,
+            @Nullable Exemptions exemptions,
+            Type type,
+            @Nullable BinaryOperator<T> merge) {
         this.bucket = bucket;
         this.mapper = mapper;
+        this.exemptions = exemptions;
         this.type = type;
         this.merge = merge;
     }
 
-    /** It writes dates in ISO 8601, which indexes can sort, and still reads those that were written as numbers. */
-    static ObjectMapper defaultMapper() {
-        return new ObjectMapper()
-                .findAndRegisterModules()
-                .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
-                .disable(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
-                .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+    Codec<T> mergingWith(BinaryOperator<T> function) {
+        return new Codec<>(bucket, mapper, exemptions, type, function);
     }
 
-    Codec<T> mergingWith(BinaryOperator<T> function) {
-        return new Codec<>(bucket, mapper, type, function);
+    Codec<T> unchecked() {
+        return new Codec<>(bucket, mapper, null, type, merge);
     }
 
     String bucket() {
@@ -53,11 +58,11 @@ final class Codec<T> {
     }
 
     boolean isText() {
-        return type.hasRawClass(String.class);
+        return TypeFactory.rawClass(type) == String.class;
     }
 
     boolean isJson() {
-        return !isText() && !type.hasRawClass(byte[].class);
+        return !isText() && TypeFactory.rawClass(type) != byte[].class;
     }
 
     Optional<T> value(String key, Siblings siblings) {
@@ -98,9 +103,9 @@ final class Codec<T> {
             return Optional.of((T) (isText() ? new String(bytes, StandardCharsets.UTF_8) : bytes.clone()));
         }
         try {
-            return Optional.ofNullable(mapper.readValue(bytes, type));
+            return Optional.ofNullable((T) mapper.read(bytes, type));
         } catch (IOException e) {
-            throw new UncheckedIOException(bucket + '/' + key + " can't be read as " + type.toCanonical(), e);
+            throw new UncheckedIOException(bucket + '/' + key + " can't be read as " + typeName(), e);
         }
     }
 
@@ -108,29 +113,54 @@ final class Codec<T> {
     Operation write(Operation put, T value) {
         Objects.requireNonNull(value, "a value can't be null. To remove one, call delete");
         if (isJson()) {
-            return put.with("text", json(writer(value), value)).with("contentType", "application/json");
+            return put.with("text", checked(value, json(value, type))).with("contentType", "application/json");
         }
         return isText()
                 ? put.with("text", value.toString()).with("contentType", "text/plain; charset=utf-8")
                 : put.with("base64", Base64.getEncoder().encodeToString((byte[]) value));
     }
 
-    /**
-     * Only the declared type knows the elements of a {@code List<Payment>}, and so their type ids. Only the value's own
-     * class knows the fields of a subclass.
-     */
-    private ObjectWriter writer(T value) {
-        if (type.isContainerType() || type.isReferenceType()) {
-            return mapper.writer().forType(type);
+    /** Returns the JSON of a value, and throws if a get would not return that value. */
+    String checked(T value, String json) {
+        if (exemptions == null) {
+            return json;
         }
-        return type.hasGenericTypes()
-                ? mapper.writer()
-                        .forType(mapper.getTypeFactory().constructSpecializedType(type, value.getClass(), true))
-                : mapper.writer();
+        Object copy;
+        try {
+            copy = mapper.read(JsonText.escapeLoneSurrogates(json).getBytes(StandardCharsets.UTF_8), type);
+        } catch (IOException e) {
+            throw refusal("it can't be read back as " + typeName() + " (" + e.getMessage() + ")", e);
+        }
+        Optional<String> difference = Comparison.difference(value, copy, exemptions::comparedFields);
+        if (difference.isPresent()) {
+            throw refusal(difference.get(), null);
+        }
+        return json;
+    }
+
+    private IllegalArgumentException refusal(String reason, @Nullable IOException cause) {
+        return new IllegalArgumentException(
+                "nothing was written to " + bucket + ", because " + reason
+                        + ". Tell the mapper how to keep it, for example with @JsonCreator, @JsonProperty or @JsonTypeInfo."
+                        + " To accept the loss, use @JsonIgnore or the bucket's unchecked() view",
+                cause);
+    }
+
+    private String typeName() {
+        return TypeFactory.defaultInstance().constructType(type).toCanonical();
     }
 
     String json(Change change) {
-        return json(mapper.writer(), change.json((pointer, value) -> new Operand(type, pointer, value)));
+        return change.json((pointer, value) -> new RawValue(field(pointer, value)))
+                .toString();
+    }
+
+    private String field(String pointer, @Nullable Object value) {
+        try {
+            return mapper.writeField(type, pointer, value);
+        } catch (IOException e) {
+            throw unwritable(e);
+        }
     }
 
     /**
@@ -142,7 +172,7 @@ final class Codec<T> {
         if (value instanceof String text) {
             return text;
         }
-        String json = json(mapper.writer(), pointer == null ? value : new Operand(type, pointer, value));
+        String json = pointer == null ? json(value, Object.class) : field(pointer, value);
         JsonText written = parse(json.getBytes(StandardCharsets.UTF_8));
         if (written.isScalar()) {
             return written.scalar();
@@ -153,9 +183,9 @@ final class Codec<T> {
         return value.toString();
     }
 
-    private String json(ObjectWriter writer, Object value) {
+    private String json(Object value, Type declared) {
         try {
-            return writer.writeValueAsString(value);
+            return mapper.write(value, declared, null);
         } catch (IOException e) {
             throw unwritable(e);
         }
@@ -164,7 +194,7 @@ final class Codec<T> {
     /** Returns the JSON of a value, in which each object and array knows the Java object that it stands for. */
     JsonText trace(T value) {
         try {
-            return JsonText.of(writer(value), value);
+            return JsonText.of(mapper, value, type);
         } catch (IOException e) {
             throw unwritable(e);
         }
@@ -176,7 +206,7 @@ final class Codec<T> {
 
     JsonText parse(byte[] json) {
         try {
-            return JsonText.parse(mapper, json);
+            return JsonText.parse(json);
         } catch (IOException e) {
             throw new UncheckedIOException("a value in " + bucket + " is not JSON", e);
         }

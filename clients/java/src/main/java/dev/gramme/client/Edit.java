@@ -58,7 +58,7 @@ final class Edit<T> {
     Operation put(T changed) {
         Operation put = rewrites.isEmpty() || changed == null
                 ? view.put(key, changed)
-                : view.withJson("put", key, json(codec.trace(changed)));
+                : view.withJson("put", key, json(changed));
         if (siblings.isEmpty()) {
             return put;
         }
@@ -79,7 +79,9 @@ final class Edit<T> {
         return put.withMetadata(siblings.metadata()).withMetadata(view.metadata());
     }
 
-    private String json(JsonText after) {
+    private String json(T changed) {
+        JsonText after = codec.trace(changed);
+        codec.checked(changed, after.text());
         String json = rewrites.stream()
                 .map(rewrite -> rewrite.to(after))
                 .reduce((earlier, later) -> Rewrite.union(codec.parse(utf8(earlier)), codec.parse(utf8(later)), after))

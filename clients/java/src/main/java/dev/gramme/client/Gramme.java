@@ -2,6 +2,9 @@ package dev.gramme.client;
 
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.gramme.client.values.Exemptions;
+import dev.gramme.client.values.Jackson2Mapper;
+import dev.gramme.client.values.ValueMapper;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Type;
@@ -37,7 +40,9 @@ public class Gramme implements AutoCloseable {
     private final Requests requests;
     private final BucketProperties buckets;
     private final Task<Boolean> readiness;
-    private final ObjectMapper mapper;
+    private final ValueMapper mapper;
+    private final Exemptions exemptions;
+    private final Leases leases;
 
     private Gramme(Builder builder) {
         HttpClient client = builder.http.build();
@@ -47,7 +52,9 @@ public class Gramme implements AutoCloseable {
         requests = new Requests(nodes, builder.timeout, builder.isLocal ? "local" : builder.isStrict ? "strict" : "");
         buckets = new BucketProperties(requests, nodes);
         readiness = Readiness.probe(requests, nodes);
-        mapper = builder.mapper != null ? builder.mapper : Codec.defaultMapper();
+        mapper = builder.mapper != null ? builder.mapper : Jackson2Mapper.withDefaults();
+        exemptions = new Exemptions(mapper);
+        leases = new Leases(calls, requests);
     }
 
     /**
@@ -80,9 +87,22 @@ public class Gramme implements AutoCloseable {
      * Returns a bucket for a type from reflection or from another library's type token. It must be that of {@code T}.
      */
     public <T> Bucket<T> bucket(String name, Type type) {
-        Codec<T> codec = new Codec<>(name, mapper, mapper.constructType(type), null);
-        BucketView<T> view = new BucketView<>(codec, 0, Map.of(), null);
-        return new Bucket<>(calls, new BucketTasks<>(calls, requests, buckets, view));
+        return new Bucket<>(calls, tasks(name, type));
+    }
+
+    private <T> BucketTasks<T> tasks(String bucket, Type type) {
+        Codec<T> codec = new Codec<>(bucket, mapper, exemptions, type, null);
+        return new BucketTasks<>(leases, requests, buckets, new BucketView<>(codec, 0, Map.of(), null));
+    }
+
+    /** Returns the locks that are kept in a strong bucket. */
+    public Locks locks(String bucket) {
+        return new Locks(calls, leases, tasks(bucket, String.class), Duration.ofSeconds(30));
+    }
+
+    /** Returns a limiter that counts in a strong bucket. The window must be whole seconds. */
+    public RateLimiter rateLimiter(String bucket, long limit, Duration window) {
+        return new RateLimiter(calls, tasks(bucket, String.class), limit, window, requests.timeoutNanos());
     }
 
     /**
@@ -112,13 +132,20 @@ public class Gramme implements AutoCloseable {
         return calls.block(readiness);
     }
 
+    public boolean isClosed() {
+        return calls.isClosed();
+    }
+
     /**
-     * Ends all followers, waits up to the timeout for other calls in flight, and closes the connections. Later calls
-     * fail at once with a {@link RequestFailedException}.
+     * Ends all followers, releases all locks, waits up to the timeout for other calls in flight, and closes the
+     * connections. Later calls fail at once with a {@link RequestFailedException}.
      */
     @Override
     public void close() {
+        long endNanos = System.nanoTime() + requests.timeoutNanos();
+        leases.beginClosing();
         calls.close(requests.timeoutNanos());
+        leases.awaitCleanups(endNanos);
         try {
             HttpClient.class.getMethod("shutdownNow").invoke(http);
         } catch (NoSuchMethodException beforeJava21) {
@@ -137,7 +164,7 @@ public class Gramme implements AutoCloseable {
         private boolean isStrict;
         private boolean isLocal;
         private List<String> remoteUrls = List.of();
-        private @Nullable ObjectMapper mapper;
+        private @Nullable ValueMapper mapper;
         private @Nullable Executor executor;
         private Supplier<Map<String, String>> headers = Map::of;
         private CallListener listener = (operation, bucket) -> failure -> {};
@@ -148,7 +175,7 @@ public class Gramme implements AutoCloseable {
 
         /** Authenticates with the secret of an access key. */
         public Builder key(String secret) {
-            return token(() -> secret);
+            return token(() -> secret.replace("\uFEFF", ""));
         }
 
         /**
@@ -226,9 +253,14 @@ public class Gramme implements AutoCloseable {
 
         /**
          * Sets the mapper for values. The default one has the modules on the class path, writes dates in ISO 8601, and
-         * skips unknown fields.
+         * skips unknown fields. The client works with a copy, which keeps the offsets and zones of times.
          */
         public Builder mapper(ObjectMapper values) {
+            return valueMapper(new Jackson2Mapper(values));
+        }
+
+        /** Replaces Jackson 2 as the mapper for values. The Spring Boot starter uses this for Jackson 3. */
+        public Builder valueMapper(ValueMapper values) {
             mapper = values;
             return this;
         }

@@ -18,4 +18,9 @@ public abstract sealed class GrammeException extends RuntimeException
     public String type() {
         return type;
     }
+
+    /** Whether the cluster was unreachable or overloaded, so that the same call may succeed later. */
+    public boolean isTransient() {
+        return this instanceof OutcomeUnknownException;
+    }
 }

@@ -6,9 +6,6 @@ import jakarta.enterprise.inject.Disposes;
 import jakarta.enterprise.inject.Instance;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
-import java.io.File;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.eclipse.microprofile.config.Config;
@@ -18,11 +15,11 @@ import org.eclipse.microprofile.config.Config;
 class GrammeProducer {
     @Produces
     @Singleton
-    Gramme gramme(Config config, Instance<ObjectMapper> mapper) throws IOException {
+    Gramme gramme(Config config, Instance<ObjectMapper> mapper) {
         Gramme.Builder builder = Gramme.builder(config.getValue("gramme.client.urls", String[].class));
         String key = config.getOptionalValue("gramme.client.key", String.class).orElse(null);
         if (key != null) {
-            builder.key(new File(key).isFile() ? Files.readString(Path.of(key)) : key);
+            builder.key(Secrets.resolve("gramme.client.key", key));
         }
         config.getOptionalValue("gramme.client.ca", String.class).map(Path::of).ifPresent(builder::ca);
         config.getOptionalValue("gramme.client.timeout", Duration.class).ifPresent(builder::timeout);

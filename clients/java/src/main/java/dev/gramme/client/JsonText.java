@@ -1,17 +1,14 @@
 package dev.gramme.client;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonPointer;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
-import com.fasterxml.jackson.core.util.JsonGeneratorDelegate;
+import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.ObjectWriter;
+import dev.gramme.client.values.ValueMapper;
 import java.io.IOException;
-import java.io.StringWriter;
+import java.lang.reflect.Type;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -21,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.StringJoiner;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,14 +43,15 @@ final class JsonText {
     private final int hash;
 
     /** Reads the value at the parser's current token. */
-    private JsonText(String document, JsonParser parser, Map<JsonPointer, Object> sources) throws IOException {
+    private JsonText(String document, JsonParser parser, Map<String, Object> sources) throws IOException {
         this.document = document;
         token = parser.currentToken();
         start = (int) parser.currentTokenLocation().getCharOffset();
         scalar = parser.getText();
         source = isScalar() || sources.isEmpty()
                 ? null
-                : sources.get(parser.getParsingContext().getParent().pathAsPointer());
+                : sources.get(
+                        parser.getParsingContext().getParent().pathAsPointer().toString());
         fields = isObject() ? new LinkedHashMap<>() : Map.of();
         elements = isArray() ? new ArrayList<>() : List.of();
         while (!isScalar() && !parser.nextToken().isStructEnd()) {
@@ -70,28 +69,28 @@ final class JsonText {
         hash = Objects.hash(scalar, fields, elements);
     }
 
-    static JsonText parse(ObjectMapper mapper, byte[] json) throws IOException {
+    static JsonText parse(byte[] json) throws IOException {
         try {
             return parse(new String(json, StandardCharsets.UTF_8), Map.of());
         } catch (IOException notStandard) {
             // The mapper also takes byte order marks and UTF-16, and perhaps comments.
-            JsonNode tree = mapper.reader(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+            JsonNode tree = Answer.JSON
+                    .reader(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+                    .withFeatures(Stream.of(JsonReadFeature.values())
+                            .map(JsonReadFeature::mappedFeature)
+                            .toArray(JsonParser.Feature[]::new))
                     .readTree(json);
             return parse(tree.toString(), Map.of());
         }
     }
 
     /** Writes a value, and notes the {@link #source} of each object and array. */
-    static JsonText of(ObjectWriter writer, Object value) throws IOException {
-        StringWriter text = new StringWriter();
-        try (SourceRecorder recorder = new SourceRecorder(writer.createGenerator(text))) {
-            writer.writeValue(recorder, value);
-            recorder.flush();
-            return parse(escapeLoneSurrogates(text.toString()), recorder.sources);
-        }
+    static JsonText of(ValueMapper mapper, Object value, Type declared) throws IOException {
+        Map<String, Object> sources = new HashMap<>();
+        return parse(escapeLoneSurrogates(mapper.write(value, declared, sources)), sources);
     }
 
-    private static JsonText parse(String json, Map<JsonPointer, Object> sources) throws IOException {
+    private static JsonText parse(String json, Map<String, Object> sources) throws IOException {
         // The space keeps the parser from reaching the end inside a value, where its offsets are unreliable.
         try (JsonParser parser = Answer.JSON.createParser((json + ' ').toCharArray())) {
             if (parser.nextToken() == null) {
@@ -110,7 +109,10 @@ final class JsonText {
     }
 
     /** JSON can hold them, but UTF-8 would turn them into question marks. */
-    private static String escapeLoneSurrogates(String json) {
+    static String escapeLoneSurrogates(String json) {
+        if (json.chars().noneMatch(c -> Character.isSurrogate((char) c))) {
+            return json;
+        }
         return LONE_SURROGATE
                 .matcher(json)
                 .replaceAll(lone -> "\\\\u" + Integer.toHexString(lone.group().charAt(0)));
@@ -176,35 +178,5 @@ final class JsonText {
     @Override
     public int hashCode() {
         return hash;
-    }
-
-    private static final class SourceRecorder extends JsonGeneratorDelegate {
-        final Map<JsonPointer, Object> sources = new HashMap<>();
-
-        SourceRecorder(JsonGenerator out) {
-            super(out, false);
-        }
-
-        @Override
-        public void writeStartObject(Object source) throws IOException {
-            super.writeStartObject(source);
-            note(source);
-        }
-
-        @Override
-        public void writeStartArray(Object source) throws IOException {
-            super.writeStartArray(source);
-            note(source);
-        }
-
-        @Override
-        public void writeStartArray(Object source, int size) throws IOException {
-            super.writeStartArray(source, size);
-            note(source);
-        }
-
-        private void note(Object source) {
-            sources.put(getOutputContext().getParent().pathAsPointer(), source);
-        }
     }
 }

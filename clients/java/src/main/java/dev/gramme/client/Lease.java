@@ -1,7 +1,5 @@
 package dev.gramme.client;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
-
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -9,24 +7,24 @@ import java.util.concurrent.CompletionStage;
 /** The exclusive hold of a key for a limited time. See {@link Bucket#lease}. Thread-safe. */
 public class Lease implements AutoCloseable {
     private final Calls calls;
-    private final Requests requests;
-    private final String bucket;
-    private final String path;
+    private final Leases leases;
+    private final Leases.Terms terms;
     private final String etag;
-    private final Duration duration;
+    /** Has the credentials of the latest successful call, for a release that nobody waits for. */
+    private volatile Call background;
+
     private volatile long endNanos;
     /** Once set, it stays, even if the response to an earlier renewal comes later. */
     private volatile boolean isOver;
 
     /** The time counts from {@code askedNanos}, before the request, because the node has begun to count after that. */
-    Lease(Calls calls, Requests requests, String bucket, String path, String etag, Duration duration, long askedNanos) {
+    Lease(Calls calls, Leases leases, Call background, Leases.Terms terms, String etag, long askedNanos) {
         this.calls = calls;
-        this.requests = requests;
-        this.bucket = bucket;
-        this.path = path;
+        this.leases = leases;
+        this.background = background;
+        this.terms = terms;
         this.etag = etag;
-        this.duration = duration;
-        this.endNanos = askedNanos + duration.toNanos();
+        this.endNanos = askedNanos + terms.duration().toNanos();
     }
 
     /** Returns how long the lease still lasts. Stop your work earlier, by as much as the nodes' clocks may differ. */
@@ -55,34 +53,52 @@ public class Lease implements AutoCloseable {
         return calls.start(release());
     }
 
-    private Task<Boolean> renewal() {
+    Task<Boolean> renewal() {
         long askedNanos = System.nanoTime();
-        Request request =
-                Request.write("PATCH", path).with("Gramme-Ttl", Long.toString(BucketView.secondsRoundedUp(duration)));
+        Request request = Request.write("PATCH", terms.path())
+                .with("Gramme-Ttl", Long.toString(BucketView.secondsRoundedUp(terms.duration())));
         return new Task<>(
                 "renewLease",
-                bucket,
-                call -> sendIfHeld(call, request).thenApply(isHeld -> {
-                    if (isHeld) {
-                        endNanos = askedNanos + duration.toNanos();
-                    } else {
-                        isOver = true;
-                    }
-                    return !isOver;
+                terms.bucket(),
+                call -> leases.sendIfHeld(call, request, etag).thenApply(isHeld -> {
+                    background = call.detached();
+                    return renewed(isHeld, askedNanos + terms.duration().toNanos());
                 }));
+    }
+
+    private synchronized boolean renewed(boolean isHeld, long untilNanos) {
+        if (!isHeld) {
+            isOver = true;
+        } else if (untilNanos - endNanos > 0) {
+            endNanos = untilNanos;
+        }
+        return !isOver;
+    }
+
+    Leases.Terms terms() {
+        return terms;
+    }
+
+    /** Releases the lease in the background. */
+    void abandon() {
+        isOver = true;
+        leases.cleanUp(background, terms, () -> delete(background));
     }
 
     private Task<Void> release() {
         isOver = true;
         return new Task<>(
                 "releaseLease",
-                bucket,
-                call -> sendIfHeld(call, Request.write("DELETE", path)).thenAccept(wasHeld -> {}));
+                terms.bucket(),
+                call -> delete(call).whenComplete((done, failure) -> {
+                    if (failure != null) {
+                        abandon();
+                    }
+                }));
     }
 
-    private CompletableFuture<Boolean> sendIfHeld(Call call, Request request) {
-        CompletableFuture<Boolean> isHeld =
-                requests.write(call, request.with("If-Match", etag), true).thenApply(answer -> !answer.isAbsent());
-        return Call.recover(isHeld, e -> e instanceof ConditionFailedException ? completedFuture(false) : isHeld);
+    private CompletableFuture<Void> delete(Call call) {
+        return leases.sendIfHeld(call, Request.write("DELETE", terms.path()), etag)
+                .thenAccept(wasHeld -> {});
     }
 }

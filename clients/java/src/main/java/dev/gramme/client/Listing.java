@@ -4,50 +4,57 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Optional;
 import java.util.Spliterator;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The {@link Cursor} for a listing or an index query. It requests the first page, and then follows the {@code next}
- * link of each response.
+ * link of each response. Given several first pages, it reads one listing after the other.
  */
 final class Listing<E> implements Cursor<E> {
     private final Requests requests;
-    private final Task<String> firstPath;
+    private final Task<List<String>> firstPaths;
     private final Function<JsonNode, Optional<E>> decoder;
-    /** Null before the first page, and empty after the last one. */
-    private @Nullable String nextPath;
+    /** The next page of each listing that has not ended; null before the first page. */
+    private @Nullable List<String> nextPaths;
 
-    Listing(Requests requests, Task<String> firstPath, Function<JsonNode, Optional<E>> decoder) {
+    Listing(Requests requests, Task<List<String>> firstPaths, Function<JsonNode, Optional<E>> decoder) {
         this.requests = requests;
-        this.firstPath = firstPath;
+        this.firstPaths = firstPaths;
         this.decoder = decoder;
     }
 
     @Override
     public boolean hasMore() {
-        return nextPath == null || !nextPath.isEmpty();
+        return nextPaths == null || !nextPaths.isEmpty();
     }
 
     @Override
     public Task<Iterator<E>> next() {
-        return new Task<>(firstPath.name(), firstPath.bucket(), this::read);
+        return new Task<>(firstPaths.name(), firstPaths.bucket(), this::read);
     }
 
     CompletableFuture<Iterator<E>> read(Call call) {
-        CompletableFuture<String> path = nextPath == null ? firstPath.work().apply(call) : completedFuture(nextPath);
-        return path.thenCompose(link -> requests.read(call, link)).thenApply(answer -> {
+        CompletableFuture<List<String>> open =
+                nextPaths == null ? firstPaths.work().apply(call) : completedFuture(nextPaths);
+        return open.thenCompose(paths -> requests.read(call, paths.get(0)).thenApply(answer -> {
             JsonNode page = answer.json();
             Spliterator<JsonNode> entries = page.required("keys").spliterator();
-            nextPath = page.path("next").asText("");
+            nextPaths = Stream.concat(
+                            Stream.of(page.path("next").asText("")),
+                            paths.stream().skip(1))
+                    .filter(path -> !path.isEmpty())
+                    .toList();
             return StreamSupport.stream(entries, false)
                     .map(decoder)
                     .flatMap(Optional::stream)
                     .iterator();
-        });
+        }));
     }
 }

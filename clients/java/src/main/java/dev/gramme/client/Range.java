@@ -58,6 +58,10 @@ public final class Range {
         return range;
     }
 
+    boolean has(Class<?> operand) {
+        return parameters.values().stream().anyMatch(operand::isInstance);
+    }
+
     boolean hasOnlyText() {
         return parameters.values().stream().allMatch(String.class::isInstance);
     }

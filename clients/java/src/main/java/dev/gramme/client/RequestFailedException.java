@@ -5,12 +5,19 @@ public final class RequestFailedException extends GrammeException {
     private static final long serialVersionUID = 1L;
 
     private final boolean isEndOfStream;
+    private final boolean isTransient;
     private final boolean isTooLargeForProxy;
 
     RequestFailedException(String message, Answer last) {
         super(message, last.problem("type"), last.cause());
         this.isEndOfStream = last.fields().has("streamEnded");
         this.isTooLargeForProxy = last.isTooLargeForProxy();
+        this.isTransient = last.status() >= 500 || last.status() == 408 || last.status() == 429;
+    }
+
+    @Override
+    public boolean isTransient() {
+        return isTransient;
     }
 
     boolean isTooLargeForProxy() {

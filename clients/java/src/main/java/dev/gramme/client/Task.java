@@ -8,4 +8,8 @@ import java.util.function.Function;
  *
  * @param name of the method; empty if the {@link CallListener} is not told
  */
-record Task<R>(String name, String bucket, Function<Call, CompletableFuture<R>> work) {}
+record Task<R>(String name, String bucket, Function<Call, CompletableFuture<R>> work) {
+    <S> Task<S> map(Function<R, S> function) {
+        return new Task<>(name, bucket, call -> work.apply(call).thenApply(function));
+    }
+}

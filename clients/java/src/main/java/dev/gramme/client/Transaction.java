@@ -123,6 +123,11 @@ public class Transaction {
         return add(read.ifUnchanged(read.view.operation("check", read.key)));
     }
 
+    /** Requires that nobody else has acquired this lock, and that it has neither expired nor been released. */
+    public Transaction holding(Lock lock) {
+        return add(lock.check());
+    }
+
     private Transaction add(Operation operation) {
         checkOpen();
         operations.add(operation.fields().<ObjectNode>without("idempotencyKey"));

@@ -25,7 +25,7 @@
  * </ol>
  *
  * <p>{@code Codec} converts values to and from JSON. For an update, {@code Edit} and {@code Rewrite} preserve what the
- * application has not touched.
+ * application has not touched. {@code Leases} releases what a caller has given up, and {@link Locks} builds on it.
  */
 @NullMarked
 package dev.gramme.client;

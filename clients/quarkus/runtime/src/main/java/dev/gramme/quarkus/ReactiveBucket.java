@@ -3,6 +3,7 @@ package dev.gramme.quarkus;
 import dev.gramme.client.AsyncBucket;
 import dev.gramme.client.Bucket;
 import dev.gramme.client.Change;
+import dev.gramme.client.Lease;
 import dev.gramme.client.Range;
 import dev.gramme.client.Stored;
 import dev.gramme.quarkus.runtime.CallerContext;
@@ -72,7 +73,13 @@ public class ReactiveBucket<T> {
     }
 
     public Uni<Optional<ReactiveLease>> lease(String key, T holder, Duration duration) {
-        return CallerContext.uni(() -> bucket.lease(key, holder, duration)).map(lease -> lease.map(ReactiveLease::new));
+        return CallerContext.<Optional<Lease>>acquiring(
+                        () -> bucket.lease(key, holder, duration), lease -> lease.ifPresent(Lease::closeAsync))
+                .map(lease -> lease.map(ReactiveLease::new));
+    }
+
+    public ReactiveBucket<T> unchecked() {
+        return new ReactiveBucket<>(bucket.unchecked());
     }
 
     /** The function runs on a thread of the client. For counters in a merging bucket, use {@link #patch} instead. */

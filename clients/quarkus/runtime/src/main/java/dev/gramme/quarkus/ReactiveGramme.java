@@ -3,11 +3,17 @@ package dev.gramme.quarkus;
 import com.fasterxml.jackson.core.type.TypeReference;
 import dev.gramme.client.AsyncGramme;
 import dev.gramme.client.Gramme;
+import dev.gramme.client.Lock;
+import dev.gramme.client.Locks;
+import dev.gramme.client.RateLimiter;
 import dev.gramme.client.Transaction;
 import dev.gramme.quarkus.runtime.CallerContext;
 import io.smallrye.mutiny.Uni;
 import java.lang.reflect.Type;
+import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /** A client whose calls return a {@link Uni}. {@link Gramme} describes them. */
 public class ReactiveGramme {
@@ -52,5 +58,22 @@ public class ReactiveGramme {
 
     public Uni<Void> commit(Transaction transaction) {
         return CallerContext.uni(transaction::commitAsync);
+    }
+
+    /** Waits for a lock, runs the work, and releases the lock when the work ends, fails or is cancelled. */
+    public <T> Uni<T> withLock(Locks locks, String name, Duration wait, Function<Lock, Uni<T>> work) {
+        return Uni.createFrom().deferred(() -> {
+            CompletionStage<Lock> acquired = locks.acquireAsync(name, wait);
+            return CallerContext.uni(() -> acquired)
+                    .chain(lock -> Uni.createFrom()
+                            .<T>deferred(() -> work.apply(lock))
+                            .eventually(() -> CallerContext.uni(lock::closeAsync)))
+                    .onCancellation()
+                    .invoke(() -> acquired.thenAccept(Lock::closeAsync));
+        });
+    }
+
+    public Uni<RateLimiter.Decision> tryAcquire(RateLimiter limiter, String key, long permits) {
+        return CallerContext.uni(() -> limiter.tryAcquireAsync(key, permits));
     }
 }

@@ -14,9 +14,9 @@ import io.quarkus.deployment.builditem.nativeimage.ReflectiveHierarchyBuildItem;
 import io.smallrye.mutiny.Uni;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jboss.jandex.AnnotationInstance;
@@ -41,7 +41,7 @@ class CacheProcessor {
             CacheRecorder recorder,
             BuildProducer<ReflectiveClassBuildItem> classes,
             BuildProducer<ReflectiveHierarchyBuildItem> hierarchies) {
-        Map<String, Optional<String>> found = new HashMap<>();
+        Map<String, Set<String>> found = new HashMap<>();
         for (AnnotationInstance annotation : index.getIndex().getAnnotations(CacheResult.class)) {
             String cache = annotation.value("cacheName").asString();
             if (annotation.target().kind() != AnnotationTarget.Kind.METHOD || !isInGramme(cache, config)) {
@@ -49,13 +49,12 @@ class CacheProcessor {
             }
             MethodInfo method = annotation.target().asMethod();
             Type value = valueType(method.returnType());
-            Optional<String> concrete = TypeNames.canonical(value).filter(name -> !name.equals(Object.class.getName()));
-            found.merge(cache, concrete, (one, other) -> one.equals(other) ? one : Optional.empty());
+            found.computeIfAbsent(cache, first -> new TreeSet<>()).add(value.toString());
             TypeNames.register(value, classes, hierarchies);
             method.parameterTypes().forEach(key -> TypeNames.register(key, classes, hierarchies));
         }
         Map<String, String> returnTypes = new TreeMap<>();
-        found.forEach((cache, type) -> type.ifPresent(name -> returnTypes.put(cache, name)));
+        found.forEach((cache, types) -> returnTypes.put(cache, String.join("|", types)));
         return new CacheManagerInfoBuildItem(recorder.backend(returnTypes));
     }
 

@@ -51,6 +51,7 @@ class DevServicesProcessor {
         List<String> arguments = config.arguments().orElse(List.of());
         Map<String, Function<Startable, String>> urls = new HashMap<>();
         clients.forEach(client -> urls.put(GrammeClients.property(client, "urls"), Startable::getConnectionInfo));
+        clients.forEach(client -> urls.put(GrammeClients.DEV_SERVICES_PREFIX + client, Startable::getConnectionInfo));
         services.produce(DevServicesResultBuildItem.owned()
                 .feature(GrammeProcessor.FEATURE)
                 .serviceName(GrammeProcessor.FEATURE)

@@ -2,6 +2,7 @@ package dev.gramme.quarkus.deployment;
 
 import dev.gramme.client.Bucket;
 import dev.gramme.client.Feed;
+import dev.gramme.client.RateLimiter;
 import dev.gramme.client.Stored;
 import dev.gramme.quarkus.GrammeBucket;
 import dev.gramme.quarkus.GrammeClientName;
@@ -85,7 +86,8 @@ class GrammeProcessor {
     /** Applications return these from their endpoints. */
     @BuildStep
     ReflectiveClassBuildItem results() {
-        return ReflectiveClassBuildItem.builder(Feed.Event.class, Bucket.Entry.class, Stored.class)
+        return ReflectiveClassBuildItem.builder(
+                        Feed.Event.class, Bucket.Entry.class, Stored.class, RateLimiter.Decision.class)
                 .methods()
                 .fields()
                 .build();

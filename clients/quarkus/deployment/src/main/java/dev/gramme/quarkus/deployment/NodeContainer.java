@@ -19,10 +19,13 @@ final class NodeContainer extends GenericContainer<NodeContainer> implements Sta
         withEnv("GRAMME_CAP_QUORUMS", "true");
         withCommand(Stream.concat(Stream.of("server"), arguments.stream()).toArray(String[]::new));
         withExposedPorts(HTTP_PORT);
-        if (port != 0) {
-            addFixedExposedPort(port, HTTP_PORT);
-        }
+        setPortBindings(List.of(binding(port)));
         waitingFor(Wait.forHttp("/q/health/ready").forPort(HTTP_PORT));
+    }
+
+    /** The node needs no access key, and Docker would publish it on all interfaces. */
+    static String binding(int port) {
+        return "127.0.0.1:" + (port == 0 ? "" : port) + ":" + HTTP_PORT;
     }
 
     @Override

@@ -46,6 +46,7 @@ final class TypeNames {
         }
         hierarchies.produce(ReflectiveHierarchyBuildItem.builder(type)
                 .source(GrammeProcessor.FEATURE)
+                .unsafeAllocated(true)
                 .build());
         canonical(type)
                 .ifPresent(name -> classes.produce(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import dev.gramme.client.Bucket;
 import dev.gramme.client.GrammeException;
 import dev.gramme.quarkus.GrammeBucket;
@@ -23,6 +24,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -35,13 +37,14 @@ class CacheTest {
     static final QuarkusUnitTest APPLICATION = new QuarkusUnitTest()
             .withApplicationRoot(jar -> jar.addClasses(Price.class, Prices.class))
             .overrideConfigKey("quarkus.cache.type", "gramme")
+            .overrideConfigKey("quarkus.gramme.urls", "${CLUSTER_THAT_IS_NOT_SET:}")
             .overrideRuntimeConfigKey("quarkus.gramme.caches.slow.bucket", "cache-prices")
             .overrideRuntimeConfigKey("quarkus.gramme.caches.unreachable.client", "down")
             .overrideRuntimeConfigKey("quarkus.gramme.clients.down.urls", "http://127.0.0.1:" + closedPort())
             .overrideRuntimeConfigKey("quarkus.gramme.clients.down.timeout", "50ms");
 
     /** @param call tells the calls of the method apart */
-    public record Price(int call, String thread) {}
+    public record Price(@JsonIgnore int call, String thread) {}
 
     @Singleton
     static class Prices {
@@ -66,6 +69,11 @@ class CacheTest {
         @CacheResult(cacheName = "slow")
         Uni<Long> slow(@CacheKey String product, CompletableFuture<Long> result) {
             return Uni.createFrom().completionStage(result);
+        }
+
+        @CacheResult(cacheName = "found")
+        Optional<Price> find() {
+            return Optional.of(new Price(calls.incrementAndGet(), ""));
         }
 
         @CacheResult(cacheName = "unreachable")
@@ -158,6 +166,24 @@ class CacheTest {
     void without_a_node_the_method_is_called_but_an_invalidation_fails() {
         assertThat(prices.unreachable()).isEqualTo(7);
         assertThatThrownBy(prices::changeUnreachable).isInstanceOf(GrammeException.class);
+    }
+
+    @Test
+    void an_optional_is_cached() {
+        assertThat(prices.find()).isEqualTo(prices.find());
+    }
+
+    @Test
+    void a_method_that_hangs_runs_again_after_its_caller_has_timed_out() {
+        assertThatThrownBy(() -> prices.slow("hung", new CompletableFuture<>())
+                        .ifNoItem()
+                        .after(Duration.ofMillis(100))
+                        .fail()
+                        .await()
+                        .indefinitely())
+                .isInstanceOf(io.smallrye.mutiny.TimeoutException.class);
+
+        assertThat(slow("hung", 2)).isEqualTo(2);
     }
 
     private long slow(String product, long result) {

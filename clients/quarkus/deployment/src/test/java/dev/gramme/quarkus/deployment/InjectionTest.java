@@ -8,6 +8,7 @@ import dev.gramme.client.Bucket;
 import dev.gramme.client.Change;
 import dev.gramme.client.ConditionFailedException;
 import dev.gramme.client.Gramme;
+import dev.gramme.client.Locks;
 import dev.gramme.client.Transaction;
 import dev.gramme.quarkus.GrammeBucket;
 import dev.gramme.quarkus.GrammeClientName;
@@ -23,8 +24,12 @@ import io.vertx.core.Vertx;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.time.Duration;
+import java.time.OffsetDateTime;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
@@ -140,5 +145,39 @@ class InjectionTest {
 
         assertThat(ofResult.runSubscriptionOn(inContext).await().atMost(SOON)).isSameAs(context);
         assertThat(ofChange.runSubscriptionOn(inContext).await().atMost(SOON)).isSameAs(context);
+    }
+
+    @GrammeBucket("times")
+    Bucket<List<Optional<OffsetDateTime>>> times;
+
+    @Test
+    void an_injected_bucket_keeps_optionals_and_offsets() {
+        List<Optional<OffsetDateTime>> value = List.of(Optional.of(OffsetDateTime.parse("2027-03-01T00:30+02:00")));
+        times.put("k", value);
+
+        assertThat(times.get("k")).contains(value);
+    }
+
+    @Inject
+    ReactiveGramme locking;
+
+    @Test
+    void a_lock_is_released_when_its_work_is_cancelled_or_ends() {
+        locking.blocking().ensure("locks", Map.of("consistency", "strong"));
+        Locks locks = locking.blocking().locks("locks");
+        CompletableFuture<Long> token = new CompletableFuture<>();
+        CompletableFuture<Object> endless = locking.withLock(locks, "k", SOON, lock -> {
+                    token.complete(lock.token());
+                    return Uni.createFrom().nothing();
+                })
+                .subscribeAsCompletionStage();
+        assertThat(token).succeedsWithin(SOON);
+        endless.cancel(true);
+
+        assertThat(locking.withLock(locks, "k", SOON, lock -> Uni.createFrom().item(lock.token()))
+                        .await()
+                        .atMost(SOON))
+                .isGreaterThan(token.join());
+        assertThat(locks.tryAcquire("k")).isPresent();
     }
 }

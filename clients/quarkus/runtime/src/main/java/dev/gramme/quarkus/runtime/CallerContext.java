@@ -7,6 +7,7 @@ import io.vertx.core.Vertx;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Converts the client's results, which arrive on its own threads, and moves them to the subscriber's event loop. */
@@ -18,6 +19,14 @@ public final class CallerContext {
                 .deferred(() -> Uni.createFrom().<T>completionStage(call).emitOn(current()));
     }
 
+    /** Also releases a result that is on its way to the event loop when the subscriber cancels. */
+    public static <T> Uni<T> acquiring(Supplier<? extends CompletionStage<T>> call, Consumer<T> release) {
+        return Uni.createFrom().deferred(() -> {
+            CompletionStage<T> acquired = call.get();
+            return CallerContext.<T>uni(() -> acquired).onCancellation().invoke(() -> acquired.thenAccept(release));
+        });
+    }
+
     public static <T> Multi<T> multi(Supplier<Flow.Publisher<T>> call) {
         return Multi.createFrom().deferred(() -> {
             Flow.Publisher<T> source = call.get();
@@ -27,7 +36,7 @@ public final class CallerContext {
     }
 
     /** A worker context runs one task at a time, so a worker that awaits a result would block its delivery. */
-    private static Executor current() {
+    public static Executor current() {
         Context context = Vertx.currentContext();
         return context == null || !context.isEventLoopContext()
                 ? Runnable::run

@@ -3,6 +3,7 @@ package dev.gramme.quarkus.runtime;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.gramme.client.Gramme;
+import dev.gramme.client.Secrets;
 import dev.gramme.quarkus.GrammeClientName;
 import dev.gramme.quarkus.GrammeCustomizer;
 import io.quarkus.arc.All;
@@ -12,9 +13,6 @@ import io.quarkus.tls.TlsConfigurationRegistry;
 import jakarta.annotation.PreDestroy;
 import jakarta.enterprise.inject.Instance;
 import jakarta.inject.Singleton;
-import java.io.File;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -26,12 +24,16 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLContext;
 import org.eclipse.microprofile.config.ConfigProvider;
+import org.jboss.logging.Logger;
 
 /** Creates each client on first use, and closes them with the application. */
 @Singleton
 public class GrammeClients {
     /** The prefix of the plain client's CDI producer. Its properties configure the default client too. */
     public static final String PRODUCER_PREFIX = "gramme.client.";
+
+    /** Dev Services name their node here too, because a property {@code urls} that is empty overrides theirs. */
+    public static final String DEV_SERVICES_PREFIX = "gramme.devservices.url.";
 
     private final Map<String, Gramme> clients = new ConcurrentHashMap<>();
     private final GrammeConfig config;
@@ -96,6 +98,7 @@ public class GrammeClients {
         Gramme.Builder builder = Gramme.builder(own.urls()
                 .map(urls -> urls.toArray(String[]::new))
                 .or(() -> ofProducer(name, "urls", String[].class))
+                .or(() -> ConfigProvider.getConfig().getOptionalValue(DEV_SERVICES_PREFIX + name, String[].class))
                 .orElseThrow(() -> noUrls(name)));
         own.remoteUrls()
                 .map(urls -> urls.toArray(String[]::new))
@@ -103,16 +106,30 @@ public class GrammeClients {
                 .ifPresent(builder::remote);
         own.key()
                 .or(() -> ofProducer(name, "key", String.class))
-                .map(GrammeClients::secret)
+                .map(key -> secret(name, key))
                 .ifPresent(builder::key);
         own.ca().or(() -> ofProducer(name, "ca", String.class)).map(Path::of).ifPresent(builder::ca);
         own.tlsConfigurationName().map(tlsName -> sslContext(name, tlsName)).ifPresent(builder::sslContext);
         own.timeout().or(() -> ofProducer(name, "timeout", Duration.class)).ifPresent(builder::timeout);
         own.strict().or(() -> ofProducer(name, "strict", Boolean.class)).ifPresent(builder::strict);
         own.local().or(() -> ofProducer(name, "local", Boolean.class)).ifPresent(builder::local);
+        warnIfUnencrypted(name, own);
         builder.mapper(mapper);
         customizers.forEach(customizer -> customizer.customize(name, builder));
         return builder.connect();
+    }
+
+    /** This is no error, because a configuration for production may meet the node of Dev Services. */
+    private static void warnIfUnencrypted(String client, GrammeConfig.ClientConfig own) {
+        boolean wantsTls = own.ca().isPresent() || own.tlsConfigurationName().isPresent();
+        if (wantsTls
+                && own.urls().orElse(List.of()).stream()
+                        .anyMatch(url -> !url.strip().startsWith("https://"))) {
+            Logger.getLogger(GrammeClients.class)
+                    .warnf(
+                            "The TLS settings have no effect on those %s that don't begin with https://",
+                            property(client, "urls"));
+        }
     }
 
     private static <T> Optional<T> ofProducer(String client, String name, Class<T> type) {
@@ -130,11 +147,11 @@ public class GrammeClients {
                 Set.of(urls));
     }
 
-    private static String secret(String key) {
+    private static String secret(String client, String key) {
         try {
-            return new File(key).isFile() ? Files.readString(Path.of(key)) : key;
-        } catch (IOException e) {
-            throw new ConfigurationException("The file of the Gramme access key can't be read: " + e, e);
+            return Secrets.resolve(property(client, "key"), key);
+        } catch (IllegalArgumentException e) {
+            throw new ConfigurationException(e.getMessage(), e);
         }
     }
 

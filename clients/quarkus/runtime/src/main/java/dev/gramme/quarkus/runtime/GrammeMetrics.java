@@ -1,15 +1,12 @@
 package dev.gramme.quarkus.runtime;
 
-import dev.gramme.client.ConditionFailedException;
+import dev.gramme.client.CallListener;
 import dev.gramme.client.Gramme;
-import dev.gramme.client.OutcomeUnknownException;
 import dev.gramme.quarkus.GrammeCustomizer;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import jakarta.annotation.Priority;
 import jakarta.inject.Singleton;
-import java.util.concurrent.CancellationException;
-import org.jspecify.annotations.Nullable;
 
 /** Times each call, including its retries. This is a bean only if the application has Micrometer. */
 @Singleton
@@ -27,21 +24,16 @@ public class GrammeMetrics implements GrammeCustomizer {
             Timer.Sample sample = Timer.start(registry);
             return failure -> sample.stop(Timer.builder("gramme.client.calls")
                     .description("Duration of calls to Gramme, including retries")
-                    .tags("client", client, "operation", operation, "bucket", bucket, "outcome", outcome(failure))
+                    .tags(
+                            "client",
+                            client,
+                            "operation",
+                            operation,
+                            "bucket",
+                            bucket,
+                            "outcome",
+                            CallListener.outcome(failure))
                     .register(registry));
         });
-    }
-
-    private static String outcome(@Nullable Throwable failure) {
-        if (failure == null) {
-            return "ok";
-        }
-        if (failure instanceof ConditionFailedException) {
-            return "condition-failed";
-        }
-        if (failure instanceof CancellationException) {
-            return "cancelled";
-        }
-        return failure instanceof OutcomeUnknownException ? "unknown" : "failed";
     }
 }

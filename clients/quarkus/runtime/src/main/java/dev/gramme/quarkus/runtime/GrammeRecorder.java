@@ -2,6 +2,7 @@ package dev.gramme.quarkus.runtime;
 
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.type.TypeFactory;
+import com.fasterxml.jackson.datatype.jdk8.Jdk8TypeModifier;
 import dev.gramme.client.Gramme;
 import dev.gramme.quarkus.ReactiveGramme;
 import io.quarkus.arc.Arc;
@@ -32,7 +33,7 @@ public class GrammeRecorder {
 
     /** @param valueType in Jackson's canonical form */
     public Supplier<Object> bucket(Api api, String client, String name, String valueType) {
-        JavaType type = TypeFactory.defaultInstance().constructFromCanonical(valueType);
+        JavaType type = withOptionals(TypeFactory.defaultInstance().constructFromCanonical(valueType));
         return () -> {
             Gramme gramme = clients().get(client);
             return switch (api) {
@@ -41,6 +42,17 @@ public class GrammeRecorder {
                 case REACTIVE -> new ReactiveGramme(gramme.async()).bucket(name, type);
             };
         };
+    }
+
+    /** Jackson's parser of type names skips the step that makes an Optional known to its module. */
+    private static JavaType withOptionals(JavaType type) {
+        JavaType[] arguments = type.getBindings().getTypeParameters().stream()
+                .map(GrammeRecorder::withOptionals)
+                .toArray(JavaType[]::new);
+        TypeFactory types = TypeFactory.defaultInstance().withModifier(new Jdk8TypeModifier());
+        return arguments.length == 0
+                ? types.constructType(type.getRawClass())
+                : types.constructParametricType(type.getRawClass(), arguments);
     }
 
     public void start(Set<String> injected) {

@@ -1,9 +1,9 @@
 package dev.gramme.quarkus.runtime.cache;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.gramme.client.Gramme;
-import dev.gramme.quarkus.ReactiveBucket;
-import dev.gramme.quarkus.ReactiveGramme;
+import dev.gramme.client.cache.Outage;
+import dev.gramme.client.cache.SharedCache;
+import dev.gramme.client.cache.TrustedClasses;
 import dev.gramme.quarkus.runtime.GrammeClients;
 import dev.gramme.quarkus.runtime.GrammeConfig;
 import io.quarkus.arc.Arc;
@@ -14,20 +14,22 @@ import io.quarkus.cache.runtime.CacheManagerImpl;
 import io.quarkus.runtime.RuntimeValue;
 import io.quarkus.runtime.annotations.Recorder;
 import io.quarkus.runtime.configuration.ConfigurationException;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.BinaryOperator;
+import java.util.Set;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
+import org.eclipse.microprofile.config.ConfigProvider;
+import org.jboss.logging.Logger;
 
 /** Offers the cache type {@code gramme} to Quarkus. */
 @Recorder
 public class CacheRecorder {
     public static final String TYPE = "gramme";
 
-    private static final Pattern BUCKET_NAME = Pattern.compile("[A-Za-z0-9._-]{1,64}");
+    private static final Logger LOG = Logger.getLogger(CacheRecorder.class);
 
     private final RuntimeValue<GrammeConfig> config;
 
@@ -35,7 +37,7 @@ public class CacheRecorder {
         this.config = config;
     }
 
-    /** @param returnTypes for each cache whose methods agree on one, in Jackson's canonical form */
+    /** @param returnTypes for each cache, those of its methods */
     public CacheManagerInfo backend(Map<String, String> returnTypes) {
         return new CacheManagerInfo() {
             @Override
@@ -45,33 +47,52 @@ public class CacheRecorder {
 
             @Override
             public Supplier<CacheManager> get(CacheManagerInfo.Context context) {
-                return () -> new CacheManagerImpl(context.cacheNames().stream()
-                        .collect(Collectors.toMap(name -> name, name -> cache(name, returnTypes.get(name)))));
+                return () -> caches(context.cacheNames(), returnTypes);
             }
         };
     }
 
-    private Cache cache(String name, @Nullable String returnType) {
-        GrammeConfig.CacheConfig own =
-                Objects.requireNonNull(config.getValue().caches().get(name));
-        String prefix = "quarkus.gramme.caches.\"" + name + "\".";
-        String type = own.valueType().orElse(returnType);
-        if (type == null) {
-            throw new ConfigurationException("The values of the cache " + name + " have no known type. Let all its"
-                    + " @CacheResult methods return the same concrete type, or set " + prefix + "value-type");
+    private CacheManager caches(Set<String> names, Map<String, String> returnTypes) {
+        Map<String, GrammeConfig.CacheConfig> configured = config.getValue().caches();
+        configured.keySet().stream()
+                .filter(name -> !names.contains(name))
+                .forEach(name -> LOG.warnf(
+                        "quarkus.gramme.caches.%s has no effect: the caches of type gramme are %s", name, names));
+        TrustedClasses classes = new TrustedClasses(Thread.currentThread().getContextClassLoader(), List.of());
+        Map<Gramme, Outage> outages = new HashMap<>();
+        Map<String, Cache> caches = new HashMap<>();
+        for (String name : names) {
+            GrammeConfig.CacheConfig own = Objects.requireNonNull(configured.get(name));
+            Gramme gramme = Arc.container().instance(GrammeClients.class).get().get(own.client());
+            SharedCache.Settings settings = settings(name, own, returnTypes.getOrDefault(name, ""));
+            caches.put(
+                    name,
+                    new GrammeCache(
+                            name,
+                            new SharedCache(gramme, outages.computeIfAbsent(gramme, Outage::new), classes, settings)));
         }
-        String bucket = own.bucket().orElse("cache-" + name);
-        if (!BUCKET_NAME.matcher(bucket).matches()) {
-            throw new ConfigurationException("'" + bucket + "' can't be the name of a bucket. Set " + prefix
-                    + "bucket to at most 64 letters, digits, dots, dashes or underscores");
+        return new CacheManagerImpl(caches);
+    }
+
+    private static SharedCache.Settings settings(String name, GrammeConfig.CacheConfig own, String returnType) {
+        boolean isSetForCaffeine = Stream.of(name, '"' + name + '"')
+                .map(key -> "quarkus.cache.caffeine." + key + ".expire-after-write")
+                .anyMatch(property -> ConfigProvider.getConfig()
+                        .getOptionalValue(property, String.class)
+                        .isPresent());
+        if (isSetForCaffeine) {
+            LOG.warnf(
+                    "Caffeine's expiry has no effect on the cache %s. Set quarkus.gramme.caches.%<s.expire-after-write",
+                    name);
         }
-        ObjectMapper mapper = Arc.container().instance(ObjectMapper.class).get();
-        Gramme gramme = Arc.container().instance(GrammeClients.class).get().get(own.client());
-        // Each sibling is a valid result, so the bucket needs no conflict policy, and the access key no admin right.
-        ReactiveBucket<String> entries = new ReactiveGramme(gramme.async())
-                .bucket(bucket, String.class)
-                .mergingWith(BinaryOperator.maxBy(String::compareTo))
-                .expiringAfter(own.expireAfterWrite());
-        return new GrammeCache(name, entries, mapper, mapper.getTypeFactory().constructFromCanonical(type));
+        try {
+            return new SharedCache.Settings(
+                    name,
+                    own.bucket().orElse("cache-" + name),
+                    own.expireAfterWrite(),
+                    own.valueType().orElse(returnType));
+        } catch (IllegalArgumentException e) {
+            throw new ConfigurationException("quarkus.gramme.caches.\"" + name + "\": " + e.getMessage(), e);
+        }
     }
 }

@@ -1,4 +1,4 @@
-package dev.gramme.quarkus.runtime.cache;
+package dev.gramme.client.cache;
 
 import com.fasterxml.jackson.annotation.JsonAutoDetect;
 import com.fasterxml.jackson.annotation.PropertyAccessor;
@@ -17,9 +17,6 @@ import com.fasterxml.jackson.databind.ser.BeanSerializer;
 import com.fasterxml.jackson.databind.ser.BeanSerializerModifier;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
-import io.quarkus.cache.CompositeCacheKey;
-import io.quarkus.cache.DefaultCacheKey;
-import io.quarkus.cache.runtime.AbstractCache;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -27,7 +24,6 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -68,22 +64,20 @@ final class CacheKeys {
     }
 
     String encode(Object key) {
-        Objects.requireNonNull(key, AbstractCache.NULL_KEYS_NOT_SUPPORTED_MSG);
-        if (key instanceof DefaultCacheKey) {
+        if (key == SharedCache.NO_ARGUMENTS) {
             return prefix;
         }
         if (key instanceof String text && isPlain(text)) {
             return prefix + STRING + text;
         }
         try {
-            byte[] json =
-                    mapper.writeValueAsBytes(key instanceof CompositeCacheKey parts ? parts.getKeyElements() : key);
+            byte[] json = mapper.writeValueAsBytes(key);
             return prefix
                     + (json.length > MAX_PLAIN_BYTES ? '#' + digest(json) : new String(json, StandardCharsets.UTF_8));
         } catch (JsonProcessingException e) {
             throw new IllegalArgumentException(
-                    "The arguments can't be written as a cache key. Choose simple ones with"
-                            + " @CacheKey, or use a CacheKeyGenerator: " + e.getOriginalMessage(),
+                    "The arguments can't be written as a cache key. Choose simple ones for the key,"
+                            + " or use a key generator: " + e.getOriginalMessage(),
                     e);
         }
     }

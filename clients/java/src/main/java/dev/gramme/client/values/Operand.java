@@ -1,4 +1,4 @@
-package dev.gramme.client;
+package dev.gramme.client.values;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JavaType;
@@ -22,15 +22,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serializes a value in a {@link Change} or a query exactly as the mapper would write it inside the whole document. For
+ * Serializes a value in a change or a query exactly as the mapper would write it inside the whole document. For
  * example, a date for a field with {@code @JsonFormat} must have that format, or it would not match the stored ones.
  *
  * <p>It follows the JSON Pointer through the document's class to find the field's declared type and annotations. If
  * there is no such field, the value's own class decides.
  */
 final class Operand extends JsonSerializable.Base {
-    /** The step of a pointer that stands for any element of an array. */
-    static final String ANY_ELEMENT = "/~*";
 
     private final JavaType document;
     private final String pointer;

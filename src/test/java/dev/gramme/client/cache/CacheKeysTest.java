@@ -1,10 +1,8 @@
-package dev.gramme.quarkus.runtime.cache;
+package dev.gramme.client.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
-import io.quarkus.cache.CompositeCacheKey;
-import io.quarkus.cache.DefaultCacheKey;
 import java.nio.charset.StandardCharsets;
 import java.time.LocalDate;
 import java.time.temporal.ChronoUnit;
@@ -39,7 +37,7 @@ class CacheKeysTest {
                 "",
                 "\uD800",
                 "\uD801",
-                new DefaultCacheKey("c"),
+                SharedCache.NO_ARGUMENTS,
                 new User(1),
                 new User(2),
                 new Group(1),
@@ -49,10 +47,10 @@ class CacheKeysTest {
                 Map.of("1", "a"),
                 new Opaque(new User(1)),
                 new Opaque(new Group(1)),
-                new CompositeCacheKey("a, b", "c"),
-                new CompositeCacheKey("a", "b, c"),
-                new CompositeCacheKey("a", null),
-                new CompositeCacheKey("a", "null"),
+                new Object[] {"a, b", "c"},
+                new Object[] {"a", "b, c"},
+                new Object[] {"a", null},
+                new Object[] {"a", "null"},
                 LocalDate.of(2026, 1, 1),
                 Optional.of(2),
                 "é".repeat(2000) + 1,

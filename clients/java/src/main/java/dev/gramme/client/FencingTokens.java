@@ -1,0 +1,61 @@
+package dev.gramme.client;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Draws fencing tokens from counters that never expire. All locks of a bucket share 64 counters, so a released lock
+ * leaves nothing behind. The TypeScript client must choose the same counter for a name.
+ */
+final class FencingTokens {
+    private static final int COUNTERS = 64;
+    private static final String INCREMENT = "{\"if\":{\"/token\":{\"exists\":true}},\"increment\":{\"/token\":1}}";
+    private static final int MAX_ROUNDS = 8;
+
+    private final BucketTasks<String> bucket;
+
+    FencingTokens(BucketTasks<String> bucket) {
+        this.bucket = bucket;
+    }
+
+    CompletableFuture<Long> next(Call call, String lock) {
+        int sum = 0;
+        for (byte each : lock.getBytes(StandardCharsets.UTF_8)) {
+            sum += Byte.toUnsignedInt(each);
+        }
+        return increment(call, "fence:" + sum % COUNTERS, 0);
+    }
+
+    private CompletableFuture<Long> increment(Call call, String key, int round) {
+        if (round == MAX_ROUNDS) {
+            throw new IllegalStateException(bucket.view().name() + '/' + key
+                    + " is not a counter of fencing tokens. Give the locks a bucket of their own");
+        }
+        return bucket.runIf(
+                        call, bucket.view().withJson("patch", key, INCREMENT).returningValue())
+                .thenCompose(answer -> {
+                    if (answer.isEmpty()) {
+                        return create(call, key).thenCompose(any -> increment(call, key, round + 1));
+                    }
+                    // The response to a retry may have no body.
+                    return answer.get().status() == 200
+                            ? completedFuture(
+                                    answer.get().json().required("token").asLong())
+                            : increment(call, key, round + 1);
+                });
+    }
+
+    /** A counter starts at the time in microseconds, so that tokens rise even if somebody empties the bucket. */
+    private CompletableFuture<Optional<Answer>> create(Call call, String key) {
+        String json = "{\"token\":" + System.currentTimeMillis() * 1_000 + "}";
+        return bucket.runIf(
+                call,
+                bucket.view()
+                        .withJson("put", key, json)
+                        .with("ifNoneMatch", "*")
+                        .with("ttl", "never"));
+    }
+}

@@ -1,0 +1,205 @@
+package dev.gramme.http.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.gramme.cli.FakeNode.Reply;
+import dev.gramme.client.Bucket;
+import dev.gramme.client.ConditionFailedException;
+import dev.gramme.client.Gramme;
+import dev.gramme.client.Lock;
+import dev.gramme.client.LockTimeoutException;
+import dev.gramme.client.Locks;
+import dev.gramme.client.OutcomeUnknownException;
+import dev.gramme.client.RateLimiter;
+import dev.gramme.client.Stored;
+import dev.gramme.http.RestServer;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Locks, leases and rate limits. Each wait is far shorter than the hour after which a lease would end by itself. */
+@Tag("slow")
+@Timeout(120)
+class LocksTest {
+    private static final Duration HOUR = Duration.ofHours(1);
+    private static final Duration SOON = Duration.ofMinutes(1);
+    private static RestServer server;
+    private static Gramme gramme;
+
+    @BeforeAll
+    static void start(@TempDir Path directory) {
+        server = new RestServer(directory);
+        gramme = Gramme.connect(server.url());
+        gramme.ensure("locks", Map.of("consistency", "strong", "ttlSeconds", 600));
+    }
+
+    @AfterAll
+    static void stop() {
+        gramme.close();
+        server.close();
+    }
+
+    private final Locks locks = gramme.locks("locks").withLease(HOUR);
+    private final Bucket<String> keys = gramme.bucket("locks", String.class);
+
+    @Test
+    void a_waiter_gets_the_lock_after_its_holder_and_fences_it_out() {
+        Lock first = locks.acquire("é/ x", SOON);
+        CompletableFuture<Lock> waiting =
+                locks.acquireAsync("é/ x", ChronoUnit.FOREVER.getDuration()).toCompletableFuture();
+        assertThatThrownBy(() -> locks.acquire("é/ x", Duration.ofMillis(50))).isInstanceOf(LockTimeoutException.class);
+        assertThat(waiting).isNotDone();
+        first.close();
+
+        try (Lock second = waiting.join()) {
+            assertThat(second.token()).isGreaterThan(first.token());
+            gramme.transaction().holding(second).put(keys, "k", "new").commit();
+            assertThatThrownBy(gramme.transaction().holding(first).put(keys, "k", "old")::commit)
+                    .isInstanceOf(ConditionFailedException.class);
+            assertThat(first.lost()).isNotDone();
+        }
+    }
+
+    @Test
+    void tokens_never_expire_and_rise_even_after_their_counter_is_deleted() {
+        Lock first = locks.acquire("A", SOON);
+        first.close();
+        assertThat(keys.read("fence:1").orElseThrow().expires()).isEmpty();
+        keys.delete("fence:1");
+
+        assertThat(locks.acquire("A", SOON).token()).isGreaterThan(first.token());
+    }
+
+    @Test
+    void a_lock_renews_itself_and_tells_its_holder_when_it_is_taken_or_the_cluster_is_silent() throws IOException {
+        try (Gateway gateway = new Gateway(server.url());
+                Gramme client = Gramme.connect(gateway.url())) {
+            Lock cutOff = client.locks("locks").withLease(Duration.ofSeconds(3)).acquire("cut", SOON);
+            Lock taken = locks.withLease(Duration.ofSeconds(3)).acquire("taken", SOON);
+            gateway.isDown = true;
+            Stored<String> first = keys.read("lock:taken").orElseThrow();
+            Awaitility.await()
+                    .atMost(SOON)
+                    .until(() -> !keys.read("lock:taken").orElseThrow().equals(first));
+            keys.put("lock:taken", "another");
+
+            assertThat(taken.lost()).succeedsWithin(SOON);
+            assertThat(cutOff.lost()).succeedsWithin(SOON);
+            assertThat(cutOff.isHeld()).isFalse();
+            assertThat(keys.get("lock:taken")).contains("another");
+            gateway.isDown = false;
+        }
+    }
+
+    @Test
+    void closing_the_client_releases_its_locks_and_ends_its_waits() {
+        Gramme client = Gramme.connect(server.url());
+        Lock lock = client.locks("locks").withLease(HOUR).acquire("closing", SOON);
+        CompletionStage<Lock> waiting = client.locks("locks").acquireAsync("closing", HOUR);
+        client.close();
+
+        assertThat(lock.lost()).succeedsWithin(SOON);
+        Awaitility.await().atMost(SOON).until(waiting.toCompletableFuture()::isCompletedExceptionally);
+        assertThat(locks.tryAcquire("closing")).isPresent();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"lease, 1", "lock, 1", "lock, 2", "lock, 3"})
+    void a_caller_that_gives_up_during_any_write_leaves_nothing_held(String kind, int write) throws IOException {
+        String name = kind + write;
+        locks.acquire(name, SOON).close();
+        try (Gateway gateway = new Gateway(server.url());
+                Gramme client = Gramme.connect(gateway.url())) {
+            CompletableFuture<CompletionStage<?>> call = new CompletableFuture<>();
+            AtomicInteger writes = new AtomicInteger();
+            gateway.afterWrite = reply -> {
+                if (writes.incrementAndGet() == write) {
+                    call.join().toCompletableFuture().cancel(true);
+                }
+                return reply;
+            };
+            call.complete(
+                    kind.equals("lease")
+                            ? client.async().bucket("locks", String.class).lease("lock:" + name, "me", HOUR)
+                            : client.locks("locks").withLease(HOUR).acquireAsync(name, SOON));
+
+            Awaitility.await().atMost(SOON).until(call.join().toCompletableFuture()::isCancelled);
+            assertThat(locks.tryAcquire(name, SOON)).isPresent();
+        }
+    }
+
+    @Test
+    void a_lease_whose_grant_was_never_heard_is_released_after_the_outage() throws IOException {
+        try (Gateway gateway = new Gateway(server.url());
+                Gramme client = Gramme.builder(gateway.url())
+                        .timeout(Duration.ofSeconds(2))
+                        .connect()) {
+            gateway.afterWrite = reply -> Reply.lost();
+            assertThatThrownBy(() -> client.bucket("locks", String.class).lease("lock:unheard", "me", HOUR))
+                    .isInstanceOf(OutcomeUnknownException.class);
+            gateway.afterWrite = reply -> reply;
+
+            assertThat(locks.tryAcquire("unheard", SOON)).isPresent();
+        }
+    }
+
+    @Test
+    void the_limiter_admits_exactly_its_limit_although_responses_are_lost() throws IOException {
+        try (Gateway gateway = new Gateway(server.url());
+                Gramme client = Gramme.connect(gateway.url())) {
+            AtomicInteger writes = new AtomicInteger();
+            gateway.afterWrite =
+                    reply -> reply.status() == 200 && writes.incrementAndGet() % 3 == 0 ? Reply.lost() : reply;
+            RateLimiter limiter = client.rateLimiter("locks", 5, HOUR);
+            List<CompletableFuture<RateLimiter.Decision>> calls = IntStream.range(0, 30)
+                    .mapToObj(i -> limiter.tryAcquireAsync("ann", 1).toCompletableFuture())
+                    .toList();
+
+            assertThat(calls.stream().map(CompletableFuture::join).filter(RateLimiter.Decision::allowed))
+                    .hasSize(5);
+            assertThat(limiter.tryAcquire("ann").resetAfter()).isBetween(HOUR.minusMinutes(3), HOUR);
+        }
+    }
+
+    @Test
+    void a_refusal_uses_no_permits_and_a_new_window_has_them_all() {
+        RateLimiter hourly = gramme.rateLimiter("locks", 5, HOUR);
+        assertThat(Stream.of(3, 3, 2)
+                        .map(permits -> hourly.tryAcquire("bob", permits).remaining()))
+                .containsExactly(2L, 2L, 0L);
+
+        RateLimiter brief = gramme.rateLimiter("locks", 2, Duration.ofSeconds(1));
+        assertThat(Stream.of(1, 1).map(permits -> brief.tryAcquire("bob", permits)))
+                .allMatch(RateLimiter.Decision::allowed);
+        Awaitility.await().atMost(SOON).until(() -> brief.tryAcquire("bob", 2).allowed());
+    }
+
+    @Test
+    void bad_settings_are_refused() {
+        assertThatThrownBy(() -> gramme.locks("plain").acquire("k", HOUR)).hasMessageContaining("not strong");
+        assertThatThrownBy(() -> gramme.rateLimiter("plain", 1, HOUR).tryAcquire("k"))
+                .hasMessageContaining("not strong");
+        assertThatThrownBy(() -> gramme.rateLimiter("locks", 1, Duration.ofMillis(1_500)))
+                .hasMessageContaining("whole seconds");
+        assertThatThrownBy(() -> gramme.rateLimiter("locks", 1, HOUR).tryAcquire("k", 2))
+                .hasMessageContaining("1 to 1 permits");
+    }
+}

@@ -1,0 +1,206 @@
+package dev.gramme.http.client;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.gramme.client.Gramme;
+import dev.gramme.client.cache.Cached;
+import dev.gramme.client.cache.Outage;
+import dev.gramme.client.cache.SharedCache;
+import dev.gramme.client.cache.TrustedClasses;
+import dev.gramme.http.RestServer;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.OffsetDateTime;
+import java.time.ZonedDateTime;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Date;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+@Tag("slow")
+@Timeout(120)
+class SharedCacheTest {
+    private static final Duration SOON = Duration.ofMinutes(1);
+    private static RestServer server;
+    private static Gramme gramme;
+
+    @BeforeAll
+    static void start(@TempDir Path directory) {
+        server = new RestServer(directory);
+        gramme = Gramme.connect(server.url());
+    }
+
+    @AfterAll
+    static void stop() {
+        gramme.close();
+        server.close();
+    }
+
+    private final String name = UUID.randomUUID().toString();
+    private final SharedCache cache = instance(gramme, "", Duration.ofHours(1));
+
+    record User(@JsonIgnore boolean locked) {}
+
+    record Gross(int cents) {
+        Gross {
+            cents += 19;
+        }
+    }
+
+    static class Tariff {
+        public int price = 100;
+    }
+
+    static final class Reduced extends Tariff {
+        private final transient int less;
+
+        Reduced(int less) {
+            this.less = less;
+        }
+    }
+
+    private SharedCache instance(Gramme client, String type, Duration timeToLive) {
+        return new SharedCache(
+                client,
+                new Outage(client),
+                new TrustedClasses(getClass().getClassLoader(), List.of()),
+                new SharedCache.Settings(name, "cache", timeToLive, type));
+    }
+
+    private static Object call(SharedCache cache, Object key, Object result) {
+        return cache.get(key, () -> completedFuture(result), true).join().value();
+    }
+
+    static Stream<Object> results() {
+        return Stream.of(
+                new User(true),
+                new Reduced(30),
+                OffsetDateTime.parse("2027-03-01T00:30+02:00"),
+                ZonedDateTime.parse("2027-10-31T02:30+01:00[Europe/Rome]"),
+                new LinkedHashMap<>(Map.of("n", 7L, 1, (short) 2, new User(false), 'c')),
+                Optional.of("\uD800x\uD83D\uDE00"),
+                Optional.empty(),
+                OptionalLong.of(1),
+                new BigDecimal("1.50"),
+                -0.0,
+                0.1f,
+                EnumSet.noneOf(TimeUnit.class),
+                new EnumMap<>(Map.of(TimeUnit.DAYS, new int[][] {{1}})),
+                new TreeSet<>(Set.of(2, 1)),
+                new byte[] {0, -1},
+                new ArrayList<>(Arrays.asList(null, new Date(5))),
+                JsonNodeFactory.instance
+                        .objectNode()
+                        .put("n", 7L)
+                        .put("yes", true)
+                        .putNull("none"));
+    }
+
+    @ParameterizedTest(name = "{index}")
+    @MethodSource("results")
+    void a_hit_has_the_classes_and_fields_of_the_miss(Object result) {
+        call(cache, "k", result);
+
+        assertThat(call(cache, "k", "missed"))
+                .usingRecursiveComparison()
+                .withStrictTypeChecking()
+                .isEqualTo(result);
+    }
+
+    @Test
+    void a_result_that_cannot_be_kept_whole_removes_the_old_entry_and_is_reported_once() {
+        List<Object> cycle = new ArrayList<>();
+        cycle.add(cycle);
+        Runnable lambda = () -> {};
+        List<String> warnings = ClientWarnings.during(() -> {
+            for (Object result : List.of(
+                    cycle, lambda, new Gross(100), new TreeSet<>(String.CASE_INSENSITIVE_ORDER), Stream.of(1))) {
+                cache.put("k", "old").join();
+                cache.put("k", result).join();
+                assertThat(cache.find("k").join()).isEmpty();
+            }
+        });
+
+        assertThat(warnings).singleElement().asString().contains("refers to itself");
+    }
+
+    @Test
+    void an_entry_of_another_shape_or_type_or_of_an_untrusted_class_is_a_miss() {
+        call(cache, "k", new User(true));
+        assertThat(instance(gramme, "", SOON).find("k").join()).isEmpty();
+        assertThat(instance(gramme, User.class.getName(), SOON).find("k").join())
+                .isEmpty();
+
+        gramme.bucket("cache", String.class).update(name + "::k", "", entry -> entry.replace("locked", "active"));
+        assertThat(cache.find("k").join()).isEmpty();
+    }
+
+    @Test
+    void another_instance_reads_a_subclass_of_the_declared_type() {
+        call(instance(gramme, Tariff.class.getName(), SOON), "k", new Reduced(30));
+
+        assertThat(((Reduced) call(instance(gramme, Tariff.class.getName(), SOON), "k", null)).less)
+                .isEqualTo(30);
+    }
+
+    @Test
+    void a_run_that_hangs_is_repeated_once_a_caller_has_given_up_or_it_is_overdue() {
+        cache.get("k", CompletableFuture::new, true).cancel(true);
+        assertThat(call(cache, "k", 2)).isEqualTo(2);
+
+        SharedCache brief = instance(gramme, "", Duration.ofSeconds(1));
+        CompletableFuture<Cached> patient = brief.get("other", CompletableFuture::new, true);
+        Awaitility.await()
+                .atMost(SOON)
+                .until(() -> brief.get("other", () -> completedFuture(3), true).isDone() || patient.isDone());
+        assertThat(patient.join().value()).isEqualTo(3);
+    }
+
+    @Test
+    void an_outage_costs_one_wait_and_leaves_no_outdated_entry() throws IOException {
+        try (Gateway gateway = new Gateway(server.url());
+                Gramme client = Gramme.builder(gateway.url())
+                        .timeout(Duration.ofSeconds(1))
+                        .connect()) {
+            SharedCache distant = instance(client, "", SOON);
+            call(cache, "kept", 1);
+            call(cache, "changed", 1);
+            gateway.isDown = true;
+            assertThat(call(distant, "kept", 2)).isEqualTo(2);
+
+            assertThat(distant.get("kept", () -> completedFuture(3), false)).isCompletedWithValue(new Cached(3));
+            assertThat(distant.put("changed", 2)).isDone();
+            gateway.isDown = false;
+            Awaitility.await()
+                    .atMost(SOON)
+                    .until(() -> distant.find("kept").join().isPresent()
+                            && cache.find("changed").join().isEmpty());
+        }
+    }
+}

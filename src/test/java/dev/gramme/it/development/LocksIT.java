@@ -1,0 +1,110 @@
+package dev.gramme.it.development;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gramme.client.Bucket;
+import dev.gramme.client.Gramme;
+import dev.gramme.it.harness.Members;
+import dev.gramme.it.harness.Shell;
+import dev.gramme.it.harness.TestCluster;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("native-in-ci")
+class LocksIT {
+    private static final Duration SOON = Duration.ofMinutes(2);
+
+    @TempDir
+    private Path directory;
+
+    private final List<Process> processes = new ArrayList<>();
+    private Bucket<LockContenders.Ledger> ledgers;
+
+    @AfterEach
+    void stop() {
+        processes.forEach(Workspace::kill);
+    }
+
+    @Test
+    void twenty_contenders_never_commit_with_an_outdated_token_while_holders_and_nodes_are_paused_and_killed()
+            throws Exception {
+        try (TestCluster cluster = TestCluster.start(directory, 3, "--partitions", "8");
+                Gramme gramme = Gramme.connect(cluster.node(3).url())) {
+            Members.awaitComplete(cluster);
+            gramme.ensure("locks", Map.of("consistency", "strong"));
+            ledgers = gramme.bucket("locks", LockContenders.Ledger.class);
+            ledgers.put("ledger", new LockContenders.Ledger(0, List.of()));
+            for (int i = 0; i < 4; i++) {
+                start(cluster);
+            }
+            awaitCommits();
+
+            signalHolder(0, "STOP");
+            cluster.node(1).kill9();
+            awaitCommits();
+            Shell.run("kill", "-CONT", Long.toString(processes.getFirst().pid()));
+            awaitLog(0, "told of the loss", "ConditionFailedException");
+            cluster.node(1).start().awaitReady();
+            Members.awaitAllUp(cluster);
+
+            signalHolder(1, "KILL");
+            cluster.node(2).pause();
+            awaitCommits();
+            cluster.node(2).resume();
+            awaitCommits();
+
+            LockContenders.Ledger ledger = ledgers.get("ledger").orElseThrow();
+            assertThat(ledger.tokens()).isSorted().doesNotHaveDuplicates().hasSize(ledger.count());
+        }
+    }
+
+    private void start(TestCluster cluster) throws IOException {
+        processes.add(new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-XX:+UseSerialGC",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        LockContenders.class.getName(),
+                        cluster.urls())
+                .redirectErrorStream(true)
+                .redirectOutput(log(processes.size()).toFile())
+                .start());
+    }
+
+    private void signalHolder(int process, String signal) throws IOException {
+        processes
+                .get(process)
+                .outputWriter(StandardCharsets.UTF_8)
+                .append(signal + "\n")
+                .flush();
+        awaitLog(process, "holding at " + signal);
+    }
+
+    private void awaitCommits() {
+        int goal = ledgers.get("ledger").orElseThrow().tokens().size() + 15;
+        Awaitility.await()
+                .atMost(SOON)
+                .until(() -> ledgers.get("ledger").orElseThrow().tokens().size() >= goal);
+    }
+
+    private void awaitLog(int process, String... lines) {
+        Awaitility.await()
+                .atMost(SOON)
+                .untilAsserted(() -> assertThat(log(process)).content().contains(lines));
+    }
+
+    private Path log(int process) {
+        return directory.resolve("contenders-" + process + ".log");
+    }
+}
