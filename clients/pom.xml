@@ -17,6 +17,7 @@
   <modules>
     <module>java</module>
     <module>quarkus</module>
+    <module>spring</module>
   </modules>
 
   <properties>

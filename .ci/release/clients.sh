@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds the Java client and the Quarkus extension as a bundle for Maven Central: a zipped Maven repository with POMs,
+# Builds the Java client and its integrations as a bundle for Maven Central: a zipped Maven repository with POMs,
 # jars, sources, Javadoc and checksums. publish.sh adds the signatures.
 source "$(dirname "$0")/common.sh"
 [ $# -ge 1 ] || fail "Usage: .ci/release/clients.sh DIR [URL]"

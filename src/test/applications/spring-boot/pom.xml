@@ -14,8 +14,11 @@
   <version>1</version>
 
   <dependencies>
-    <dependency><groupId>dev.gramme</groupId><artifactId>gramme-client</artifactId><version>${gramme.version}</version></dependency>
-    <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-jackson</artifactId></dependency>
+    <dependency><groupId>dev.gramme</groupId><artifactId>gramme-spring-boot-starter</artifactId><version>${gramme.version}</version></dependency>
+    <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-session</artifactId></dependency>
+    <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-actuator</artifactId></dependency>
+    <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-security</artifactId></dependency>
+    <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-webmvc</artifactId></dependency>
   </dependencies>
 
   <build>

@@ -54,7 +54,7 @@ class ClientsIT {
             }
         }
         assertThat(workspace.run(workspace.maven(clients, "install", "-Pchecks")))
-                .contains("InjectionTest", "CacheTest");
+                .contains("InjectionTest", "CacheTest", "StarterTest", "SessionsTest");
     }
 
     @AfterAll
@@ -104,14 +104,10 @@ class ClientsIT {
     }
 
     @Test
-    void spring_boot_stores_a_value_as_its_own_jackson_writes_it() throws Exception {
+    void a_login_at_two_spring_instances_survives_a_killed_node_and_a_frozen_one(@TempDir Path nodes) throws Exception {
         Path jar = build("src/test/applications/spring-boot").resolve("target/visits-1.jar");
-        String visit = "{\"page_url\":\"/tea\",\"at\":\"2026-02-02T10:00:00Z\"}";
-        try (DevelopmentProcess node = new DevelopmentProcess(directory)) {
-            assertThat(workspace.run(Workspace.java(jar, "-Dgramme.urls=" + node.url())))
-                    .contains(visit);
-            assertThat(RestAssured.get(node.url() + "/v1/kv/visits/ann").asString())
-                    .isEqualTo(visit);
+        try (SpringUnderFaults faults = new SpringUnderFaults(nodes)) {
+            faults.run(jar);
         }
     }
 

@@ -1,0 +1,174 @@
+package dev.gramme.spring.session;
+
+import static dev.gramme.spring.session.SessionDocuments.ACCESSED;
+import static dev.gramme.spring.session.SessionDocuments.CREATED;
+import static dev.gramme.spring.session.SessionDocuments.PRINCIPAL;
+import static dev.gramme.spring.session.SessionDocuments.text;
+
+import dev.gramme.client.Bucket;
+import dev.gramme.client.Change;
+import dev.gramme.client.ConditionFailedException;
+import dev.gramme.client.Gramme;
+import dev.gramme.client.Range;
+import dev.gramme.client.Stored;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.session.FindByIndexNameSessionRepository;
+import org.springframework.session.MapSession;
+import org.springframework.session.Session;
+import org.springframework.session.SessionIdGenerator;
+
+/** The sessions in one strong bucket. Thread-safe. */
+public class GrammeSessionRepository implements FindByIndexNameSessionRepository<GrammeSession> {
+    private static final System.Logger LOG = System.getLogger(GrammeSessionRepository.class.getName());
+    private static final String INDEX = "principal";
+    private static final int MAX_ID_CHARACTERS = 256;
+    /** A document outlives its session by up to this time, so that few requests have to renew it. */
+    private static final Duration SLACK = Duration.ofMinutes(5);
+
+    private static final Duration LONGEST = Duration.ofDays(3_600);
+
+    private final Bucket<String> bucket;
+    private final Duration maxInactive;
+    private final SessionIdGenerator ids;
+    private final SessionDocuments documents;
+
+    /** Makes the bucket strong and gives it an index, unless that has been done. */
+    public GrammeSessionRepository(
+            Gramme gramme, String bucket, Duration maxInactive, SessionIdGenerator ids, AttributeCodec codec) {
+        gramme.ensure(bucket, Map.of("consistency", "strong", "indexes", Map.of(INDEX, List.of(PRINCIPAL))));
+        this.bucket = gramme.bucket(bucket, String.class);
+        this.maxInactive = maxInactive;
+        this.ids = ids;
+        this.documents = new SessionDocuments(codec);
+    }
+
+    @Override
+    public GrammeSession createSession() {
+        MapSession state = new MapSession(ids);
+        state.setMaxInactiveInterval(maxInactive);
+        return new GrammeSession(state);
+    }
+
+    /** Does nothing if the session has been deleted, or another request has changed its id. */
+    @Override
+    public void save(GrammeSession session) {
+        GrammeSession.Saved saved = session.saved();
+        List<Change> changes = documents.changes(session);
+        Instant neededUntil = Instant.now().plus(lifetime(session));
+        Instant keptUntil = neededUntil.plus(SLACK);
+        if (saved == null) {
+            create(session, changes);
+        } else if (!saved.id().equals(session.getId())) {
+            move(session, saved.id(), changes);
+        } else {
+            update(session, saved, changes);
+            if (saved.keptUntil().isBefore(neededUntil)) {
+                expiring(session).renew(saved.id());
+            } else {
+                keptUntil = saved.keptUntil();
+            }
+        }
+        session.markSaved(keptUntil);
+    }
+
+    private void create(GrammeSession session, List<Change> content) {
+        Change times = Change.set(CREATED, text(session.getCreationTime()))
+                .and(Change.set(ACCESSED, text(session.getLastAccessedTime())));
+        expiring(session)
+                .patch(
+                        session.getId(),
+                        content.stream().reduce(times, Change::and).onlyIf(CREATED, "exists", false));
+    }
+
+    /** A slow request must not take back the time of a later one's access. */
+    private void update(GrammeSession session, GrammeSession.Saved saved, List<Change> changes) {
+        Instant accessed = session.getLastAccessedTime();
+        Change touch = Change.set(ACCESSED, text(accessed))
+                .ifAtMost(ACCESSED, text(Collections.max(List.of(accessed, saved.accessed()))));
+        boolean isDone = !accessed.equals(saved.accessed()) && patchIfAlive(saved.id(), touch, changes);
+        if (!isDone && !changes.isEmpty()) {
+            patchIfAlive(saved.id(), Change.none(), changes);
+        }
+    }
+
+    /** The old id ends before the login is stored, and the copy has all that other requests saved until then. */
+    private void move(GrammeSession session, String oldId, List<Change> changes) {
+        if (patchIfAlive(oldId, Change.remove(CREATED), changes)) {
+            bucket.get(oldId).ifPresent(json -> create(session, SessionDocuments.copy(json)));
+            bucket.delete(oldId);
+        }
+    }
+
+    private boolean patchIfAlive(String id, Change first, List<Change> others) {
+        try {
+            bucket.patch(id, others.stream().reduce(first, Change::and).ifExists(CREATED));
+            return true;
+        } catch (ConditionFailedException e) {
+            return false;
+        }
+    }
+
+    @Override
+    public @Nullable GrammeSession findById(String id) {
+        return isKey(id) ? bucket.read(id).flatMap(stored -> load(id, stored)).orElse(null) : null;
+    }
+
+    private Optional<GrammeSession> load(String id, Stored<String> stored) {
+        try {
+            return documents
+                    .read(id, stored.value())
+                    .filter(state -> !state.isExpired())
+                    .map(state -> {
+                        state.setSessionIdGenerator(ids);
+                        GrammeSession session = new GrammeSession(state);
+                        session.markSaved(stored.expires().orElse(Instant.MAX));
+                        return session;
+                    });
+        } catch (IOException e) {
+            LOG.log(System.Logger.Level.WARNING, "A user gets a new session, because an attribute can't be read: " + e);
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public void deleteById(String id) {
+        if (isKey(id)) {
+            bucket.delete(id);
+        }
+    }
+
+    /** The index is updated asynchronously, so a login of the last moment may be missing. */
+    @Override
+    public Map<String, GrammeSession> findByIndexNameAndIndexValue(String index, String principal) {
+        if (!PRINCIPAL_NAME_INDEX_NAME.equals(index)) {
+            return Map.of();
+        }
+        return bucket.query(INDEX, principal, Range.all())
+                .flatMap(entry -> Stream.ofNullable(findById(entry.key())))
+                .filter(session -> principal.equals(SessionDocuments.principal(session)))
+                .collect(Collectors.toMap(GrammeSession::getId, session -> session, (one, same) -> one));
+    }
+
+    /** The id comes from a cookie, which may contain anything. */
+    private static boolean isKey(String id) {
+        return !id.isEmpty() && id.length() <= MAX_ID_CHARACTERS && !id.equals(".") && !id.equals("..");
+    }
+
+    private Bucket<String> expiring(Session session) {
+        return bucket.expiringAfter(lifetime(session).plus(SLACK));
+    }
+
+    private static Duration lifetime(Session session) {
+        Duration interval = session.getMaxInactiveInterval();
+        return interval.isNegative() || interval.compareTo(LONGEST) > 0 ? LONGEST : interval;
+    }
+}

@@ -1,0 +1,10 @@
+/**
+ * Keeps the sessions of Spring Session in a strong bucket, each as one JSON document.
+ *
+ * <p><b>Concurrent requests keep each other's attributes</b>, because a request patches only those that it has set or
+ * removed. <b>A late request can't undo a logout</b>, because each patch requires that the session still exists.
+ */
+@NullMarked
+package dev.gramme.spring.session;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,118 @@
+package dev.gramme.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gramme.client.Change;
+import dev.gramme.client.Gramme;
+import dev.gramme.client.RequestFailedException;
+import dev.gramme.spring.session.AttributeCodec;
+import dev.gramme.spring.session.GrammeSession;
+import dev.gramme.spring.session.GrammeSessionRepository;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.springframework.core.serializer.DefaultDeserializer;
+import org.springframework.core.serializer.DefaultSerializer;
+import org.springframework.session.FindByIndexNameSessionRepository;
+import org.springframework.session.UuidSessionIdGenerator;
+
+class SessionsTest {
+    private static final Gramme GRAMME = Gramme.connect(DevelopmentNode.URL);
+    private static final GrammeSessionRepository SESSIONS = new GrammeSessionRepository(
+            GRAMME,
+            "sessions",
+            Duration.ofHours(1),
+            UuidSessionIdGenerator.getInstance(),
+            new AttributeCodec(new DefaultSerializer(), new DefaultDeserializer()));
+
+    private final String id = newSession();
+    private final GrammeSession slow = SESSIONS.findById(id);
+    private final GrammeSession quick = SESSIONS.findById(id);
+
+    private static String newSession() {
+        GrammeSession session = SESSIONS.createSession();
+        session.setAttribute("old", 1);
+        session.removeAttribute("never");
+        SESSIONS.save(session);
+        return session.getId();
+    }
+
+    @AfterAll
+    static void close() {
+        GRAMME.close();
+    }
+
+    @Test
+    void concurrent_requests_keep_each_others_attributes_and_the_later_access() {
+        slow.setLastAccessedTime(Instant.now());
+        slow.setAttribute("a/b~", 7L);
+        quick.setLastAccessedTime(Instant.now().plusSeconds(1));
+        quick.setAttribute("", "x");
+        quick.removeAttribute("old");
+        SESSIONS.save(quick);
+        SESSIONS.save(slow);
+
+        GrammeSession found = SESSIONS.findById(id);
+        assertThat(found.getAttributeNames()).containsOnly("a/b~", "");
+        assertThat(found.<Object>getAttribute("a/b~")).isEqualTo(7L);
+        assertThat(found.getLastAccessedTime()).isEqualTo(quick.getLastAccessedTime());
+    }
+
+    @Test
+    void a_late_request_cannot_undo_a_logout_even_with_a_new_id() {
+        SESSIONS.deleteById(id);
+        slow.setAttribute("late", 1);
+        SESSIONS.save(slow);
+        quick.changeSessionId();
+        SESSIONS.save(quick);
+
+        assertThat(GRAMME.bucket("sessions", String.class).getAll(List.of(id, quick.getId())))
+                .isEmpty();
+    }
+
+    @Test
+    void a_login_moves_all_attributes_to_a_new_id_which_is_found_by_its_user() {
+        slow.changeSessionId();
+        slow.setAttribute(FindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME, "1001");
+        quick.setAttribute("0", "tea");
+        SESSIONS.save(quick);
+        SESSIONS.save(slow);
+
+        assertThat(SESSIONS.findById(id)).isNull();
+        assertThat(SESSIONS.findById(slow.getId()).getAttributeNames()).contains("old", "0");
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(1))
+                .ignoreExceptionsInstanceOf(RequestFailedException.class)
+                .untilAsserted(
+                        () -> assertThat(SESSIONS.findByPrincipalName("1001")).containsOnlyKeys(slow.getId()));
+    }
+
+    @Test
+    void a_session_lasts_as_long_as_its_interval_says() {
+        quick.setMaxInactiveInterval(Duration.ofSeconds(-1));
+        SESSIONS.save(quick);
+        assertThat(GRAMME.bucket("sessions", String.class)
+                        .read(id)
+                        .orElseThrow()
+                        .expires()
+                        .orElseThrow())
+                .isAfter(Instant.now().plus(Duration.ofDays(1_000)));
+
+        quick.setMaxInactiveInterval(Duration.ofSeconds(1));
+        quick.setLastAccessedTime(Instant.now().minusSeconds(2));
+        SESSIONS.save(quick);
+        assertThat(SESSIONS.findById(id)).isNull();
+    }
+
+    @Test
+    void a_garbled_cookie_or_an_unreadable_attribute_is_no_session() {
+        GRAMME.bucket("sessions", String.class).patch(id, Change.set("/attributes/old", "AAAAAAAA"));
+
+        assertThat(Stream.of(id, "", "..", "a/\0?", "x".repeat(5_000)).map(SESSIONS::findById))
+                .containsOnlyNulls();
+    }
+}
