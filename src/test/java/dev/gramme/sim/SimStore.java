@@ -145,4 +145,9 @@ public record SimStore(SimNode node, @Nullable SlowReads slowReads) implements S
     public boolean isWritable() {
         return !node.disk().isKnownFull();
     }
+
+    @Override
+    public boolean takesDeletes() {
+        return isWritable() || !node.disk().isFull();
+    }
 }

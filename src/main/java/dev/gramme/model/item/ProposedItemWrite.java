@@ -66,6 +66,11 @@ public record ProposedItemWrite(Content content, Bytes result, boolean isWorthRe
         return item == null ? null : ItemResult.repeated(write, item).encode();
     }
 
+    /** Whether the change is a DeleteItem. */
+    public static boolean deletes(Action.ItemChange change) {
+        return ItemWriteReader.decode(change.write()).isDelete();
+    }
+
     /** Reads the outcome at the node that the client has asked. */
     static ItemResult resultOf(ItemWrite write, PutOutcome outcome) {
         if (outcome instanceof PutOutcome.Failed(Failure why, String detail)) {

@@ -49,6 +49,7 @@ public final class ClusterView {
 
     private final @Nullable PreferenceList[] reads;
     private final @Nullable PreferenceList[] writes;
+    private @Nullable ClusterView forDeletes;
 
     /**
      * @param liveness the state of every member of the ring, this node included; a missing one counts as down
@@ -269,6 +270,28 @@ public final class ClusterView {
     /** Whether {@code node} {@linkplain #mayAnswer may answer}, and its disk takes writes. */
     public boolean mayStore(NodeId node) {
         return mayAnswer(node) && liveness.getOrDefault(node, Liveness.DOWN).writable();
+    }
+
+    /** Returns the view by which deletes are routed: members with full disks count as writable. */
+    public ClusterView forDeletes() {
+        ClusterView view = forDeletes;
+        if (view == null) {
+            SortedMap<NodeId, Liveness> withRoom = new TreeMap<>(liveness);
+            withRoom.replaceAll((node, known) -> new Liveness(known.state(), true));
+            view = withRoom.equals(liveness)
+                    ? this
+                    : new ClusterView(
+                            topology, withRoom, nonMembers, olderFormats, bootIds, current, sites, isDiskChecked);
+            forDeletes = view;
+        }
+        return view;
+    }
+
+    /** As {@link #firstWritableOwner}, but an owner with a full disk will do if there is no other. */
+    public @Nullable NodeId firstDeletingOwner(int partition) {
+        return firstWritableOwner(partition) instanceof NodeId owner
+                ? owner
+                : forDeletes().firstWritableOwner(partition);
     }
 
     /** Returns the first of a partition's settled owners that can write now; null if none can. */

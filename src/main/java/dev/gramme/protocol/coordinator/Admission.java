@@ -153,7 +153,9 @@ public final class Admission {
         if (!isConfirmedFor(request.quorum(), event.cluster().view())) {
             return failed(Failure.UNAVAILABLE, self + RING_UNCONFIRMED);
         }
-        if (!context.local().isWritable()) {
+        if (!(request.freesSpace()
+                ? context.local().takesDeletes()
+                : context.local().isWritable())) {
             return failed(Failure.STORAGE_FULL, "the disk of " + self + " is full or can't keep up");
         }
         return null;

@@ -2,6 +2,7 @@ package dev.gramme.protocol.coordinator;
 
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.document.DocumentState;
+import dev.gramme.model.item.ProposedItemWrite;
 import dev.gramme.model.request.Action;
 import dev.gramme.model.request.ClientWrite;
 import dev.gramme.model.request.Failure;
@@ -11,10 +12,12 @@ import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.Quorum;
 import dev.gramme.model.request.SharedChange;
 import dev.gramme.model.request.WriteMode;
+import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.model.version.Content;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.LocalReplica;
 import dev.gramme.protocol.core.ReadResult;
@@ -101,6 +104,26 @@ public record PutRequest(ReplyTarget replyTarget, ClientWrite write, int partiti
     /** Whether this is a read of a strong key: see {@code StrongRead}. */
     public boolean isRead() {
         return write instanceof PutCommand put && put.action() instanceof Action.Read;
+    }
+
+    /** Whether nodes with full disks take part: this is a delete, or a step that reads and deletes may wait for. */
+    public boolean freesSpace() {
+        return write instanceof PutCommand put
+                && switch (put.action()) {
+                    case Action.Put(Content content) -> content.tombstone();
+                    case Action.ItemChange change -> ProposedItemWrite.deletes(change);
+                    case Action.Read read -> true;
+                    case Action.Release release -> true;
+                    case Action.Trim trim -> true;
+                    case Action.Patch patch -> false;
+                    case Action.Lock lock -> false;
+                    case Action.Restore restore -> false;
+                };
+    }
+
+    /** Returns the view that says which nodes can store this write. */
+    public ClusterView routing(ClusterView view) {
+        return freesSpace() ? view.forDeletes() : view;
     }
 
     /** Returns the kind of quorum. A local one counts only this data centre, which is never enough for a strong key. */

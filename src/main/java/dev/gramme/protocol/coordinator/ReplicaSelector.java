@@ -29,7 +29,7 @@ public final class ReplicaSelector {
      *   <li>this node, if it is an owner,
      *   <li>the other owners. While the ring changes, future owners are among these: they do not hold the key yet,
      *   <li>fallbacks and then further nodes, this one first: if no owner can be reached, any node may take the write,
-     *   <li>suspected owners.
+     *   <li>suspected owners, and for a delete those with full disks.
      * </ol>
      *
      * A strict put is coordinated by owners only. The changes of a document all go to its first owner that is up, where
@@ -61,7 +61,7 @@ public final class ReplicaSelector {
         moveSlowOwnersBack(nodes, request.partition(), cluster, isSlow);
         orderBySite(nodes, request.partition(), cluster);
         for (NodeId owner : list.missing()) {
-            if (cluster.view().mayStore(owner)) {
+            if (request.routing(cluster.view()).mayStore(owner)) {
                 nodes.add(owner);
             }
         }

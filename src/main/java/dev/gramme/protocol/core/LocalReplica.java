@@ -25,6 +25,9 @@ public interface LocalReplica {
     /** Whether the disk takes writes. */
     boolean isWritable();
 
+    /** Whether the disk takes writes that free space, as a full one usually does. */
+    boolean takesDeletes();
+
     /** Null if the partition's store can't be read. */
     @Nullable
     ReadResult read(int partition, Key key, ClusterState clusterState);

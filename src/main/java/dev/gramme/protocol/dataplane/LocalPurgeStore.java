@@ -116,7 +116,7 @@ final class LocalPurgeStore implements PurgeStore {
 
     @Override
     public boolean isWritable() {
-        return store.isWritable();
+        return store.takesDeletes();
     }
 
     @Override

@@ -128,6 +128,11 @@ final class LocalStores implements TransferStore, HintDelivery.Holder, BulkCopie
     }
 
     @Override
+    public boolean takesHandoffs() {
+        return store.takesDeletes();
+    }
+
+    @Override
     public @Nullable StateComparison compare(int partition, List<Message.KeyState> offers) {
         try {
             return replica.partitionWriter().compare(partition, offers);
@@ -166,7 +171,7 @@ final class LocalStores implements TransferStore, HintDelivery.Holder, BulkCopie
 
     @Override
     public boolean reassign(Hints.Hint hint, List<NodeId> newOwners, EventContext event) {
-        if (!replica.isWritable() || replica.stateView().hasJustWritten(hint.key())) {
+        if (!takesHandoffs() || replica.stateView().hasJustWritten(hint.key())) {
             return false;
         }
         try {

@@ -87,12 +87,12 @@ public final class PeerRequestHandler {
     public void answerPut(NodeId from, Message.ReplicaPut message, EventContext event) {
         Effects out = event.out();
         out.count(MetricEvent.REPLICA_WRITE);
-        if (!replica.isWritable()) {
-            out.send(from, new Message.ReplicaPutReply(message.id(), ReplicaStatus.STORAGE_FULL));
-            return;
-        }
         try {
-            storeOrRefuse(from, message, event);
+            if (replica.hasRoomFor(message.key(), message.state(), event.cluster())) {
+                storeOrRefuse(from, message, event);
+            } else {
+                out.send(from, new Message.ReplicaPutReply(message.id(), ReplicaStatus.STORAGE_FULL));
+            }
         } catch (StoreBrokenException e) {
             out.send(from, new Message.ReplicaPutReply(message.id(), ReplicaStatus.STORAGE_BROKEN));
         }

@@ -81,6 +81,10 @@ public final class PendingStateView {
         return store.isWritable();
     }
 
+    public boolean takesDeletes() {
+        return store.takesDeletes();
+    }
+
     /** @throws StoreBrokenException if the store can't be read */
     public VersionSet owned(int partition, Key key) {
         VersionSet written = thisEvent.isEmpty() ? null : thisEvent.get(new Location(key, null));

@@ -128,6 +128,29 @@ public final class Replica implements LocalReplica {
     }
 
     @Override
+    public boolean takesDeletes() {
+        return stateView.takesDeletes();
+    }
+
+    /**
+     * Whether the disk has room for what {@link #merge} would write.
+     *
+     * @throws StoreBrokenException if the partition's store can't be read
+     */
+    boolean hasRoomFor(Key key, VersionSet state, ClusterState cluster) {
+        if (isWritable()) {
+            return true;
+        }
+        if (!takesDeletes()) {
+            return false;
+        }
+        int partition = cluster.partitionOf(key);
+        VersionSet held = cluster.owns(self, partition) ? stateView.owned(partition, key) : VersionSet.EMPTY;
+        VersionSet merged = held.merge(state).applyPolicy(cluster.policy(key));
+        return DiskReserve.admits(held, merged, partition, self, cluster.view());
+    }
+
+    @Override
     public long digestOf(int partition, VersionSet state) {
         return store.digestOf(partition, state);
     }
@@ -322,11 +345,13 @@ public final class Replica implements LocalReplica {
     /** Merges what a read has found, unless tombstones were purged meanwhile. The client has its answer already. */
     @Override
     public void repair(int partition, Key key, VersionSet state, PurgeFence fence, EventContext event) {
-        if (!isWritable() || fence.isOlderThan(event.cluster().purgeFences().minimumMergeFence(partition))) {
+        if (fence.isOlderThan(event.cluster().purgeFences().minimumMergeFence(partition))) {
             return;
         }
         try {
-            merge(partition, key, state, /* hintFor= */ null, event);
+            if (hasRoomFor(key, state, event.cluster())) {
+                merge(partition, key, state, /* hintFor= */ null, event);
+            }
         } catch (StoreBrokenException e) {
             // The state was readable a moment ago.
             return;

@@ -203,4 +203,9 @@ public interface ReplicaStore {
 
     /** Whether the disk accepts writes now. */
     boolean isWritable();
+
+    /** Whether the disk accepts writes that free space. A full one still does, from its {@link DiskReserve}. */
+    default boolean takesDeletes() {
+        return isWritable();
+    }
 }

@@ -24,6 +24,7 @@ import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.message.StateDelta;
 import dev.gramme.protocol.message.Vote;
 import dev.gramme.protocol.message.VoteRequest;
+import dev.gramme.protocol.replica.DiskReserve;
 import dev.gramme.protocol.replica.DotSource;
 import dev.gramme.protocol.replica.PendingStateView;
 import dev.gramme.protocol.replica.StoreBrokenException;
@@ -90,7 +91,7 @@ public final class Acceptor {
         if (incompletePartitions.isIncomplete(partition)) {
             return ReplicaStatus.INCOMPLETE;
         }
-        return stateView.isWritable() ? ReplicaStatus.OK : ReplicaStatus.STORAGE_FULL;
+        return stateView.takesDeletes() ? ReplicaStatus.OK : ReplicaStatus.STORAGE_FULL;
     }
 
     /**
@@ -242,7 +243,10 @@ public final class Acceptor {
         if (after.isEmpty() || (after.equals(held) && stateView.isStored(key, /* hintFor= */ null))) {
             // Nothing to write, but the vote must still wait if an earlier write of this state is not durable yet.
             writeId = stateView.pendingWrite(key, /* hintFor= */ null);
-        } else if (stateView.isWritable()) {
+        } else if (stateView.isWritable()
+                || (stateView.takesDeletes()
+                        && DiskReserve.admits(
+                                held, after, partition, self, event.cluster().view()))) {
             // The log may store a delta in place of the state. But an unchanged state gets here only if its earlier
             // write has failed, so the log has no base for a delta.
             if (!after.equals(held)) {

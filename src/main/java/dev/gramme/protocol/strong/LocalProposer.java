@@ -139,6 +139,9 @@ public final class LocalProposer implements Proposer {
         if (refusal == null) {
             refusal = refusalIfLost(request);
         }
+        if (refusal == null) {
+            refusal = refusalIfFull(request, event.cluster().view(), context);
+        }
         if (refusal != null) {
             return refusal;
         }
@@ -262,6 +265,24 @@ public final class LocalProposer implements Proposer {
         }
         return new PutOutcome.Failed(
                 Failure.DATA_LOST, Admission.lost(request.partition(), "its strong keys can't be used"));
+    }
+
+    /** Full owners promise ballots but accept no values, so a round would leave the outcome of a put unknown. */
+    private static PutOutcome.@Nullable Failed refusalIfFull(
+            PutRequest request, ClusterView view, CoordinatorContext context) {
+        if (!context.local().isWritable()) {
+            return request.freesSpace() ? null : abstention(ReplicaStatus.STORAGE_FULL, context.self());
+        }
+        Majority majority = Majority.of(view, request.partition());
+        if (majority.isReachedBy(view::mayStore) || request.freesSpace()) {
+            return null;
+        }
+        return new PutOutcome.Failed(Failure.STORAGE_FULL, majority.lacking(owner -> {
+            if (!view.mayAnswer(owner)) {
+                return "can't be reached";
+            }
+            return view.mayStore(owner) ? null : Majority.troubleOf(ReplicaStatus.STORAGE_FULL);
+        }));
     }
 
     @Override

@@ -107,7 +107,7 @@ public final class TableUpkeep {
 
     /** Whether this node does the tasks for which one node is enough: it is partition 0's first writable owner. */
     private boolean isFirst() {
-        return self.equals(view.get().firstWritableOwner(0));
+        return self.equals(view.get().firstDeletingOwner(0));
     }
 
     private void emptyDeletedTables(Runnable done) {

@@ -61,7 +61,7 @@ public interface PurgeStore {
     /** Whether this node owns the partition and may have lost some of it. */
     boolean isIncomplete(int partition);
 
-    /** Whether the disk accepts writes now. */
+    /** Whether the disk accepts purges and promises now, as a full one usually does. */
     boolean isWritable();
 
     /**

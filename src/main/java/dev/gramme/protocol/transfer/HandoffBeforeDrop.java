@@ -60,7 +60,7 @@ final class HandoffBeforeDrop {
     boolean handOffPage(int partition, EventContext event) {
         PurgeFence promisedFence = event.cluster().purgeFences().promisedFence(partition);
         if (promisedFence.isOlderThan(event.cluster().purgeFences().minimumHintFence(partition))
-                || !transferStore.isWritable()) {
+                || !transferStore.takesHandoffs()) {
             return false;
         }
         Progress progress = progress(partition, promisedFence);

@@ -17,6 +17,11 @@ public interface TransferStore extends OwnedStates {
     /** Whether this node holds any data of the partition. */
     boolean holds(int partition);
 
+    /** Whether the disk takes the hints by which this node gets rid of data, as a full one usually does. */
+    default boolean takesHandoffs() {
+        return isWritable();
+    }
+
     /** Whether comparing the partition's Merkle leaves costs less than comparing its keys. */
     default boolean isLarge(int partition) {
         return false;

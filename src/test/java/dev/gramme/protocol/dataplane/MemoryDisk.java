@@ -39,6 +39,7 @@ public final class MemoryDisk implements SearchingStore, DotSource {
     private final SortedMap<Integer, PurgeFence> restoreFences = new TreeMap<>();
     public final InMemoryIncompletePartitions losses = new InMemoryIncompletePartitions();
     public boolean writable = true;
+    public boolean hasReserve;
     public boolean isBuildingIndex;
     public boolean broken;
 
@@ -202,6 +203,11 @@ public final class MemoryDisk implements SearchingStore, DotSource {
     @Override
     public boolean isWritable() {
         return writable;
+    }
+
+    @Override
+    public boolean takesDeletes() {
+        return writable || hasReserve;
     }
 
     /**

@@ -172,14 +172,19 @@ public final class SimDisk {
         return incompletePartitions;
     }
 
-    /** Returns whether the node knows that the disk is full. It learns this from a write that fails. */
+    /** Returns whether the node knows that the disk is full. It may learn this from a write that fails. */
     public boolean isKnownFull() {
         return knownFull;
     }
 
     /** Returns whether a write would fail now. */
-    boolean isFull() {
+    public boolean isFull() {
         return full;
+    }
+
+    /** The node refuses values from now on, but its writes still succeed. */
+    public void fillUpToReserve() {
+        knownFull = true;
     }
 
     public void fill() {

@@ -68,4 +68,9 @@ class DelegatingStore implements SearchingStore {
     public boolean isWritable() {
         return store.isWritable();
     }
+
+    @Override
+    public boolean takesDeletes() {
+        return store.takesDeletes();
+    }
 }

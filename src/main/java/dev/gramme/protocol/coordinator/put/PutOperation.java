@@ -115,7 +115,7 @@ final class PutOperation extends Operation implements WriteWaiter {
                 request.quorum(),
                 secondCopy,
                 self,
-                view,
+                request.routing(view),
                 context.latency());
         PutOutcome.Failed refusal = Admission.refusal(request, event, context);
         // During a ring change, the old and the new owners each need their own W. Both numbers describe the set that
@@ -182,7 +182,7 @@ final class PutOperation extends Operation implements WriteWaiter {
         boolean isAnyRefused = true;
         while (isAnyRefused) {
             isAnyRefused = false;
-            plan.update(event.cluster().view());
+            plan.update(request.routing(event.cluster().view()));
             for (WriteAttempt attempt : attempts) {
                 if (attempt.state == State.PLANNED) {
                     sender.ask(attempt, attempt == plan.firstAt(attempt.node), event);

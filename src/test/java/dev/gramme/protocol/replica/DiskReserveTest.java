@@ -1,0 +1,87 @@
+package dev.gramme.protocol.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.Liveness;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.model.version.Content;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.dataplane.MiniCluster;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+class DiskReserveTest {
+    private static final Key KEY = Key.of("b", "k");
+    private static final Key ABSENT = Key.of("b", "absent");
+
+    private final MiniCluster cluster = new MiniCluster(4, 3);
+
+    private void fill(NodeId node) {
+        cluster.disks.get(node).writable = false;
+        cluster.disks.get(node).hasReserve = true;
+        cluster.publish(node, new Liveness(Liveness.State.UP, false));
+    }
+
+    private PutOutcome delete(Key key) {
+        NodeId asked = cluster.nonOwner(key);
+        VersionSet seen = cluster.get(asked, key).versions();
+        Content tombstone = Content.delete().withIdempotencyKey(Bytes.utf8("delete"));
+        return cluster.put(
+                asked, new PutCommand(key, seen.context(), seen.latestTime(), tombstone, RequestOptions.DEFAULT));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void a_full_cluster_refuses_puts_and_takes_deletes(ConflictPolicy policy) {
+        cluster.bucket("b", policy);
+        cluster.put(cluster.ids.getFirst(), KEY, CausalContext.EMPTY, "{}");
+        cluster.ids.forEach(this::fill);
+
+        assertRefusesPut();
+        assertThat(delete(KEY)).isInstanceOf(PutOutcome.Written.class);
+        assertThat(delete(ABSENT)).isInstanceOf(PutOutcome.Written.class);
+        assertThat(cluster.owners(KEY))
+                .allMatch(owner -> cluster.held(owner, KEY).values().isEmpty());
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void a_single_full_owner_stores_only_what_removes_one_of_its_values(ConflictPolicy policy) {
+        cluster.bucket("b", policy);
+        cluster.put(cluster.ids.getFirst(), KEY, CausalContext.EMPTY, "{}");
+        NodeId full = cluster.owners(KEY).stream()
+                .filter(cluster.owners(ABSENT)::contains)
+                .findFirst()
+                .orElseThrow();
+        fill(full);
+
+        cluster.put(full, ABSENT, CausalContext.EMPTY, "{}");
+        assertThat(delete(ABSENT)).isInstanceOf(PutOutcome.Written.class);
+        assertThat(delete(KEY)).isInstanceOf(PutOutcome.Written.class);
+        assertThat(cluster.held(full, ABSENT)).isEqualTo(VersionSet.EMPTY);
+        assertThat(cluster.held(full, KEY).values()).isEmpty();
+    }
+
+    @Test
+    void a_strong_put_fails_for_certain_if_only_its_proposer_has_room() {
+        cluster.bucket("b", ConflictPolicy.STRONG);
+        cluster.owners(KEY).subList(1, 3).forEach(this::fill);
+        assertRefusesPut();
+    }
+
+    private void assertRefusesPut() {
+        assertThat(cluster.put(cluster.ids.getFirst(), cluster.command(KEY, CausalContext.EMPTY, "{}")))
+                .isInstanceOfSatisfying(
+                        PutOutcome.Failed.class,
+                        failed -> assertThat(failed.failure()).isEqualTo(Failure.STORAGE_FULL));
+    }
+}
