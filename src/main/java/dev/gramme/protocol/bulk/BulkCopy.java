@@ -52,6 +52,9 @@ final class BulkCopy implements Requester {
     /** The budget of background work is charged one byte for this many bytes that are checked. */
     private static final int CHECKS_PER_COST = 4;
 
+    /** Completing, renaming and marking a file takes about eight fsyncs, however small it is. */
+    private static final int INSTALLATION_COST_BYTES = 8 * BackgroundBudget.FSYNC_COST_BYTES;
+
     /** @param ring the hash of the settled ring */
     record Route(int partition, NodeId from, NodeId to, long ring) {}
 
@@ -207,7 +210,7 @@ final class BulkCopy implements Requester {
         copy = piece.copy();
         position = piece.next();
         fence = piece.fence();
-        budget.used(piece.sizeBytes(), event.nanos());
+        budget.used(piece.sizeBytes() + (position.isEmpty() ? INSTALLATION_COST_BYTES : 0), event.nanos());
         listener.received(piece.sizeBytes(), event);
         BulkStore.Incoming target = file;
         run(Step.WRITING, () -> target.add(new BulkStore.Piece(piece.parts(), piece.next())), this::written, event);

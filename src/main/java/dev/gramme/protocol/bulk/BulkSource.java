@@ -154,7 +154,9 @@ public final class BulkSource {
             readsInFlight--;
             BulkPiece answer = piece.map(read -> answerWith(read, request, copy, session, at))
                     .orElseGet(() -> refusal(request, ReplicaStatus.STORAGE_BROKEN, at));
-            budget.used(PIECE_COST_BYTES + answer.sizeBytes(), at.nanos());
+            // The first read flushes the partition.
+            int flushCost = request.position().isEmpty() ? BackgroundBudget.FSYNC_COST_BYTES : 0;
+            budget.used(PIECE_COST_BYTES + flushCost + answer.sizeBytes(), at.nanos());
             at.out().send(from, answer);
         });
     }

@@ -14,6 +14,9 @@ public interface BackgroundBudget {
     /** The cost of reading or merging one key, besides the bytes of its state. */
     int KEY_COST_BYTES = 1 << 10;
 
+    /** The cost of committing and fsyncing a file, besides the bytes written. */
+    int FSYNC_COST_BYTES = 32 << 10;
+
     /** Whether the next slice may begin. */
     boolean isOpen(long nowNanos);
 
@@ -23,6 +26,11 @@ public interface BackgroundBudget {
      * @param mostBytes the most that the work would take by itself
      */
     int sliceBytes(int mostBytes);
+
+    /** Whether there were clients at the last {@link #isOpen}. Only they limit the size of slices. */
+    default boolean yieldsToClients() {
+        return sliceBytes(Integer.MAX_VALUE) < Integer.MAX_VALUE;
+    }
 
     /**
      * A slice has ended.

@@ -48,8 +48,9 @@ final class AdaptiveRate {
         bytesPerSecond = Math.min(MAX_BYTES_PER_SECOND, bytesPerSecond * (1 + raise));
     }
 
-    /** The work or the clients have gone, so the last limit says little about the next one. */
+    /** The work or the clients have gone, so the last limit says little about the next one (RFC 5681, 4.1). */
     void startAgain() {
         isStarting = true;
+        bytesPerSecond = Math.min(bytesPerSecond, HARMLESS_BYTES_PER_SECOND);
     }
 }

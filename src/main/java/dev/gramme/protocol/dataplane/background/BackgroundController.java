@@ -82,11 +82,12 @@ public final class BackgroundController implements BackgroundAdmission {
     private long windowBytes;
     /** Whether the rate has made any work wait since {@link #judgedNanos}. If not, there is no reason to raise it. */
     private boolean isWorkHeldBack;
-    /** When {@link #adjustRate} last ran. The two counts of answers to clients below begin then. */
+    /** When {@link #adjustRate} last ran. The counts of answers to clients below begin then. */
     private long judgedNanos;
 
     private int answers;
     private int unusualAnswers;
+    private int slowAnswers;
     /** The number of consecutive windows without background work, up to {@link #QUIET_WINDOWS}. */
     private int quietWindows = QUIET_WINDOWS;
 
@@ -117,6 +118,8 @@ public final class BackgroundController implements BackgroundAdmission {
         boolean isQuiet = quietWindows == QUIET_WINDOWS && windowBytes < QUIET_BYTES;
         if (isQuiet || (!signal.isKnown() && rate.bytesPerSecond() == AdaptiveRate.MIN_BYTES_PER_SECOND)) {
             signal.learn(value);
+        } else {
+            signal.learnBound(value);
         }
         if (!isQuiet) {
             signal.count(value);
@@ -125,6 +128,7 @@ public final class BackgroundController implements BackgroundAdmission {
             lastClientNanos = nowNanos;
             answers++;
             unusualAnswers += signal.isUnusual(value) ? 1 : 0;
+            slowAnswers += value > signal.limit() ? 1 : 0;
         }
         if (nowNanos - windowNanos >= WINDOW_NANOS) {
             windowNanos = nowNanos;
@@ -151,13 +155,14 @@ public final class BackgroundController implements BackgroundAdmission {
         if (isSlow) {
             lowered++;
             rate.lower();
-        } else if (isWorkHeldBack && answers > 0) {
+        } else if (isWorkHeldBack && answers > 0 && slowAnswers <= answers / SlowSamples.JUDGED_SAMPLES) {
             raised++;
             rate.raise(unusualAnswers <= answers / ANSWERS_PER_UNUSUAL);
         }
         judgedNanos = windowNanos;
         answers = 0;
         unusualAnswers = 0;
+        slowAnswers = 0;
         isWorkHeldBack = false;
     }
 

@@ -9,6 +9,8 @@ import dev.gramme.protocol.dataplane.DataEffect;
 import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.dataplane.RequestIds;
 import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.Vote;
+import dev.gramme.protocol.message.VoteRequest;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -68,6 +70,10 @@ public final class ForegroundLatency {
                 && RequestIds.originOf(put.id()) == RequestOrigin.COORDINATOR
                 && BackupContents.isOfClient(put.key())) {
             writes.put(new FromPeer(from, put.id()), nowNanos);
+        } else if (event instanceof DataEvent.Received(NodeId from, VoteRequest vote)
+                && !(vote instanceof VoteRequest.Look)
+                && BackupContents.isOfClient(vote.key())) {
+            writes.put(new FromPeer(from, vote.id()), nowNanos);
         } else if (event instanceof DataEvent.Tick(int queued)) {
             control.observe(LatencySignal.LATE_TICKS, Math.max(0, nowNanos - tickDueNanos), nowNanos);
             control.observe(LatencySignal.QUEUED_EVENTS, queued, nowNanos);
@@ -84,6 +90,8 @@ public final class ForegroundLatency {
                 observe(LatencySignal.GETS, requests.remove(request), nowNanos);
             } else if (effect instanceof DataEffect.Send(NodeId to, Message.ReplicaPutReply reply, long deadline)) {
                 observe(LatencySignal.REPLICA_WRITES, writes.remove(new FromPeer(to, reply.id())), nowNanos);
+            } else if (effect instanceof DataEffect.Send(NodeId to, Vote vote, long deadline)) {
+                observe(LatencySignal.REPLICA_WRITES, writes.remove(new FromPeer(to, vote.id())), nowNanos);
             }
         }
     }

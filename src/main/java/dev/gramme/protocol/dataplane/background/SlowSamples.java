@@ -6,14 +6,18 @@ package dev.gramme.protocol.dataplane.background;
  * twice that percentile. Not thread-safe.
  *
  * <p>The estimate rises by 5% with each sample above it, and falls by a 99th of that with each other one. So it settles
- * where one sample in a hundred is above it (stochastic approximation, Robbins and Monro 1951).
+ * where one sample in a hundred is above it (stochastic approximation, Robbins and Monro 1951). That takes
+ * thousands of samples from a start that is too high, so the estimate also drops to the largest sample of a series.
  */
 final class SlowSamples {
     /** With fewer samples the percentile is not known. */
     static final int MIN_SAMPLES = 300;
 
     /** So many samples are judged together. */
-    private static final int JUDGED_SAMPLES = 100;
+    static final int JUDGED_SAMPLES = 100;
+
+    /** The first series is short, and includes samples during background work: a joining node gets no others. */
+    private static final int FIRST_SERIES = 50;
 
     private static final int SLOW_FACTOR = 2;
     private static final double RISE = 1.05;
@@ -25,6 +29,9 @@ final class SlowSamples {
 
     private double p99;
     private int learnt;
+    private boolean isFirstSeries = true;
+    private int seriesSamples;
+    private long seriesMax;
     private int samples;
     private int slow;
     private long allSlow;
@@ -39,6 +46,24 @@ final class SlowSamples {
     void learn(long sample) {
         learnt = Math.min(learnt + 1, MIN_SAMPLES);
         p99 = Math.max(leastP99, p99 * (sample > p99 ? RISE : FALL));
+        addToSeries(sample);
+    }
+
+    /** Adds a sample that background work may have slowed down, and that is thus only an upper bound. */
+    void learnBound(long sample) {
+        if (isFirstSeries) {
+            addToSeries(sample);
+        }
+    }
+
+    private void addToSeries(long sample) {
+        seriesMax = Math.max(seriesMax, sample);
+        if (++seriesSamples == (isFirstSeries ? FIRST_SERIES : MIN_SAMPLES)) {
+            p99 = Math.max(leastP99, Math.min(p99, (double) seriesMax));
+            isFirstSeries = false;
+            seriesSamples = 0;
+            seriesMax = 0;
+        }
     }
 
     /** Counts a sample during background work. */
@@ -74,9 +99,8 @@ final class SlowSamples {
 
     /** Samples above this are slow. */
     long limit() {
-        return isKnown()
-                ? Math.clamp((long) (SLOW_FACTOR * p99), signal.minLimit, signal.maxLimit)
-                : signal.initialLimit;
+        return Math.clamp(
+                (long) (SLOW_FACTOR * p99), signal.minLimit, isKnown() ? signal.maxLimit : signal.initialLimit);
     }
 
     BackgroundStatistics.SignalStatistics statistics() {

@@ -113,6 +113,23 @@ class BackgroundControllerTest {
     }
 
     @Test
+    void new_work_does_not_begin_at_the_rate_that_earlier_work_has_reached() {
+        machine.clients(100, 0).room(1L << 40).pass(10);
+        machine.pass(5, transfer);
+        assertTrue(rate() > 100 << 20, "it is " + rate());
+        machine.pass(5);
+        assertTrue(rate() <= 4 * AdaptiveRate.MIN_BYTES_PER_SECOND, "it is " + rate());
+    }
+
+    @Test
+    void a_joining_node_with_a_fast_disk_tightens_its_limit_within_a_second() {
+        machine.clients(0, 0).pass(1, transfer, now -> controller.observe(LatencySignal.PUTS, 2 * MILLI, now));
+        assertEquals(
+                LatencySignal.PUTS.minLimit,
+                controller.signal(LatencySignal.PUTS).limit());
+    }
+
+    @Test
     void the_rate_falls_within_seconds() {
         machine.clients(200, 0.1).pass(60);
         machine.pass(60, transfer);
