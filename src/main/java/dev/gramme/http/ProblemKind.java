@@ -154,7 +154,7 @@ public enum ProblemKind {
     STORAGE_FULL(
             507,
             "The disk is full",
-            "Enlarge the nodes' disks, add a node, or write less. Reads continue, and writes resume automatically.");
+            "Enlarge the nodes' disks, add a node, or delete keys. Reads continue, and writes resume automatically.");
 
     private final int status;
     private final String title;

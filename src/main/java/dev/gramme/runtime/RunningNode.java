@@ -73,6 +73,9 @@ final class RunningNode {
             NodeParts parts = new NodeParts(settings, http, storage, certificates, vertx, metrics, loadMeters, onStop);
             RunningNode node = new RunningNode(parts);
             parts.start(node::facts, node::storageChanged);
+            if (storage.status().full()) {
+                node.storageChanged();
+            }
             parts.registerMetrics(metrics);
             return node;
         } catch (RuntimeException e) {
@@ -112,7 +115,7 @@ final class RunningNode {
         parts.peerBridge.transport().certificatesChanged();
     }
 
-    private void storageChanged() {
+    private synchronized void storageChanged() {
         StorageStatus disk = parts.storage.status();
         parts.storageWatch.statusChanged(disk);
         announce(disk);

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /**
  * Carries out a checkpoint. A key that was written a hundred times since the last one is written to its file only once.
@@ -54,6 +55,7 @@ final class Checkpoint {
     private final StateAndHintStores stores;
     private final MemtableFlusher flusher;
     private final CheckpointPace pace;
+    private final SpaceMonitor space;
     private final List<Path> damagedSegments;
     private final CheckpointChoice choice;
     private final CheckpointFileWriter mark;
@@ -69,6 +71,7 @@ final class Checkpoint {
             LogWriter writer,
             CommitLog log,
             CheckpointPace pace,
+            SpaceMonitor space,
             List<Path> damagedSegments,
             NeededSegments marked) {
         this.context = stores.context();
@@ -79,6 +82,7 @@ final class Checkpoint {
         this.log = log;
         this.flusher = stores.states().flusher();
         this.pace = pace;
+        this.space = space;
         this.damagedSegments = damagedSegments;
         this.mark = new CheckpointFileWriter(stores, marked, writer);
     }
@@ -201,7 +205,7 @@ final class Checkpoint {
         if (!markRemovedFiles(chosen)) {
             return Flushed.FAILED;
         }
-        if (writer.isFull()) {
+        if (space.isFull()) {
             // Deletions first: they may free the space that the other files need.
             chosen.stream()
                     .filter(flusher::deletesFile)
@@ -211,25 +215,39 @@ final class Checkpoint {
         for (int partition = 0; partition < partitions; partition++) {
             if (chosen.get(partition)) {
                 long start = System.nanoTime();
-                long unflushedBefore = stores.unflushedBytes();
+                long bytes = flusher.bytes(partition);
+                boolean usesDisk = !flusher.isWritten(partition);
                 all = all.and(note(partition, nextSegment, flush(partition)));
                 if (all == Flushed.FAILED) {
                     return all;
                 }
-                if (paced) {
-                    pace.rest(start, unflushedBefore);
+                if (paced && usesDisk) {
+                    pace.rest(start, bytes);
                 }
             } else if (flusher.isWritten(partition)) {
                 choice.written(partition, nextSegment);
             }
         }
-        Flushed hints = flush(
-                context.directory().hintsFile(), stores.hints()::flush, stores.hints()::quarantineAfterFailedChange);
+        Flushed hints = !space.mayFlush(unflushedHintBytes())
+                ? Flushed.NO_ROOM
+                : flush(
+                        context.directory().hintsFile(),
+                        stores.hints()::flush,
+                        stores.hints()::quarantineAfterFailedChange);
         all = all.and(note(partitions, nextSegment, hints));
         if (all == Flushed.NOT_YET || all == Flushed.UNAVAILABLE) {
             repeatChanges(nextSegment);
         }
         return all;
+    }
+
+    private long unflushedHintBytes() {
+        return Math.max(
+                0,
+                stores.unflushedBytes()
+                        - IntStream.range(0, partitions)
+                                .mapToLong(flusher::bytes)
+                                .sum());
     }
 
     /**
@@ -255,6 +273,9 @@ final class Checkpoint {
     }
 
     private Flushed flush(int partition) {
+        if (!flusher.removesFile(partition) && !space.mayFlush(flusher.bytes(partition))) {
+            return Flushed.NO_ROOM;
+        }
         if (!markPurgedFence(partition)) {
             return Flushed.FAILED;
         }
@@ -274,6 +295,8 @@ final class Checkpoint {
         NOT_YET,
         /** The file can't be used now. */
         UNAVAILABLE,
+        /** The {@link DiskBudget} has no room for the changes. */
+        NO_ROOM,
         /** The checkpoint can't continue. */
         FAILED;
 

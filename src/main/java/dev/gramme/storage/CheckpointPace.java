@@ -4,8 +4,9 @@ import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.storage.log.LogWriter;
 import dev.gramme.storage.memory.Cells;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
-import org.jspecify.annotations.Nullable;
+import java.util.function.BooleanSupplier;
 
 /**
  * Slows two kinds of background work down, so that clients' requests find the disk free: checkpoints, which write
@@ -14,29 +15,29 @@ import org.jspecify.annotations.Nullable;
  * while the pending changes or the commit log are too large, because writes would then have to wait.
  */
 final class CheckpointPace {
-    /** The longest wait for the budget, however busy clients are. */
-    private static final int MAX_REST_MILLIS = 100;
-
     private static final long LEAST_REST_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
-    /** The fixed cost of committing and fsyncing a file, expressed in bytes written. */
-    private static final int FILE_COST_BYTES = 32 << 10;
 
     private final StorageSettings settings;
+
     /** The memory that holds the pending changes. */
     private final Cells unflushed;
 
     private final LogWriter log;
+    private final SpaceMonitor space;
+    private final FilePause pause;
+    private final AtomicInteger waitingThreads = new AtomicInteger();
     private volatile boolean stopping;
-    private volatile @Nullable BackgroundBudget budget;
 
-    CheckpointPace(StorageSettings settings, Cells unflushed, LogWriter log) {
+    CheckpointPace(StorageSettings settings, Cells unflushed, LogWriter log, SpaceMonitor space) {
         this.settings = settings;
         this.unflushed = unflushed;
         this.log = log;
+        this.space = space;
+        this.pause = new FilePause(settings.partitions());
     }
 
     void setBudget(BackgroundBudget given) {
-        budget = given;
+        pause.setBudget(given);
     }
 
     /** Ends all pauses, for a shutdown. */
@@ -44,22 +45,32 @@ final class CheckpointPace {
         stopping = true;
     }
 
+    /** Runs work that waits for the checkpoint in progress, which leaves no gaps between files meanwhile. */
+    boolean awaitedBy(BooleanSupplier work) {
+        waitingThreads.incrementAndGet();
+        try {
+            return work.getAsBoolean();
+        } finally {
+            waitingThreads.decrementAndGet();
+        }
+    }
+
     /**
-     * Pauses after a file: as long as it took, up to {@link #LEAST_REST_NANOS}, and then until the budget is open.
+     * Pauses after a file was written or deleted: as long as that took, up to {@link #LEAST_REST_NANOS}, and then until
+     * the budget is open. While memory does not call for the checkpoint, it is also spread over time.
      *
      * @param startNanos when the file was begun
-     * @param unflushedBefore the unflushed bytes at that time
      */
-    void rest(long startNanos, long unflushedBefore) {
-        if (!mayRest()) {
+    void rest(long startNanos, long writtenBytes) {
+        if (!mayRest() || space.needsCheckpoint()) {
             return;
         }
         LockSupport.parkNanos(Math.min(System.nanoTime() - startNanos, LEAST_REST_NANOS));
-        // Zero or negative if new writes have outpaced the checkpoint.
-        long written = unflushedBefore - unflushed.usedBytes();
-        BackgroundBudget given = budget;
-        if (given != null && written > 0) {
-            rest(given, written + FILE_COST_BYTES);
+        long cost = writtenBytes + BackgroundBudget.FSYNC_COST_BYTES;
+        if (waitingThreads.get() > 0 || space.isFull() || settings.mustWriteSome(waitingBytes())) {
+            pause.afterBytes(cost, this::mayRest);
+        } else {
+            pause.afterFile(cost, this::mayRest);
         }
     }
 
@@ -70,22 +81,15 @@ final class CheckpointPace {
      *     it
      */
     boolean restInCompaction(long bytes) {
-        BackgroundBudget given = budget;
-        if (given != null && mayRest()) {
-            rest(given, bytes);
-        }
+        pause.afterBytes(bytes, this::mayRest);
         return mayRest();
     }
 
-    private void rest(BackgroundBudget given, long bytes) {
-        given.used(bytes, System.nanoTime());
-        long latest = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(MAX_REST_MILLIS);
-        while (mayRest() && System.nanoTime() - latest < 0 && !given.isOpen(System.nanoTime())) {
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(BackgroundBudget.RETRY_MILLIS));
-        }
+    private boolean mayRest() {
+        return !stopping && !settings.mustHurry(waitingBytes());
     }
 
-    private boolean mayRest() {
-        return !stopping && !settings.mustHurry(Math.max(unflushed.usedBytes(), log.bytes()));
+    private long waitingBytes() {
+        return Math.max(unflushed.usedBytes(), log.bytes());
     }
 }

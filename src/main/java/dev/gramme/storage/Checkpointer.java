@@ -40,6 +40,9 @@ public final class Checkpointer implements Runnable {
 
     private static final int RETRY_MILLIS = 1_000;
 
+    /** Deletes are flushed early once they have removed 1/8 of the data. */
+    private static final int GARBAGE_SHARE = 8;
+
     /**
      * A delta takes little room in the log, but a replay must rebuild the whole state from it. A checkpoint is
      * requested when these states add up to this size, which bounds the time of a replay.
@@ -57,29 +60,33 @@ public final class Checkpointer implements Runnable {
     private final CheckpointPace pace;
     private final HintCompaction compaction;
     private final QuietTime quiet;
+    private final SpaceMonitor space;
     /** This thread while it sleeps. */
     private volatile @Nullable Thread sleeping;
 
     private volatile boolean stopping;
     private volatile boolean requested;
     private volatile long checkpoints;
+    private volatile long shrunkBytesAtFlush;
 
     /** @param marked the segments that the files need, as the last checkpoint's mark says */
     Checkpointer(
             StateAndHintStores stores,
             LogWriter writer,
             CommitLog log,
+            SpaceMonitor space,
             List<Path> damagedSegments,
             NeededSegments marked) {
         this.settings = stores.context().settings();
         this.writer = writer;
         this.stores = stores;
         this.damagedSegments = new CopyOnWriteArrayList<>(damagedSegments);
-        this.pace = new CheckpointPace(settings, stores.memory(), writer);
-        this.checkpoint = new Checkpoint(stores, writer, log, pace, this.damagedSegments, marked);
+        this.pace = new CheckpointPace(settings, stores.memory(), writer, space);
+        this.space = space;
+        this.checkpoint = new Checkpoint(stores, writer, log, pace, space, this.damagedSegments, marked);
         this.quiet = new QuietTime(writer);
-        this.compaction = new HintCompaction(stores, writer, pace);
-        stores.states().bulk().checkpointedBy(this::checkpointUnlessStopping);
+        this.compaction = new HintCompaction(stores, writer, pace, space);
+        stores.states().bulk().checkpointedBy(() -> pace.awaitedBy(this::checkpointUnlessStopping));
     }
 
     /** How many checkpoints have ended since the node started. */
@@ -189,7 +196,9 @@ public final class Checkpointer implements Runnable {
         sleeping = null;
         if (!stopping) {
             // Also after a sleep, so that the write which ended it finds the disk free.
-            int millis = stores.unflushedBytes() > settings.segmentBytes() ? BUSY_POLL_MILLIS : POLL_MILLIS;
+            int millis = stores.unflushedBytes() > settings.segmentBytes() || space.needsCheckpoint()
+                    ? BUSY_POLL_MILLIS
+                    : POLL_MILLIS;
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(millis));
         }
     }
@@ -212,6 +221,7 @@ public final class Checkpointer implements Runnable {
         long ageMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - checkpoint.flushedNanos());
         int awaitedMillis = settings.areClientsBusy(unflushed) ? MAX_AGE_IF_AWAITED_MILLIS : MAX_AGE_IF_QUIET_MILLIS;
         if (requested
+                || space.needsCheckpoint()
                 || (ageMillis > awaitedMillis && isAwaited())
                 || (ageMillis > MAX_AGE_MILLIS && unflushed > 0)
                 || settings.mustWriteAll(waiting, Math.min(ageMillis, quiet.millis()))) {
@@ -227,13 +237,20 @@ public final class Checkpointer implements Runnable {
     /**
      * Whether something other than the size of the memtables needs a checkpoint: a dropped partition whose file must be
      * removed, a partition that was rebuilt after a loss but that the disk still lists as incomplete, a change of hints
-     * that the log refused, or pending changes on a full disk.
+     * that the log refused, pending changes on a full disk, or many deleted values.
      */
     private boolean isAwaited() {
         return stores.states().flusher().hasDrops()
                 || stores.incomplete().awaitsCheckpoint()
                 || stores.hints().reappearing().needCheckpoint()
-                || (writer.isFull() && stores.unflushedBytes() > 0);
+                || (space.isFull() && stores.unflushedBytes() > 0)
+                || hidesMuchGarbage();
+    }
+
+    /** Tombstones take little memory, but the space of their values can be freed only after they are flushed. */
+    private boolean hidesMuchGarbage() {
+        long shrunk = stores.states().updater().shrunkBytes() - shrunkBytesAtFlush;
+        return shrunk > settings.segmentBytes() && shrunk > stores.states().bytes() / GARBAGE_SHARE;
     }
 
     /**
@@ -248,6 +265,7 @@ public final class Checkpointer implements Runnable {
         requested = false;
         if (everything) {
             rebuiltBytes.set(0);
+            shrunkBytesAtFlush = stores.states().updater().shrunkBytes();
         }
         boolean complete = checkpoint.run(everything, paced);
         if (complete) {

@@ -28,6 +28,12 @@ final class Compactor {
 
     private static final SpaceLimit WHEN_QUIET = new SpaceLimit(1.5, 0);
 
+    /** For a disk with more garbage than headroom. */
+    private static final SpaceLimit WHEN_SHORT = new SpaceLimit(1.1, 0);
+
+    /** On a full disk, even a few deletes must free their space. */
+    private static final SpaceLimit WHEN_FULL = new SpaceLimit(1.005, 0);
+
     private static final int SLEEP_MILLIS = 5_000;
     /** The pause between two searches for work, so that a checkpoint of many files causes only a few. */
     private static final int POLL_MILLIS = 50;
@@ -40,7 +46,8 @@ final class Compactor {
     private final PartitionCompaction compaction;
     private final LogWriter log;
     private final QuietTime quiet;
-    private final MergePace pace = new MergePace();
+    private final SpaceMonitor space;
+    private final MergePace pace;
     private final Thread thread;
     private final AtomicLong merges = new AtomicLong();
 
@@ -58,11 +65,13 @@ final class Compactor {
     private volatile boolean stopping;
     private volatile boolean isManual;
 
-    Compactor(StateAndHintStores stores, LogWriter log) {
+    Compactor(StateAndHintStores stores, LogWriter log, SpaceMonitor space) {
         this.stores = stores;
         this.known = stores.partitionFiles().known();
         this.compaction = stores.partitionFiles().compaction();
         this.log = log;
+        this.space = space;
+        this.pace = new MergePace(stores.context().partitions());
         this.quiet = new QuietTime(log);
         this.thread = new Thread(
                 this::run, "gramme-merge-" + stores.context().settings().node());
@@ -126,14 +135,14 @@ final class Compactor {
             boolean isQuiet = quiet.isQuiet();
             int oldFiles = status().oldFiles();
             // If one file is old, the others probably are too, and nobody may open them soon.
-            if ((isQuiet || oldFiles > 0) && openUnknown()) {
+            if ((isQuiet || oldFiles > 0 || space.isFull()) && openUnknown()) {
                 return true;
             }
             reportConversion(oldFiles);
-            SpaceLimit usual = isQuiet ? WHEN_QUIET : WHEN_BUSY;
-            return next(compaction.isShortOfSpace() ? SpaceLimit.TIGHT : usual);
+            return next(isQuiet ? WHEN_QUIET : WHEN_BUSY);
         } catch (CancellationException stoppingOrFull) {
-            return false;
+            retryNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS);
+            return true;
         } catch (IOException | RuntimeException | Error failure) {
             if (failedBefore == 0) {
                 LOG.log(
@@ -172,30 +181,45 @@ final class Compactor {
     }
 
     /** Runs the most urgent merge or copy. Returns false if none is due. */
-    private boolean next(SpaceLimit limit) throws IOException {
-        boolean wasFull = log.isFull();
-        long room = compaction.room(wasFull);
-        PartitionCompaction.Task task = compaction.next(limit, room, wasFull, this::isEligible);
+    private boolean next(SpaceLimit usual) throws IOException {
+        DiskBudget budget = space.measure();
+        boolean isFull = space.isFull();
+        boolean isShort = isFull || compaction.freeableBytes() > budget.headroom();
+        SpaceLimit limit = isShort ? usual.orStricter(isFull ? WHEN_FULL : WHEN_SHORT) : usual;
+        long mergeRoom = budget.mergeRoom(isFull);
+        PartitionCompaction.Task task = compaction.next(limit, budget.room(), mergeRoom, this::isEligible);
         if (task == null) {
             return false;
         }
-        measureBacklog(room);
         boolean isDone = false;
         try {
-            compaction.run(task, bytes -> {
-                measureBacklog(room);
-                pace.rest(bytes);
-                // Give up at shutdown, if the disk has filled up since the task began, or if the partition was dropped.
-                return !stopping
-                        && (wasFull || !log.isFull())
-                        && !stores.states().hidesFile(task.partition());
-            });
+            adjustPace(task, budget, mergeRoom);
+            compaction.run(task, bytes -> goesOn(task, bytes, mergeRoom));
             isDone = true;
+            pace.restAfterFile();
         } finally {
             postponed.set(task.partition(), !isDone);
+            pace.setSpace(/* isUrgent= */ false, 0);
         }
         merges.incrementAndGet();
         return true;
+    }
+
+    /** Pauses after a step. Gives the task up at shutdown, before the disk runs out, or if the partition was dropped. */
+    private boolean goesOn(PartitionCompaction.Task task, long bytes, long mergeRoom) {
+        DiskBudget budget = space.measure();
+        adjustPace(task, budget, mergeRoom);
+        pace.rest(bytes);
+        return !stopping && !budget.isExhausted() && !stores.states().hidesFile(task.partition());
+    }
+
+    private void adjustPace(PartitionCompaction.Task task, DiskBudget budget, long mergeRoom) {
+        measureBacklog(mergeRoom);
+        boolean isShort = compaction.freeableBytes() / (space.tightness() > 0 ? 1 : 2) > budget.headroom();
+        // A full node takes only deletes, which need not be slowed down.
+        pace.setSpace(
+                isShort || compaction.isBehind(WHEN_BUSY),
+                isShort && task.isCopy() && !space.isFull() ? space.tightness() : 0);
     }
 
     /**

@@ -2,7 +2,6 @@ package dev.gramme.storage;
 
 import dev.gramme.storage.hint.HintFile;
 import dev.gramme.storage.log.LogWriter;
-import dev.gramme.storage.partition.PartitionCompaction;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 
@@ -18,16 +17,15 @@ final class HintCompaction {
     private static final double TIMES_WHEN_QUIET_OR_SHORT = 1.25;
     private static final int RETRY_MILLIS = 60_000;
 
-    /** Only asked how much room the disk has. */
-    private final PartitionCompaction partitions;
-
     private final HintFile hints;
     private final LogWriter log;
+    private final SpaceMonitor space;
     private final CheckpointPace pace;
     private long notBeforeNanos = System.nanoTime();
 
-    HintCompaction(StateAndHintStores stores, LogWriter log, CheckpointPace pace) {
-        this.partitions = stores.partitionFiles().compaction();
+    HintCompaction(StateAndHintStores stores, LogWriter log, CheckpointPace pace, SpaceMonitor space) {
+        this.space = space;
+
         this.hints = stores.hintFile();
         this.log = log;
         this.pace = pace;
@@ -41,7 +39,7 @@ final class HintCompaction {
             waitBeforeRetry();
         }
         try {
-            compact(isQuiet || partitions.isShortOfSpace() ? TIMES_WHEN_QUIET_OR_SHORT : TIMES_WHEN_BUSY);
+            compact(isQuiet || space.tightness() > 0 ? TIMES_WHEN_QUIET_OR_SHORT : TIMES_WHEN_BUSY);
         } catch (IOException | RuntimeException | Error failure) {
             // If the file is damaged, its next reader reports it. Checkpoints must go on after any failure.
             LOG.log(System.Logger.Level.WARNING, "The hints could not be compacted: {0}", failure.toString());
@@ -51,12 +49,19 @@ final class HintCompaction {
 
     /** Compacts the file if it is {@code times} as large as its live data. */
     void compact(double times) throws IOException {
-        boolean wasFull = log.isFull();
+
         if (hints.isWorthCompacting(times)
-                && hints.liveBytes() <= partitions.room(wasFull)
-                && !hints.compact(bytes -> pace.restInCompaction(bytes) && (wasFull || !log.isFull()))) {
+                && hints.liveBytes() <= room()
+                && !hints.compact(bytes ->
+                        pace.restInCompaction(bytes) && !space.measure().isExhausted())) {
             waitBeforeRetry();
         }
+    }
+
+    /** The copy must not make the node full, but may use the reserve if it is full already. */
+    private long room() {
+        DiskBudget budget = space.measure();
+        return space.isFull() ? budget.room() : budget.headroom();
     }
 
     private void waitBeforeRetry() {

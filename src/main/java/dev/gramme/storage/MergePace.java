@@ -3,8 +3,6 @@ package dev.gramme.storage;
 import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.storage.run.MergePolicy;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Balances clients against the {@link Compactor}, the thread that merges the sorted runs (SSTables) which writes add to
@@ -23,14 +21,29 @@ final class MergePace {
     private static final double MAX_THROTTLE = 0.9;
     /** The log pauses for a part of each such period. */
     private static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-    /** The longest wait for the budget after a step, however busy clients are. */
-    private static final int MAX_REST_MILLIS = 100;
 
-    private volatile @Nullable BackgroundBudget budget;
+    private final FilePause pause;
     private volatile int waitingRuns;
+    private volatile boolean isSpaceUrgent;
+    private volatile double tightness;
+
+    MergePace(int files) {
+        this.pause = new FilePause(files);
+    }
 
     void setBudget(BackgroundBudget given) {
-        budget = given;
+        pause.setBudget(given);
+    }
+
+    /**
+     * Copies that free space go through the same stages as merges.
+     *
+     * @param isUrgent whether garbage piles up, or the disk is short of space
+     * @param tightnessNow from 0 to 1: how close writers are to being refused before the copy in progress ends
+     */
+    void setSpace(boolean isUrgent, double tightnessNow) {
+        isSpaceUrgent = isUrgent;
+        tightness = tightnessNow;
     }
 
     /** @param runs 0 while nothing is merged, because slower writes would not help then */
@@ -40,7 +53,7 @@ final class MergePace {
 
     /** The share of the time for which the log pauses. */
     double throttle() {
-        return Math.clamp((waitingRuns - THROTTLE_RUNS) * THROTTLE_PER_RUN, 0, MAX_THROTTLE);
+        return Math.clamp(Math.max((waitingRuns - THROTTLE_RUNS) * THROTTLE_PER_RUN, tightness), 0, MAX_THROTTLE);
     }
 
     boolean holdsLogBack(long nowNanos) {
@@ -52,14 +65,15 @@ final class MergePace {
      * allows more.
      */
     void rest(long bytes) {
-        BackgroundBudget given = budget;
-        if (given == null || waitingRuns >= HURRY_RUNS) {
-            return;
-        }
-        given.used(bytes, System.nanoTime());
-        long latest = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(MAX_REST_MILLIS);
-        while (System.nanoTime() - latest < 0 && !given.isOpen(System.nanoTime())) {
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(BackgroundBudget.RETRY_MILLIS));
-        }
+        pause.afterBytes(bytes, this::mayRest);
+    }
+
+    /** Pauses after a task. Files are flushed together, so hundreds of them may be due at once. */
+    void restAfterFile() {
+        pause.afterFile(BackgroundBudget.FSYNC_COST_BYTES, this::mayRest);
+    }
+
+    private boolean mayRest() {
+        return waitingRuns < HURRY_RUNS && !isSpaceUrgent;
     }
 }

@@ -8,8 +8,8 @@ import dev.gramme.storage.memory.Cells;
 import dev.gramme.storage.partition.PartitionFiles;
 import dev.gramme.storage.partition.StateStore;
 import java.io.IOException;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * This node's two stores, each with its files: one for the states of the keys that it owns, and one for the hints that
@@ -30,20 +30,19 @@ public record StateAndHintStores(
      * @param startFiles the metadata files of the data directory
      * @param onDamagedPartition receives a sentence about each damaged partition file
      * @param onDamagedHints receives a sentence if the hint file is damaged
-     * @param writable whether the disk takes writes now
      */
     static StateAndHintStores open(
             StorageContext context,
             StartFiles startFiles,
             Consumer<String> onDamagedPartition,
             Consumer<String> onDamagedHints,
-            BooleanSupplier writable)
+            Supplier<AdmittedWrites> admitted)
             throws IOException {
         Cells memory = new Cells();
         CheckpointFile mark = startFiles.checkpoint();
         PartitionFiles files =
                 new PartitionFiles(context, mark.fileVersions(), startFiles.incomplete(), onDamagedPartition);
-        StateStore states = new StateStore(files, context.settings(), memory, mark, writable);
+        StateStore states = new StateStore(files, context.settings(), memory, mark, admitted);
         HintFile hintFile = new HintFile(context, mark.fileVersions().get(context.partitions()), onDamagedHints);
         try {
             HintStore hints = new HintStore(hintFile, context.partitions(), memory);

@@ -34,6 +34,7 @@ final class StorageEngine {
     final CommitLog log;
     final Checkpointer checkpointer;
     final Compactor compactor;
+    final SpaceMonitor space;
     final Scrub scrub;
     private final LogRecovery.Result recovered;
     private final LogWriter writer;
@@ -56,7 +57,8 @@ final class StorageEngine {
         }
         StartFiles start = StartFiles.read(directory, settings.partitions(), this::dataDamaged);
         this.metadataFiles = new MetadataFiles(directory, damageReport);
-        this.stores = StateAndHintStores.open(context, start, this::dataDamaged, this::hintsDamaged, this::takesWrites);
+        this.stores =
+                StateAndHintStores.open(context, start, this::dataDamaged, this::hintsDamaged, this::admittedWrites);
 
         try {
             this.recovered = recover(disk, start);
@@ -72,8 +74,10 @@ final class StorageEngine {
                 start.logEnd(),
                 unavailableFiles,
                 recovered);
-        this.compactor = new Compactor(stores, writer);
+
         this.log = new CommitLog(writer, settings, this::mustPauseLog, onStatusChange);
+        this.space = new SpaceMonitor(stores, writer, log, onStatusChange);
+        this.compactor = new Compactor(stores, writer, space);
         stores.partitionFiles().writer().onFailedWrite(what -> {
             writer.breakDown(what);
             log.wake();
@@ -82,6 +86,7 @@ final class StorageEngine {
                 stores,
                 writer,
                 log,
+                space,
                 recovered.damagedSegments(),
                 start.checkpoint().needed());
         this.checkpointThread = daemon(checkpointer, "gramme-checkpoint-" + settings.node());
@@ -130,6 +135,7 @@ final class StorageEngine {
     }
 
     void start() {
+        space.start();
         log.start();
         checkpointThread.start();
         scrubThread.start();
@@ -156,13 +162,20 @@ final class StorageEngine {
      * then the memtables can't be emptied.
      */
     private boolean mustPauseLog() {
-        return (settings.mustPauseLog(bytesForCheckpoints()) || compactor.holdsLogBack())
+        // On a full disk, the memtables may have to wait for the deletes in the queue.
+        return ((settings.mustPauseLog(bytesForCheckpoints()) && !space.isFull()) || compactor.holdsLogBack())
                 && !stores.states().flusher().awaitsLog();
     }
 
-    /** As {@link #isWritable}, but also false under overload: the paused log's queue or the memtables are full. */
-    private boolean takesWrites() {
-        return isWritable() && !log.isJammed() && !settings.mustRefuseWrites(bytesForCheckpoints());
+    /** Under overload, when the paused log's queue or the memtables are full, not even deletes are admitted. */
+    private AdmittedWrites admittedWrites() {
+        if (!isWritable()
+                || log.isJammed()
+                || settings.mustRefuseWrites(bytesForCheckpoints())
+                || !space.takesDeletes()) {
+            return AdmittedWrites.NONE;
+        }
+        return space.takesValues() ? AdmittedWrites.ALL : AdmittedWrites.DELETES;
     }
 
     /** The memory that a checkpoint could free. One file that can't be used must not stop the writes to all others. */
@@ -189,8 +202,8 @@ final class StorageEngine {
 
     StorageStatus status() {
         return new StorageStatus(
-                isWritable(),
-                writer.isFull(),
+                isWritable() && !space.isFull(),
+                space.isFull(),
                 writer.broken(),
                 directory.cleanStart(),
                 writer.forces(),
@@ -239,6 +252,7 @@ final class StorageEngine {
 
     private void stopThreads() {
         scrub.stop();
+        space.stop();
         checkpointer.stop();
         compactor.stop();
         ThreadShutdown.await(scrubThread);

@@ -19,7 +19,8 @@ import java.nio.file.Path;
  * @param segmentBytes the size of a log segment. A few segments' worth of states wait in memory, and in the log, before
  *     a checkpoint writes them
  * @param maxQueuedMutations that wait for the log. If there are more, writes are refused at once
- * @param minFreeBytes the log leaves this much of the disk free, so that checkpoints can continue
+ * @param minFreeBytes the reserve that clients' values can't use: see {@link DiskBudget}. With 0 there is no budget,
+ *     and writes go on until the disk refuses one
  */
 public record StorageSettings(
         Path directory,
@@ -112,6 +113,11 @@ public record StorageSettings(
      */
     boolean areClientsBusy(long waitingBytes) {
         return waitingBytes > segmentBytes / 8;
+    }
+
+    /** The log leaves this much of the disk free, for drops of partitions and for the metadata files. */
+    public long logFloorBytes() {
+        return minFreeBytes / 32;
     }
 
     /** How much of the log remains after a checkpoint of some files. */

@@ -5,8 +5,8 @@ import java.util.List;
 /**
  * The state of a node's storage, for metrics and health checks.
  *
- * @param writable whether new writes can become durable
- * @param full whether the disk is full, or nearly so. The storage becomes writable again when there is room
+ * @param writable whether new values can become durable
+ * @param full whether the disk has no room for values. It may still take deletes
  * @param logFailure why the log accepts nothing more, so that the node must stop; empty while it works
  * @param keepsActors whether the last run shut down cleanly and this is its directory, so that this run keeps the last
  *     run's actors

@@ -38,6 +38,9 @@
  * down and the queue fills. Refused mutations stay visible, and the next checkpoint stores them: forgetting them could
  * make the node's next dot cover a write that it no longer has.
  *
+ * <p><b>Space.</b> The {@link DiskBudget} admits values only while their flush, a copy of the largest file and a
+ * reserve still fit. A full node therefore still starts, reads, deletes, shrinks and hands its partitions off.
+ *
  * <p><b>Files.</b> {@code docs/internals/storage.md} lists the files of a data directory. The small metadata files are
  * replaced atomically. One of them, {@code identity}, records the format of the whole directory
  * ({@link dev.gramme.storage.directory.DirectoryIdentity#FORMAT}). A node opens directories of its own format and of

@@ -142,6 +142,18 @@ class CompactionTest {
         }
     }
 
+    @Test
+    void a_few_tombstones_are_flushed_early_if_they_hide_much() {
+        Path file = directory.resolve("partitions/0001.mv");
+        try (NodeStorage storage = NodeStorage.open(Fixture.segments(settings(directory), 256 << 10, 8 << 20))) {
+            replaceFirst(storage, 16, Fixture.noise(1, 30_000));
+            for (int i = 0; i < 16; i++) {
+                persistNow(storage, set(1 + i * Fixture.PARTITIONS, state(2, "")));
+            }
+            await().atMost(Duration.ofMinutes(1)).until(() -> Files.size(file) < 100_000);
+        }
+    }
+
     /** Gives the first {@code count} keys of partition 1 a new value. */
     private static void replaceFirst(NodeStorage storage, int count, String value) {
         for (int i = 0; i < count; i++) {

@@ -11,7 +11,7 @@ class MergePaceTest {
     @ParameterizedTest
     @CsvSource({"8, 0", "24, 0", "28, 10", "44, 50", "64, 90"})
     void the_log_pauses_longer_as_more_runs_wait_but_never_all_the_time(int runs, int percent) {
-        MergePace pace = new MergePace();
+        MergePace pace = new MergePace(1);
         pace.setWaitingRuns(runs);
 
         assertThat(LongStream.range(0, 100).map(TimeUnit.MILLISECONDS::toNanos).filter(pace::holdsLogBack))

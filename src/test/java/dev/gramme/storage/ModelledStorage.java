@@ -21,6 +21,7 @@ import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.message.KeyDigest;
 import dev.gramme.protocol.replica.ReplicaStore;
 import dev.gramme.storage.directory.PowerFailureDisk;
+import dev.gramme.storage.directory.Volume;
 import dev.gramme.storage.partition.PartitionCompaction;
 import dev.gramme.testing.generators.ReferenceTrees;
 import dev.gramme.testing.generators.StatePages;
@@ -36,10 +37,16 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import org.awaitility.Awaitility;
+import org.jspecify.annotations.Nullable;
 
-/** A storage with one partition, and a plain map that gets the same writes. Only the test starts flushes and merges. */
+/** A storage with one partition, and a plain map that gets the same writes. Only the test starts flushes and merges, unless the disk has a limited size. */
 final class ModelledStorage implements AutoCloseable {
     static final long NOW = 1_800_000_000_000L;
+
+    /** For a disk of limited size. */
+    static final long SMALL_SEGMENT_BYTES = 512 << 10;
+
+    static final long RESERVE_BYTES = 32 << 20;
 
     final SortedMap<Key, VersionSet> model = new TreeMap<>();
     final Random random;
@@ -48,20 +55,44 @@ final class ModelledStorage implements AutoCloseable {
 
     private final StorageSettings settings;
     private final Set<Key> everWritten = new TreeSet<>();
+    private final @Nullable Volume volume;
     private long counter;
 
     /** @param cacheBytes for states, and again for filters */
     ModelledStorage(Path directory, long seed, long cacheBytes) {
         this.random = new Random(seed);
+        this.volume = null;
         this.settings =
                 Fixture.segments(Fixture.with(Fixture.settings(directory), "test", "n1", 1, 3), 2 << 20, cacheBytes);
         open();
     }
 
+    ModelledStorage(Path directory, long seed, Volume volume) {
+        this.random = new Random(seed);
+        this.volume = volume;
+        this.settings = new StorageSettings(
+                directory,
+                Fixture.SELF,
+                "test",
+                1,
+                3,
+                Durability.SYNC,
+                20,
+                2,
+                Fixture.MEMORY,
+                SMALL_SEGMENT_BYTES,
+                100_000,
+                RESERVE_BYTES);
+        open();
+    }
+
     void open() {
         disk = new PowerFailureDisk(random.nextLong());
+        disk.volume = volume;
         storage = NodeStorage.open(settings, disk);
-        Fixture.mergeManually(storage);
+        if (volume == null) {
+            Fixture.mergeManually(storage);
+        }
     }
 
     Path file() {

@@ -80,7 +80,8 @@ class StorageCostTest {
             StorageContext context = new StorageContext(settings, data, disk);
             PartitionFiles files = new PartitionFiles(
                     context, new TreeMap<>(), IncompletePartitionsFile.read(data.root(), 1), damage -> {});
-            StateStore states = new StateStore(files, settings, new Cells(), CheckpointFile.NONE, () -> true);
+            StateStore states =
+                    new StateStore(files, settings, new Cells(), CheckpointFile.NONE, () -> AdmittedWrites.ALL);
             for (int number = 0; number < 50 * MEGABYTE / valueBytes; number++) {
                 VersionSet state = Register.alone(node.version(node.noise(valueBytes)));
                 states.updater()

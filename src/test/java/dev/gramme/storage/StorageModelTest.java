@@ -12,14 +12,20 @@ import dev.gramme.model.version.Register;
 import dev.gramme.model.version.Stub;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.model.version.Visibility;
+import dev.gramme.storage.directory.Ballast;
+import dev.gramme.storage.directory.Volume;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -31,6 +37,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 class StorageModelTest {
     private static final int KEYS = 400;
+    private static final int VALUE_BYTES = 14_000;
 
     @TempDir
     private Path directory;
@@ -64,6 +71,100 @@ class StorageModelTest {
                     .as("the file after the purge of all keys")
                     .isLessThanOrEqualTo(16 << 10);
         }
+    }
+
+    /** The disk is as small as docs/limits.md allows. */
+    @Test
+    void data_can_be_overwritten_forever_on_a_disk_of_the_advised_size() throws IOException {
+        Volume volume = new Volume(
+                directory,
+                KEYS * VALUE_BYTES * 23L / 10
+                        + 10 * ModelledStorage.SMALL_SEGMENT_BYTES
+                        + ModelledStorage.RESERVE_BYTES);
+        try (ModelledStorage node = new ModelledStorage(directory, 1, volume)) {
+            for (int i = 0; i < 6 * KEYS; i++) {
+                awaitWritable(node);
+                putValue(node, i < KEYS ? i : node.random.nextInt(KEYS));
+                if (i == 3 * KEYS) {
+                    node.sync();
+                    node.failPower();
+                }
+            }
+            node.check();
+            assertThat(volume.refusals).hasValue(0);
+        }
+    }
+
+    @Test
+    void a_disk_that_values_have_filled_starts_and_shrinks_after_deletes() throws IOException {
+        Volume volume = new Volume(directory, ModelledStorage.RESERVE_BYTES + (16 << 20));
+        try (ModelledStorage node = new ModelledStorage(directory, 2, volume)) {
+            while (node.storage.engine.space.measure().headroom() >= 0) {
+                putValue(node, node.model.size());
+            }
+            assertThat(node.storage.store().isWritable()).isFalse();
+            node.flush();
+            node.failPower();
+
+            deleteMostAndAwaitShrinking(node);
+            awaitWritable(node);
+            assertThat(volume.refusals).hasValue(0);
+        }
+    }
+
+    @Test
+    void a_disk_that_another_program_has_filled_starts_and_shrinks_after_deletes() throws IOException {
+        Volume volume = new Volume(directory, 4 * ModelledStorage.RESERVE_BYTES);
+        try (ModelledStorage node = new ModelledStorage(directory, 3, volume)) {
+            IntStream.range(0, KEYS).forEach(number -> putValue(node, number));
+            node.sync();
+            soon().until(() -> new Ballast(directory, node.disk).bytes() > KEYS * VALUE_BYTES);
+            node.storage.crash();
+            volume.fill();
+            node.open();
+
+            assertThat(node.storage.store().isWritable()).isFalse();
+            deleteMostAndAwaitShrinking(node);
+            assertThat(volume.refusals).hasValue(0);
+        }
+    }
+
+    /** Some of the values are large, and so lie outside the runs. */
+    private static void putValue(ModelledStorage node, int number) {
+        node.put(ModelledStorage.record(number), node.noise(VALUE_BYTES / 2 + node.random.nextInt(VALUE_BYTES)));
+        if (number % 32 == 0) {
+            node.sync();
+        }
+    }
+
+    private static void deleteMostAndAwaitShrinking(ModelledStorage node) {
+        node.check();
+        for (Key key : List.copyOf(node.model.keySet()).subList(0, node.model.size() * 3 / 4)) {
+            assertThat(node.storage.store().takesDeletes()).isTrue();
+            node.put(key, Content.delete());
+        }
+        node.flush();
+        soon().until(() -> Files.size(node.file()) < node.model.size() * VALUE_BYTES / 2);
+        node.check();
+    }
+
+    private static void awaitWritable(ModelledStorage node) {
+        if (!node.storage.store().isWritable()) {
+            soon().untilAsserted(() -> assertThat(node.storage.store().isWritable())
+                    .as(
+                            "%s, with a file of %d bytes",
+                            node.storage.engine.space.measure(),
+                            node.file().toFile().length())
+                    .isTrue());
+        }
+    }
+
+    private static ConditionFactory soon() {
+        return Awaitility.await()
+                .pollInSameThread()
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(5))
+                .atMost(Duration.ofMinutes(1));
     }
 
     private static void maintain(ModelledStorage node) throws IOException {

@@ -4,6 +4,7 @@ import dev.gramme.cli.ConnectionFlags;
 import dev.gramme.cli.ExitStatus;
 import dev.gramme.cli.OwnExecutable;
 import dev.gramme.cli.demo.DemoNode;
+import dev.gramme.storage.directory.Ballast;
 import dev.gramme.tools.rest.RestClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -138,13 +139,13 @@ final class MeasuredNode implements AutoCloseable {
                 .sum();
     }
 
-    /** The size of the data directory. */
+    /** The size of the data directory, without the reserved space. */
     long diskBytes() throws IOException {
         AtomicLong bytes = new AtomicLong();
         Files.walkFileTree(node.data(), new SimpleFileVisitor<>() {
             @Override
             public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
-                bytes.addAndGet(attributes.size());
+                bytes.addAndGet(file.endsWith(Ballast.NAME) ? 0 : attributes.size());
                 return FileVisitResult.CONTINUE;
             }
 

@@ -4,7 +4,8 @@ package dev.gramme.model.ring;
  * The state of a member according to the failure detector. It decides where requests are routed, and never changes the
  * ring.
  *
- * @param writable whether the member's disk accepts writes. If not, reads still go to it, and fallbacks take its writes
+ * @param writable whether the member's disk accepts writes. If not, reads and deletes still go to it, and fallbacks
+ *     take its other writes
  */
 public record Liveness(State state, boolean writable) {
     /**

@@ -29,7 +29,7 @@ final class DiskRules {
                     node,
                     node + " can't write to its disk",
                     "The disk is probably full. The node still serves reads, and other nodes take its writes. "
-                            + MAKE_ROOM + " Deleting keys won't free space on it.");
+                            + MAKE_ROOM + " Deleting keys frees space too.");
         }
     }
 

@@ -139,6 +139,7 @@ public final class DataDirectory implements AutoCloseable {
                     "");
         } else {
             check(settings, root, found);
+            new Ballast(root, disk).releaseForStart();
             CleanShutdownMark mark = CleanShutdownMark.of(root.resolve("closed"));
             clean = mark.matches(found.shutdownMark());
             // The identity's shutdown mark is empty while a node runs, and so after a crash.

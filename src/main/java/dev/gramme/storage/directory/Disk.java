@@ -125,7 +125,9 @@ public interface Disk {
 
         @Override
         public long usableBytes(Path directory) throws IOException {
-            return Files.getFileStore(directory).getUsableSpace();
+            // Finding the file store is slow, but only it tells an error from a full disk.
+            long bytes = directory.toFile().getUsableSpace();
+            return bytes > 0 ? bytes : Files.getFileStore(directory).getUsableSpace();
         }
 
         @Override

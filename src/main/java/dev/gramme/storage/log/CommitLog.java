@@ -154,6 +154,12 @@ public final class CommitLog implements AutoCloseable {
         return hasOverflowed && mustSlowDown.getAsBoolean();
     }
 
+    public long queuedBytes() {
+        synchronized (lock) {
+            return queuedBytes;
+        }
+    }
+
     public int queuedMutations() {
         synchronized (lock) {
             return queuedMutations;

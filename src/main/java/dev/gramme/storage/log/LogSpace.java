@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
  * room again. The log's thread uses it; {@link #isFull} and {@link #setFull} may be called from any thread.
  */
 final class LogSpace {
-    private static final int CHECK_BYTES = 4 << 20;
+    private static final int CHECK_BYTES = 512 << 10;
     private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long FULL_AT_LEAST_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -41,7 +41,7 @@ final class LogSpace {
         bytesSinceCheck += bytes;
     }
 
-    /** Whether a frame may be written. Asks the disk once in a second, or after some megabytes. */
+    /** Whether a frame may be written. Asks the disk once in a second, or after half a megabyte. */
     boolean hasRoom() {
         long now = System.nanoTime();
         if (bytesSinceCheck < CHECK_BYTES && now - checkedNanos < CHECK_NANOS) {

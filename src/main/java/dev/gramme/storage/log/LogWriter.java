@@ -51,7 +51,7 @@ public final class LogWriter {
             LogRecovery.Result recovered) {
         this.directory = directory;
         this.unavailableFiles = unavailableFiles;
-        this.space = new LogSpace(disk, directory, settings.minFreeBytes());
+        this.space = new LogSpace(disk, directory, settings.logFloorBytes());
         this.segments = new CopyOnWriteArrayList<>(recovered.segments());
         this.spares = new SpareSegments(disk);
         this.nextSegment = new NextSegment(

@@ -4,6 +4,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.replica.BulkStore;
+import dev.gramme.storage.StorageContext;
 import dev.gramme.storage.file.StateFile;
 import dev.gramme.storage.file.StoreCopy;
 import dev.gramme.storage.run.FileCopy;
@@ -68,7 +69,10 @@ final class IncomingFile implements BulkStore.Incoming {
     }
 
     private void requireRoom(long bytes) throws IOException {
-        if (files.compaction().room(/* isFull= */ false) < bytes) {
+        StorageContext context = files.context();
+        if (context.disk().usableBytes(context.directory().root())
+                        - context.settings().minFreeBytes()
+                < bytes) {
             throw new IOException("the disk is nearly full");
         }
     }

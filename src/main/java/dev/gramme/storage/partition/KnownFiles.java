@@ -93,7 +93,7 @@ public final class KnownFiles {
     /**
      * Estimates how many bytes the partition's states take. While its file was never opened, this is the file's size.
      */
-    long bytes(int partition) {
+    public long bytes(int partition) {
         return bytes.get(partition);
     }
 
@@ -109,6 +109,10 @@ public final class KnownFiles {
     /** The size of the partition's file; 0 if it was never opened, so that nobody knows how much of it was replaced. */
     long fileBytes(int partition) {
         return fileBytes.get(partition);
+    }
+
+    long mostBytes(int partition) {
+        return mostBytes.get(partition);
     }
 
     /** Whether a third of the partition's states or more were deleted. Overwritten ones do not count. */

@@ -3,9 +3,11 @@ package dev.gramme.storage.partition;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.core.UnreadableException;
 import dev.gramme.protocol.replica.BulkStore;
+import dev.gramme.storage.StorageContext;
 import dev.gramme.storage.run.FileExport;
 import dev.gramme.storage.run.RunFile;
 import dev.gramme.storage.run.Snapshot;
+import java.io.IOException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +40,7 @@ final class OutgoingFile implements BulkStore.Outgoing {
         }
         try {
             return FileExport.read(snapshot(), position, maxBytes);
-        } catch (RuntimeException failure) {
+        } catch (IOException | RuntimeException failure) {
             // If the file is damaged, the transfer falls back to reading key by key, which finds the damage again and
             // has the file salvaged.
             throw BulkFiles.failure(partition, failure);
@@ -47,13 +49,24 @@ final class OutgoingFile implements BulkStore.Outgoing {
         }
     }
 
-    private synchronized Snapshot snapshot() {
+    private synchronized Snapshot snapshot() throws IOException {
         Snapshot taken = snapshot;
         if (taken == null) {
+            requireRoomForFlush();
             taken = flushedFile().snapshot();
             snapshot = taken;
         }
         return taken;
+    }
+
+    /** The flush must leave room to save the new ring. A transfer key by key needs none. */
+    private void requireRoomForFlush() throws IOException {
+        StorageContext context = files.context();
+        long room = context.disk().usableBytes(context.directory().root())
+                - 2 * context.settings().logFloorBytes();
+        if (flusher.bytes(partition) > Math.max(0, room)) {
+            throw new IOException("the disk is full");
+        }
     }
 
     /**

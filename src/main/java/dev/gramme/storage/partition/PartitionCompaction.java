@@ -53,6 +53,9 @@ public final class PartitionCompaction {
     /** How many times a copy catches up while flushes go on. It then catches up once more while they wait. */
     private static final int CATCH_UPS = 2;
 
+    /** Beyond 1/16 of the live data, the excess of a new copy is taken for garbage. */
+    private static final int MAX_OVERHEAD_SHARE = 16;
+
     /** @param isCopy whether it replaces the file, instead of merging runs within it */
     public record Task(int partition, boolean isCopy) {}
 
@@ -62,9 +65,17 @@ public final class PartitionCompaction {
     private final KnownFiles known;
     private final Set<Integer> toRebuild = ConcurrentHashMap.newKeySet();
     /**
-     * By partition, the version of its last copy. Copying that again would free nothing, whatever the estimate says.
+     * @param compactVersion copying this version again would free nothing, whatever the estimate says; null if the copy
+     *     had to catch up
+     * @param overheadBytes by how much the copy exceeded the estimate of its size. No further copy frees that
      */
-    private final Map<Integer, StateFile.FileVersion> copies = new HashMap<>();
+    private record LastCopy(StateFile.@Nullable FileVersion compactVersion, long overheadBytes) {
+        static final LastCopy NONE = new LastCopy(null, 0);
+    }
+
+    private final Map<Integer, LastCopy> copies = new HashMap<>();
+
+    private volatile @Nullable RunningCopy runningCopy;
 
     /** Whether the last choice was a copy for space or a rebuild, so that a merge is next. */
     private boolean wasCopy;
@@ -92,25 +103,25 @@ public final class PartitionCompaction {
     /**
      * Chooses the next task; null if none is due. Merges and copies take turns, unless merges have fallen behind.
      *
-     * @param room how much the task may write
-     * @param isFull whether the disk is full. Then only copies run, because only they give space back
+     * @param copyRoom how much a copy may write
+     * @param mergeRoom how much a task may write that frees no space
      */
-    public @Nullable Task next(SpaceLimit limit, long room, boolean isFull, IntPredicate isEligible) {
+    public @Nullable Task next(SpaceLimit limit, long copyRoom, long mergeRoom, IntPredicate isEligible) {
         refreshShapes();
         // The file with the most due runs, and among equals the cheapest merge.
         Optional<Integer> toMerge = partitions(isEligible)
-                .filter(partition -> !isFull
-                        && known.shape(partition).dueRuns() > 0
-                        && known.shape(partition).dueBytes() <= room)
+                .filter(partition -> known.shape(partition).dueRuns() > 0
+                        && known.shape(partition).dueBytes() <= mergeRoom)
                 .max(Comparator.comparing(
                         known::shape,
                         Comparator.comparingInt(FileShape::dueRuns).thenComparingLong(shape -> -shape.dueBytes())));
         // The copy that frees the most space. A file that is being sent to another node must not be replaced.
         Optional<Integer> toCopy = partitions(isEligible)
-                // A rebuild merges within its copy, which may double that.
-                .filter(partition -> known.bytes(partition) <= (needsRebuild(partition) && !isFull ? room / 2 : room))
-                .filter(partition -> !known.isExported(partition))
-                .filter(partition -> isTooLarge(partition, limit) || (!isFull && needsRebuild(partition)))
+                .filter(partition -> known.bytes(partition) <= copyRoom && !known.isExported(partition))
+                .filter(partition -> isTooLarge(partition, limit)
+                        || lacksRoomToMerge(known.shape(partition), mergeRoom)
+                        // A rebuild merges within its copy, which may double that.
+                        || (needsRebuild(partition) && known.bytes(partition) <= Math.min(copyRoom / 2, 2 * mergeRoom)))
                 .max(Comparator.comparingLong(this::freeableBytes));
         boolean mergesFirst =
                 toMerge.isPresent() && (wasCopy || known.shape(toMerge.get()).dueRuns() >= 2 * MergePolicy.TIER_RUNS);
@@ -155,6 +166,11 @@ public final class PartitionCompaction {
                 && shape.valueBytes() <= shape.neededBytes() / COPIED_VALUES_SHARE;
     }
 
+    /** Whether runs pile up because their merge does not fit. A copy merges them too, in the room kept for it. */
+    private static boolean lacksRoomToMerge(FileShape shape, long mergeRoom) {
+        return shape.dueRuns() >= 2 * MergePolicy.TIER_RUNS && shape.dueBytes() > mergeRoom;
+    }
+
     private boolean needsRebuild(int partition) {
         return known.shape(partition).isOld() || toRebuild.contains(partition);
     }
@@ -165,22 +181,38 @@ public final class PartitionCompaction {
      */
     private boolean isTooLarge(int partition, SpaceLimit limit) {
         long bytes = known.fileBytes(partition);
-        long needed = known.bytes(partition);
+        LastCopy last = copies.getOrDefault(partition, LastCopy.NONE);
+        long needed =
+                known.bytes(partition) + Math.min(last.overheadBytes, known.bytes(partition) / MAX_OVERHEAD_SHARE);
         return (limit.isExceeded(bytes, needed)
                         || (known.hasShrunk(partition) && SpaceLimit.TIGHT.isExceeded(bytes, needed)))
-                && !Objects.equals(known.fileVersion(partition), copies.get(partition));
+                && !Objects.equals(known.fileVersion(partition), last.compactVersion);
     }
 
     private long freeableBytes(int partition) {
         return Math.max(0, known.fileBytes(partition) - known.bytes(partition));
     }
 
-    /** Whether copies could free more than the disk has left. From any thread. */
-    public boolean isShortOfSpace() throws IOException {
+    /** Estimates how much copies of all files would free. From any thread. */
+    public long freeableBytes() {
         return IntStream.range(0, open.partitions())
-                        .mapToLong(this::freeableBytes)
+                .mapToLong(this::freeableBytes)
+                .sum();
+    }
+
+    /** Whether the files together have grown beyond the limit. Deletes alone don't cause that. */
+    public boolean isBehind(SpaceLimit limit) {
+        return partitions(any -> true)
+                        .mapToDouble(partition -> known.fileBytes(partition)
+                                - limit.times() * known.mostBytes(partition)
+                                - limit.minFreedBytes())
                         .sum()
-                > room(/* isFull= */ false);
+                > 0;
+    }
+
+    /** From any thread. */
+    public @Nullable RunningCopy runningCopy() {
+        return runningCopy;
     }
 
     /**
@@ -191,16 +223,6 @@ public final class PartitionCompaction {
                 .filter(partition -> known.fileBytes(partition) == 0 && known.has(partition))
                 .findFirst()
                 .orElse(-1);
-    }
-
-    /**
-     * How much a merge or a copy may write, so that the log does not run out of room. From any thread.
-     *
-     * @param isFull whether the log is full. Then a copy may take half of what the log leaves free, as it makes room
-     */
-    public long room(boolean isFull) throws IOException {
-        long minFreeBytes = context.settings().minFreeBytes();
-        return context.disk().usableBytes(context.directory().root()) - (isFull ? minFreeBytes / 2 : 2 * minFreeBytes);
     }
 
     /**
@@ -279,8 +301,16 @@ public final class PartitionCompaction {
     private void copy(int partition, RunFile file, Progress progress) throws IOException {
         Path path = StoreCopy.of(context.partitionFile(partition));
         boolean rebuilds = needsRebuild(partition);
+        StateFile.FileVersion began;
+        RunningCopy running;
+        // In the middle of a flush, the version is ahead of the snapshot, and the copy would pass for compact.
+        synchronized (open.lock(partition)) {
+            began = file.fileVersion();
+            running = new RunningCopy(file, path);
+        }
+        runningCopy = running;
         try (FileCopy copy = new FileCopy(path, context)) {
-            StateFile.FileVersion began = file.fileVersion();
+
             try (Snapshot original = file.snapshot()) {
                 if (rebuilds || original.isOld()) {
                     copy.catchUp(original, progress);
@@ -298,14 +328,20 @@ public final class PartitionCompaction {
                 catchUp(copy, file, Progress.unpaced());
                 StateFile.FileVersion ended = file.fileVersion();
                 StateFile.FileVersion copied = copy.finish(ended);
+                long expectedBytes = running.expectedBytes();
                 files.writer().replace(partition, path, copied);
                 if (rebuilds) {
                     toRebuild.remove(partition);
-                } else if (ended.equals(began)) {
-                    copies.put(partition, copied);
+                } else {
+                    copies.put(
+                            partition,
+                            new LastCopy(
+                                    ended.equals(began) ? copied : null,
+                                    Math.max(0, known.bytes(partition) - expectedBytes)));
                 }
             }
         } finally {
+            runningCopy = null;
             Files.deleteIfExists(path);
         }
     }

@@ -10,8 +10,12 @@ import dev.gramme.storage.file.StoreCopy;
  * @param minFreedBytes the least that the copy must free
  */
 public record SpaceLimit(double times, long minFreedBytes) {
-    /** For a disk that is nearly full, and after deletes, whose space later writes are unlikely to reuse. */
+    /** For a file after deletes, whose space later writes are unlikely to reuse. */
     public static final SpaceLimit TIGHT = new SpaceLimit(1.25, 0);
+
+    public SpaceLimit orStricter(SpaceLimit other) {
+        return new SpaceLimit(Math.min(times, other.times), Math.min(minFreedBytes, other.minFreedBytes));
+    }
 
     boolean isExceeded(long fileBytes, long neededBytes) {
         return StoreCopy.isWorthwhile(fileBytes, neededBytes, times) && fileBytes - neededBytes >= minFreedBytes;

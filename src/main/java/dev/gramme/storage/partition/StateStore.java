@@ -10,6 +10,7 @@ import dev.gramme.protocol.replica.ReplicaStore;
 import dev.gramme.protocol.replica.ReplicaStore.Page;
 import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.protocol.replica.UnreadableFiles;
+import dev.gramme.storage.AdmittedWrites;
 import dev.gramme.storage.CheckpointFile;
 import dev.gramme.storage.PromisedFences;
 import dev.gramme.storage.StorageSettings;
@@ -24,7 +25,6 @@ import dev.gramme.storage.partition.names.KeyPageScan;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -50,7 +50,7 @@ public final class StateStore implements ReplicaStore {
     private final LayeredReader reader;
     private final LoopCaches caches;
 
-    private final BooleanSupplier writable;
+    private final Supplier<AdmittedWrites> admitted;
     private final StoredMerkleTrees trees;
     private final StateUpdater updater;
     private final MemtableFlusher flusher;
@@ -61,17 +61,16 @@ public final class StateStore implements ReplicaStore {
     /**
      * @param memory for the memtables; shared with the hints
      * @param mark saved by the last checkpoint, with the fences
-     * @param writable whether the disk takes writes now
      */
     public StateStore(
             PartitionFiles files,
             StorageSettings settings,
             Cells memory,
             CheckpointFile mark,
-            BooleanSupplier writable) {
+            Supplier<AdmittedWrites> admitted) {
         this.files = files;
         this.settings = settings;
-        this.writable = writable;
+        this.admitted = admitted;
         this.memtables = new PartitionMemtable[settings.partitions()];
         Arrays.setAll(
                 memtables,
@@ -339,7 +338,7 @@ public final class StateStore implements ReplicaStore {
         return IntStream.range(0, memtables.length).mapToLong(this::bytes).sum();
     }
 
-    long bytes(int partition) {
+    public long bytes(int partition) {
         return memtables[partition].bytes()
                 + (hidesFile(partition) ? 0 : files.known().bytes(partition));
     }
@@ -355,7 +354,12 @@ public final class StateStore implements ReplicaStore {
 
     @Override
     public boolean isWritable() {
-        return writable.getAsBoolean();
+        return admitted.get() == AdmittedWrites.ALL;
+    }
+
+    @Override
+    public boolean takesDeletes() {
+        return admitted.get() != AdmittedWrites.NONE;
     }
 
     @Override

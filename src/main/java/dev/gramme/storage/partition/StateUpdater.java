@@ -2,6 +2,7 @@ package dev.gramme.storage.partition;
 
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.PurgeFence;
+import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.message.KeyDigest;
 import dev.gramme.protocol.replica.StoreBrokenException;
@@ -12,6 +13,7 @@ import dev.gramme.storage.partition.StateCache.Decoded;
 import dev.gramme.storage.run.StateHeader;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicIntegerArray;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +33,7 @@ public final class StateUpdater {
     private final LoopCaches caches;
     private final StoredMerkleTrees trees;
     private final AtomicIntegerArray drops;
+    private final LongAdder shrunkBytes = new LongAdder();
 
     StateUpdater(
             StateStore states,
@@ -44,6 +47,11 @@ public final class StateUpdater {
         this.caches = caches;
         this.trees = trees;
         this.drops = new AtomicIntegerArray(memtables.length);
+    }
+
+    /** Estimates how many bytes in the files much smaller states have replaced since the start. From any thread. */
+    public long shrunkBytes() {
+        return shrunkBytes.sum();
     }
 
     /** How often the partition was dropped or quarantined since the node started. */
@@ -77,7 +85,14 @@ public final class StateUpdater {
         int revision = files.known().revision(partition);
         memtables[partition].set(key, entry, top, revision, () -> {
             Decoded cached = caches.of(partition).get(partition, key);
-            return cached == null ? null : StateHeader.ofSmall(cached.state(), cached.digest());
+            if (cached == null) {
+                return null;
+            }
+            int replacedBytes = cached.digest() == 0 ? 0 : StateCodec.sizeHint(cached.state());
+            if (replacedBytes > 2 * entry.bytes().length) {
+                shrunkBytes.add(replacedBytes - entry.bytes().length);
+            }
+            return StateHeader.ofSmall(cached.state(), cached.digest());
         });
     }
 

@@ -2,12 +2,14 @@ package dev.gramme.it.damage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gramme.it.harness.Operator;
 import dev.gramme.it.harness.SmallDisk;
 import dev.gramme.it.harness.TestCluster;
 import dev.gramme.it.harness.TestNode;
 import dev.gramme.storage.Fixture;
 import dev.gramme.testing.FreePorts;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("native-in-ci")
 class FullDiskIT {
-    /** The log leaves 64 MiB of the disk free, so 32 MiB of data fill it. */
+    /** A node keeps a reserve of 64 MiB, so less than 32 MiB of data fill it. */
     private static final int SMALL_MEBIBYTES = 96;
 
     private static final int LARGE_MEBIBYTES = 256;
@@ -116,6 +118,56 @@ class FullDiskIT {
             }
             cluster.node(1).kill9();
         }
+    }
+
+    /** Carries out the steps under "Disk full" in docs/alerts.md. */
+    @Test
+    void a_full_node_shrinks_by_deletes_and_hands_off_after_another_program_has_taken_the_last_byte() throws Exception {
+        SmallDisk small = SmallDisk.mount(directory.resolve("n1"), SMALL_MEBIBYTES);
+        disk = small;
+        try (TestCluster cluster = TestCluster.start(directory, 1, "--replicas", "1", "--partitions", "16")) {
+            TestNode node = cluster.node(1);
+            fill(node);
+            deleteHalf(node);
+            awaitRoom(node);
+
+            node.kill9();
+            Path filler = SmallDisk.fill(small.directory());
+            node.start().awaitReady();
+            readBack(node);
+            assertThat(put(node, "refused").statusCode()).isEqualTo(507);
+            assertThat(node.get("/v1/cluster/members").body()).contains("\"writable\":false");
+            deleteHalf(node);
+
+            TestNode added = cluster.add("n2");
+            Operator.commitJoins(node, "n2");
+            Operator.awaitSettled(cluster.nodes(), 2);
+            added.awaitReady();
+            readBack(added);
+            Awaitility.await()
+                    .atMost(Duration.ofMinutes(1))
+                    .until(() -> Fixture.files(node.data().resolve("partitions"), ".mv")
+                                    .size()
+                            <= 8);
+
+            Files.delete(filler);
+            awaitRoom(node);
+        }
+    }
+
+    private void deleteHalf(TestNode node) {
+        for (int left = acknowledged.size() / 2; left > 0; left--) {
+            String path = "/v1/kv/disk/" + acknowledged.removeLast();
+            String context =
+                    node.get(path).headers().firstValue("Gramme-Context").orElseThrow();
+            HttpResponse<String> deleted = node.send(
+                    path, request -> request.header("Gramme-Context", context).DELETE());
+            assertThat(deleted.statusCode()).as(deleted.body()).isEqualTo(204);
+        }
+    }
+
+    private static void awaitRoom(TestNode node) {
+        Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> node.metric("gramme_disk_full") == 0);
     }
 
     /** Writes a key that all three nodes own, through a member whose disk has space. */

@@ -2,8 +2,10 @@ package dev.gramme.it.harness;
 
 import dev.gramme.testing.Prerequisites;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import org.awaitility.Awaitility;
@@ -40,6 +42,22 @@ public final class SmallDisk {
         if (run("mount", "-o", "remount,size=" + mebibytes + "m", directory.toString()) != 0) {
             throw new AssertionError("the small disk at " + directory + " could not be grown");
         }
+    }
+
+    /** Takes all room that is left on a small disk, until the returned file in {@code directory} is deleted. */
+    public static Path fill(Path directory) throws IOException {
+        Path filler = directory.resolve("filler");
+        byte[] block = new byte[1 << 16];
+        try (OutputStream out = Files.newOutputStream(filler, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
+            while (true) {
+                out.write(block);
+            }
+        } catch (IOException e) {
+            if (!String.valueOf(e.getMessage()).contains("No space left")) {
+                throw e;
+            }
+        }
+        return filler;
     }
 
     /** Unmounts the file system. The kernel frees it once no process or loop device uses it any more. */

@@ -201,14 +201,14 @@ class DoctorIT {
     @Test
     @Order(5)
     void a_disk_is_92_percent_full() throws Exception {
-        Path ballast = cluster.node(3).data().resolve("ballast");
+        Path filler = cluster.node(3).data().resolve("filler");
         DiskSpace space = DiskSpace.of(cluster.node(3).data());
-        Shell.run("fallocate", "--length=" + (space.freeBytes() - space.sizeBytes() * 8 / 100), ballast.toString());
+        Shell.run("fallocate", "--length=" + (space.freeBytes() - space.sizeBytes() * 8 / 100), filler.toString());
         try {
             assertThat(awaitFinding("The disk of n3 is 9\\d% full")).containsOnlyOnce("% full");
             awaitLog(cluster.node(3), "% full");
         } finally {
-            Files.delete(ballast);
+            Files.delete(filler);
         }
     }
 

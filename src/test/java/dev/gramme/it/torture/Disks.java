@@ -4,7 +4,6 @@ import dev.gramme.it.harness.Shell;
 import dev.gramme.it.harness.SmallDisk;
 import dev.gramme.it.harness.TestNode;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -71,18 +70,7 @@ final class Disks implements AutoCloseable {
 
     /** Takes all room that is left on a node's disk, until the returned file is deleted. */
     Path fill(TestNode node) throws IOException {
-        Path filler = node.data().resolve("filler");
-        byte[] block = new byte[1 << 16];
-        try (OutputStream out = Files.newOutputStream(filler)) {
-            while (true) {
-                out.write(block);
-            }
-        } catch (IOException e) {
-            if (!String.valueOf(e.getMessage()).contains("No space left")) {
-                throw e;
-            }
-        }
-        return filler;
+        return SmallDisk.fill(node.data());
     }
 
     @Override

@@ -33,6 +33,9 @@ public sealed class FaultyDisk implements Disk permits PowerFailureDisk {
     /** Free bytes. A larger write stores what fits, and fails. */
     public final AtomicLong free = new AtomicLong(Long.MAX_VALUE);
 
+    /** Unlike {@link #free}, this gets the space of deleted files back. */
+    public volatile @Nullable Volume volume;
+
     public volatile boolean forceFails;
     public volatile boolean storesFail;
     /** By the name of a store's file: the failure of an attempt to open it. */
@@ -78,13 +81,13 @@ public sealed class FaultyDisk implements Disk permits PowerFailureDisk {
     @Override
     public LogFile create(Path file) throws IOException {
         checkLogMayOpen();
-        return new FaultyFile(REAL.create(file), cacheOf(file, true));
+        return new FaultyFile(file, REAL.create(file), cacheOf(file, true));
     }
 
     @Override
     public LogFile open(Path file) throws IOException {
         checkLogMayOpen();
-        return new FaultyFile(REAL.open(file), cacheOf(file, false));
+        return new FaultyFile(file, REAL.open(file), cacheOf(file, false));
     }
 
     private void checkLogMayOpen() throws IOException {
@@ -140,7 +143,7 @@ public sealed class FaultyDisk implements Disk permits PowerFailureDisk {
 
     @Override
     public long usableBytes(Path directory) {
-        return free.get();
+        return volume instanceof Volume limited ? limited.freeBytes() : free.get();
     }
 
     @Override
@@ -149,10 +152,12 @@ public sealed class FaultyDisk implements Disk permits PowerFailureDisk {
     }
 
     private final class FaultyFile implements LogFile {
+        private final Path path;
         private final LogFile real;
         private final PageCache cache;
 
-        FaultyFile(LogFile real, PageCache cache) {
+        FaultyFile(Path path, LogFile real, PageCache cache) {
+            this.path = path;
             this.real = real;
             this.cache = cache;
         }
@@ -161,6 +166,9 @@ public sealed class FaultyDisk implements Disk permits PowerFailureDisk {
         public void write(ByteBuffer source, long position) throws IOException {
             operate();
             int wanted = source.remaining();
+            if (volume instanceof Volume limited) {
+                limited.allocate(position + wanted - path.toFile().length());
+            }
             int fits = take(wanted);
             ByteBuffer stored = fits < wanted ? source.slice(source.position(), fits) : source;
             if (fits > 0) {
@@ -263,6 +271,9 @@ public sealed class FaultyDisk implements Disk permits PowerFailureDisk {
             disk.operate();
             if (disk.writingTakesTooMuchMemory.test(file)) {
                 throw new OutOfMemoryError("Java heap space");
+            }
+            if (disk.volume instanceof Volume limited) {
+                limited.allocate(position + source.remaining() - real.size());
             }
             if (disk.take(source.remaining()) < source.remaining()) {
                 throw new IOException("No space left on device");

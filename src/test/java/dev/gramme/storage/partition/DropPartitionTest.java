@@ -325,13 +325,14 @@ class DropPartitionTest {
         try (NodeStorage storage = NodeStorage.open(withReserve, disk)) {
             fill(storage, 0, 10, "in the file");
             assertTrue(storage.checkpoint());
-            disk.free.set(500_000);
+            disk.free.set(withReserve.logFloorBytes() - 1);
             org.awaitility.Awaitility.await()
                     .until(() -> persistNow(storage, set(2, state(1, "neighbour"))) == Outcome.FULL);
             assertEquals(Outcome.DURABLE, persistNow(storage, DROP));
             assertEquals(Outcome.FULL, persistNow(storage, set(2, state(2, "neighbour"))));
             assertGone(storage);
-            assertTrue(storage.checkpoint());
+            // The neighbour may find no room.
+            storage.checkpoint();
             assertFalse(Files.exists(file()));
             storage.crash();
         }

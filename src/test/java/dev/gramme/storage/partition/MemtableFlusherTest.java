@@ -14,6 +14,7 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.message.KeyDigest;
+import dev.gramme.storage.AdmittedWrites;
 import dev.gramme.storage.CheckpointFile;
 import dev.gramme.storage.PersistCallback;
 import dev.gramme.storage.StorageContext;
@@ -51,7 +52,7 @@ class MemtableFlusherTest {
                 new TreeMap<>(),
                 IncompletePartitionsFile.read(directory, PARTITIONS),
                 damage -> {});
-        states = new StateStore(files, settings(directory), memory, CheckpointFile.NONE, () -> true);
+        states = new StateStore(files, settings(directory), memory, CheckpointFile.NONE, () -> AdmittedWrites.ALL);
     }
 
     @AfterEach
