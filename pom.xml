@@ -59,7 +59,7 @@
          The heap is a quarter of the machine, as the launcher has it on the JVM; native-image's own default is 80%.
          A node without memory ends, as on the JVM, and is started again.
          Without a JIT compiler, Netty's object pools cost more than new objects. -->
-    <native.build-args>--initialize-at-run-time=org.h2.store.fs.niomem.FileNioMemData,-J-Dvertx.disableURIValidation=true,-J-Djdk.tls.rejectClientInitiatedRenegotiation=true,-J-Dsun.net.inetaddr.ttl=2,-ELC_ALL=C.UTF-8,-R:MaximumHeapSizePercent=25,-H:+UnlockExperimentalVMOptions,-R:+ExitOnOutOfMemoryError,-J-Dio.netty.recycler.maxCapacityPerThread=0,${native.cpu},${native.gc},${native.optimisation},-H:-UnlockExperimentalVMOptions</native.build-args>
+    <native.build-args>--initialize-at-run-time=org.h2.store.fs.niomem.FileNioMemData,-J-Dvertx.disableURIValidation=true,-J-Djdk.tls.rejectClientInitiatedRenegotiation=true,-J-Dsun.net.inetaddr.ttl=2,-J-Djdk.http.auth.tunneling.disabledSchemes=none,-ELC_ALL=C.UTF-8,-R:MaximumHeapSizePercent=25,-H:+UnlockExperimentalVMOptions,-R:+ExitOnOutOfMemoryError,-J-Dio.netty.recycler.maxCapacityPerThread=0,${native.cpu},${native.gc},${native.optimisation},-H:-UnlockExperimentalVMOptions</native.build-args>
     <!-- See the profile native-aes. -->
     <native.cpu>-J-Dnative.aes=false</native.cpu>
     <!-- Enables runtime.NativeGcPolicy. An object is promoted when it survives its second collection. -->

@@ -128,6 +128,9 @@ export async function useAll(baseUrl: string): Promise<string> {
   check(snapshot.data?.obstacle !== undefined, "snapshot");
   const reported = await client.POST("/v1/backups/reports", { params: { query: { overdueAfter: 93600 } } });
   check(reported.data?.overdueAfterSeconds === 93600, "reported");
+  const savedKeys = await client.POST("/v1/backups/keys", { parseAs: "blob" });
+  const restoredKeys = await client.PUT("/v1/backups/keys", { body: savedKeys.data!, ...asItIs });
+  check(restoredKeys.response.status === 409, "a cluster without keys restores none");
   const grant = { name: "shop", rights: ["read" as const], buckets: ["carts"] };
   const added = await client.POST("/v1/keys", { body: grant });
   const shop = { params: { path: { name: "shop" } } };

@@ -15,6 +15,7 @@ spec:
   jobTemplate:
     spec:
       backoffLimit: 2
+      activeDeadlineSeconds: {{ $backup.deadlineSeconds | default 21600 | int64 }}
       template:
         spec:
           restartPolicy: Never
@@ -25,6 +26,9 @@ spec:
           {{- include "gramme.pod" . | nindent 10 }}
             {{- with $backup.existingClaim }}
             - {name: backups, persistentVolumeClaim: {claimName: {{ quote . }}}}
+            {{- end }}
+            {{- with $backup.caSecret }}
+            - {name: store-ca, secret: {secretName: {{ quote . }}, items: [{key: ca.crt, path: ca.crt}]}}
             {{- end }}
             {{- with $backup.encryptionKeySecret }}
             - {name: encryption, secret: {secretName: {{ quote . }}, defaultMode: 0440}}
@@ -47,6 +51,12 @@ spec:
                 - {name: GRAMME_URL, value: "https://{{ include "gramme.name" . }}:{{ .Values.ports.http }}"}
                 - {name: GRAMME_CA, value: /etc/gramme/tls/ca.crt}
                 - {name: GRAMME_KEY, value: /etc/gramme/tls/first.key}
+                {{- if $backup.caSecret }}
+                - {name: AWS_CA_BUNDLE, value: /etc/gramme/store-ca/ca.crt}
+                {{- end }}
+                {{- with $backup.httpsProxy }}
+                - {name: HTTPS_PROXY, value: {{ quote . }}}
+                {{- end }}
               {{- with $backup.envSecret }}
               envFrom: [{secretRef: {name: {{ quote . }}}}]
               {{- end }}
@@ -54,6 +64,9 @@ spec:
               volumeMounts:
                 - {name: tmp, mountPath: /tmp}
                 - {name: tls, mountPath: /etc/gramme/tls, readOnly: true}
+                {{- if $backup.caSecret }}
+                - {name: store-ca, mountPath: /etc/gramme/store-ca, readOnly: true}
+                {{- end }}
                 {{- if $backup.existingClaim }}
                 - {name: backups, mountPath: /backups}
                 {{- end }}

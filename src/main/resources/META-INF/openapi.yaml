@@ -1330,6 +1330,7 @@ paths:
         - {name: partition, in: path, required: true, schema: {type: integer, minimum: 0}, example: 0}
         - {name: part, in: query, schema: {type: string, enum: [states, digests, root, leaves, hints, snapshot], default: states}, description: "`states` are the keys that the node holds as an owner, with their values. `digests` are the same keys with digests only. `root` is an empty page with the header `Gramme-Root`. `leaves` are the 4096 leaves of the same tree, in eight bytes each, with that header, and no page; nothing if the node does not know them at the moment. `hints` are the writes that it keeps for other nodes. `snapshot` is like `states`, but strong keys are as they were when the current snapshot was taken."}
         - {name: leaves, in: query, schema: {type: string}, description: "Only the keys in these leaves of the tree, as numbers and ranges in ascending order, such as `3,17-20`. Without it, all keys."}
+        - {name: only, in: query, schema: {type: string}, description: "Narrows `states` or `snapshot`, in place of `leaves`. `records` returns the keys with a sort key, in pages that follow the order of names. `plain` returns the other keys, and perhaps a few records. Up to 200 hexadecimal numbers, with commas between them, return the keys whose tokens begin with these 64 bits."}
         - {name: after, in: query, schema: {type: string}, description: "The `Gramme-Next` of the previous page."}
       responses:
         "200":
@@ -1355,7 +1356,7 @@ paths:
         the status, headers and body of `GET /v1/backup/{partition}`. Those at the end are missing if the response gets too large or takes too long:
         ask for them again.
       parameters:
-        - {name: page, in: query, required: true, schema: {type: array, minItems: 1, maxItems: 64, items: {type: string}}, description: "A page to read: the `partition`, `part`, `leaves` and `after` of that operation, with slashes between them. Empty ones at the end can be left out.", example: [0/root, 3/states/17-20]}
+        - {name: page, in: query, required: true, schema: {type: array, minItems: 1, maxItems: 64, items: {type: string}}, description: "A page to read: the `partition`, `part`, `leaves`, `after` and `only` of that operation, with slashes between them. Empty ones at the end can be left out.", example: [0/root, 3/states/17-20]}
       responses:
         "200":
           description: |
@@ -1379,6 +1380,27 @@ paths:
       responses:
         "200": {description: Whether the step has succeeded., content: {application/json: {schema: {$ref: "#/components/schemas/SnapshotState"}, example: {obstacle: "", ringVersion: 2, majority: 2}}}}
         "400": {$ref: "#/components/responses/bad"}
+        "503": {$ref: "#/components/responses/unavailable"}
+  /v1/backups/keys:
+    post:
+      tags: [backup]
+      operationId: backUpKeys
+      summary: Read the access keys for a backup
+      description: The response has the hashes of the secrets, and the AWS secrets themselves. `gramme backup` stores it only in encrypted backups.
+      responses:
+        "200": {description: The access keys., content: {application/octet-stream: {schema: {$ref: "#/components/schemas/Value"}}}}
+        "503": {$ref: "#/components/responses/unavailable"}
+    put:
+      tags: [backup]
+      operationId: restoreKeys
+      summary: Restore the access keys of a backup
+      description: Adds the keys that a `POST` returned, in this cluster or another. It removes no key, and brings back none that this cluster has revoked. The cluster must have a key already.
+      requestBody: {required: true, content: {application/octet-stream: {schema: {$ref: "#/components/schemas/Value"}}}}
+      responses:
+        "200": {description: What became of each key., content: {application/json: {schema: {$ref: "#/components/schemas/RestoredKeys"}, example: {restored: [shop], revoked: [], conflicting: []}}}}
+        "400": {$ref: "#/components/responses/bad"}
+        "409": {$ref: "#/components/responses/refused"}
+        "413": {$ref: "#/components/responses/tooLarge"}
         "503": {$ref: "#/components/responses/unavailable"}
   /v1/backups/reports:
     post:

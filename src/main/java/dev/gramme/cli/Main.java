@@ -43,6 +43,8 @@ public final class Main {
         // Since Java 22 the default console (JLine) is present even if the output goes to a file. The progress bar
         // would then write control characters into that file.
         System.setProperty("jdk.console", "java.base");
+        // By default, Java withholds the password in HTTPS_PROXY from the proxy.
+        System.setProperty("jdk.http.auth.tunneling.disabledSchemes", "none");
         Utf8.output();
         int status = run(args);
         RestClient.endAll();

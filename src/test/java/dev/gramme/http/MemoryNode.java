@@ -5,6 +5,7 @@ import dev.gramme.api.cluster.Scrub;
 import dev.gramme.model.access.AccessKey;
 import dev.gramme.model.access.AccessKeyChange;
 import dev.gramme.model.access.AccessKeyTable;
+import dev.gramme.model.access.KeyRestore;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.BucketProperty;
 import dev.gramme.model.bucket.Index;
@@ -239,6 +240,7 @@ public class MemoryNode
     @Override
     public synchronized Uni<ClusterCommandOutcome> change(AccessKeyChange change) {
         String name = switch (change) {
+            case AccessKeyChange.Restore restore -> "";
             case AccessKeyChange.Add add -> add.grant().name();
             case AccessKeyChange.Remove remove -> remove.name();
             case AccessKeyChange.Rotate rotate -> rotate.name();
@@ -251,6 +253,8 @@ public class MemoryNode
         }
         if (change instanceof AccessKeyChange.Add add) {
             accessKeys = accessKeys.with(new AccessKey(dot, add.grant(), 1, add.hash()));
+        } else if (change instanceof AccessKeyChange.Restore restore) {
+            accessKeys = KeyRestore.of(accessKeys, restore.backup()).table();
         } else if (named.isEmpty()) {
             return Uni.createFrom().item(ClusterCommandOutcome.refused("there is no key " + name));
         } else if (change instanceof AccessKeyChange.Rotate rotate) {

@@ -191,6 +191,7 @@ class ProbesTest {
             "/v1/backup/{partition} get",
             "/v1/backup/pages get",
             "/v1/backups/snapshots/{id} post",
+            "/v1/backups/keys post put",
             "/v1/backups/reports post",
             "/v1/restore post",
             "/v1/keys get post",

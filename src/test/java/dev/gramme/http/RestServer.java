@@ -135,7 +135,7 @@ public final class RestServer implements AutoCloseable {
 
     private void addBackupRoutes(Router router, RequestRunner runner, RestLimits limits) {
         var cluster = new ClusterResource(node, node.ring(), node.antiEntropy(), null, runner);
-        var backup = new BackupResource(node, node.ring(), node.buckets(), node.backups(), runner);
+        var backup = new BackupResource(node, node.ring(), node.buckets(), node.backups(), runner, limits);
         var control = new BackupControlResource(node.backups(), runner);
         var restore = new RestoreResource(node.backups(), node.buckets(), runner, limits);
         router.get("/v1/cluster/members").handler(answer(cluster::members));

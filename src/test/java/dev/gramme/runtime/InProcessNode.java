@@ -42,6 +42,11 @@ public final class InProcessNode implements LocalNode, AutoCloseable {
     private final long startedNanos = System.nanoTime();
     private final List<String> stopReasons = new CopyOnWriteArrayList<>();
 
+    static {
+        // Outside Quarkus, the first Uni sets up context propagation, which fails if two nodes do that at once.
+        Uni.createFrom().item(() -> true).await().indefinitely();
+    }
+
     /** @param http the address that the node announces for its HTTP API, host:port */
     public InProcessNode(NodeConfig config, String http, Vertx vertx, MeterRegistry meters) {
         this.config = config;

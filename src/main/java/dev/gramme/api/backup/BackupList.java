@@ -2,11 +2,20 @@ package dev.gramme.api.backup;
 
 import io.quarkus.runtime.annotations.RegisterForReflection;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/** The result of {@code gramme backup --list}, the oldest backup first. */
+/**
+ * The result of {@code gramme backup --list}, the oldest backup first.
+ *
+ * @param unreadable the backups whose manifests are damaged
+ */
 @RegisterForReflection
-public record BackupList(List<Listed> backups) {
-    /** @param bytes the size of all its files, including those that it shares with other backups */
+public record BackupList(List<Listed> backups, List<Source> clusters, List<String> unreadable) {
+    /**
+     * @param bytes the size of all its files, including those that it shares with other backups
+     * @param complete whether nothing of it is known to be missing or damaged
+     * @param damaged whether one of its files is gone, or was found damaged
+     */
     public record Listed(
             String backup,
             String began,
@@ -15,5 +24,24 @@ public record BackupList(List<Listed> backups) {
             long records,
             long bytes,
             boolean complete,
-            boolean consistent) {}
+            boolean consistent,
+            boolean damaged,
+            @Nullable String clusterId) {}
+
+    /**
+     * A cluster, as its last backup describes it.
+     *
+     * @param dynamodb whether it has tables
+     * @param restoresAccessKeys whether that backup has the secrets of the access keys
+     * @param setup null if an older version made the backup
+     */
+    public record Source(
+            String cluster,
+            @Nullable String clusterId,
+            String lastBackup,
+            int partitions,
+            int replicas,
+            boolean dynamodb,
+            boolean restoresAccessKeys,
+            @Nullable ClusterSetup setup) {}
 }

@@ -16,6 +16,11 @@ import org.jspecify.annotations.Nullable;
  * @param duringTransactions whether the backup may hold a part of a transaction; null in manifests of older versions
  * @param consistent whether its strong keys come from a snapshot, which holds every transaction whole or not at all
  * @param incomplete whether the command that made it has reported that states may be missing
+ * @param endedLocally by the clock of the command's machine; the other times are the cluster's. Null before format 4
+ * @param predecessors the earlier backups that would reveal a loss of data: the largest, and the last of each other
+ *     cluster
+ * @param setup null before format 4
+ * @param accessKeys in Base64; null unless the backup is encrypted
  */
 @RegisterForReflection
 public record BackupManifest(
@@ -41,19 +46,25 @@ public record BackupManifest(
         @Nullable Boolean duringTransactions,
         boolean consistent,
         boolean incomplete,
+        @Nullable String endedLocally,
+        List<String> predecessors,
+        @Nullable ClusterSetup setup,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String accessKeys,
         List<File> files) {
 
     /**
      * The data of a partition.
      *
-     * @param file holds the whole partition, as it was when the file was written
-     * @param records the number of states in the file
+     * @param file the last file of its chain; before format 4, a file with the whole partition
+     * @param records the number of current states in that chain or file
+     * @param sha256 null in format 4, where each block has a checksum
      * @param root of the Merkle tree over them, in hexadecimal digits; before format 3, it is in the name instead
      * @param stamp the file's fence. Its states were no older when the backup read them or found them unchanged
      *     ({@link dev.gramme.protocol.core.PurgeFences}). Manifests of older versions lack the field; their files count
      *     as older than any purge.
      * @param from the nodes that delivered the states
-     * @param changes what has changed since the file was written; null if nothing has
+     * @param changes before format 4, what has changed since the file was written; null if nothing has
+     * @param chain null before format 4
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record File(
@@ -61,17 +72,24 @@ public record BackupManifest(
             String file,
             long records,
             long bytes,
-            String sha256,
+            @Nullable String sha256,
             @Nullable String root,
             long stamp,
             List<String> from,
-            @Nullable Changes changes) {
+            @Nullable Changes changes,
+            @Nullable Head chain) {
+
+        /** Returns the entry of a backup that has found the same states. */
+        public File confirmed(long fence, List<String> owners) {
+            return new File(partition, file, records, bytes, sha256, root, fence, owners, changes, chain);
+        }
+
         /** The number of keys that the backup has of the partition. */
         public long keysInAll() {
             return changes == null ? records : records - changes.replaced + changes.records;
         }
 
-        /** The size of both files. */
+        /** The size of all its files. */
         public long bytesInAll() {
             return changes == null ? bytes : bytes + changes.bytes;
         }
@@ -84,4 +102,11 @@ public record BackupManifest(
      * @param root of the tree over the whole partition, in hexadecimal digits
      */
     public record Changes(String file, long records, long replaced, long bytes, String sha256, String root) {}
+
+    /**
+     * The place, the size and the CRC32C of the table of contents in the last file of a chain.
+     *
+     * @param values the number of clients' keys with a value in the chain
+     */
+    public record Head(long at, int size, int crc, long values) {}
 }

@@ -66,4 +66,16 @@ public record BackupOverview(
                         + " Absent if none has run since the node started.")
         @JsonInclude(JsonInclude.Include.NON_NULL)
         @Nullable
-        Long millisSinceTransaction) {}
+        Long millisSinceTransaction,
+
+        @Schema(description = "Whether the node supports the parameter `only`, and backups of access keys.")
+        boolean filters,
+
+        @Schema(description = "The cluster's time, in milliseconds since 1970.")
+        long timeMillis,
+
+        @Schema(description = "The node's `--limits-key-bytes`.")
+        int keyBytes,
+
+        @Schema(description = "The node's `--limits-value-bytes`.")
+        int valueBytes) {}

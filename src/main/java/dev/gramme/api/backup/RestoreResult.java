@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param cluster the cluster that has the states now; absent if the backup was only checked
  * @param duringTransactions whether the backup may hold a part of a transaction
  * @param kept absent if the backup was only checked, or if no member can report kept keys
+ * @param accessKeys absent without {@code --access-keys}
  */
 @RegisterForReflection
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -21,7 +22,20 @@ public record RestoreResult(
         long bytes,
         @Nullable String cluster,
         boolean duringTransactions,
-        @Nullable Kept kept) {
+        @Nullable Kept kept,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Lost> lost,
+        @Nullable RestoredKeys accessKeys) {
+
+    /**
+     * The loss that damage has caused in one partition of the backup.
+     *
+     * @param records the number of states that can't be restored
+     * @param whole whether that is the whole partition
+     * @param buckets otherwise, the number for each bucket
+     */
+    @RegisterForReflection
+    public record Lost(int partition, long records, boolean whole, Map<String, Long> buckets, List<String> causes) {}
+
     /**
      * The keys that show something other than the backup's value.
      *

@@ -5,9 +5,10 @@ import dev.gramme.api.backup.BackupResult;
 import dev.gramme.cli.ArchiveFlags;
 import dev.gramme.cli.ClientCommand;
 import dev.gramme.cli.ExitStatus;
-import dev.gramme.cli.TextTable;
 import dev.gramme.model.text.Units;
+import dev.gramme.protocol.backup.restore.Retention;
 import dev.gramme.tools.ErrorText;
+import dev.gramme.tools.backup.BackupHistory;
 import dev.gramme.tools.backup.BackupRun;
 import dev.gramme.tools.backup.Manifest;
 import dev.gramme.tools.backup.Pruning;
@@ -19,7 +20,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneOffset;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -37,9 +38,8 @@ import picocli.CommandLine.Option;
         sortOptions = false,
         description = {
             "Back up a running cluster to a directory or to S3.",
-            "Each partition becomes one file, and a manifest lists the files with their checksums. Partitions that"
-                    + " have not changed since an earlier backup in the same location are not copied again. To continue"
-                    + " an interrupted backup, run the same command again."
+            "After the first backup in a location, only the changed keys are stored. An encrypted backup includes the"
+                    + " access keys. To continue an interrupted backup, run the same command again."
         },
         exitCodeList = {
             "0:every partition is in the backup",
@@ -82,6 +82,23 @@ public final class BackupCommand extends ClientCommand {
     private @Nullable Duration keep;
 
     @Option(
+            names = "--keep-last",
+            paramLabel = "NUMBER",
+            defaultValue = "3",
+            description =
+                    "Number of good backups that --keep leaves, however old they are (default: ${DEFAULT-VALUE}).")
+    private int keepLast;
+
+    @Option(
+            names = "--prune-lost",
+            description =
+                    "Let --keep also remove the old backups of an earlier cluster, those with more than twice as many keys as now, and damaged manifests.")
+    private boolean pruneLost;
+
+    @Option(names = "--full", description = "Copy everything, and reuse no file of an earlier backup.")
+    private boolean full;
+
+    @Option(
             names = "--overdue-after",
             paramLabel = "TIME",
             converter = TimeSpan.class,
@@ -112,6 +129,10 @@ public final class BackupCommand extends ClientCommand {
         require(
                 !list || (every == null && keep == null),
                 "--list changes nothing, so it takes neither --every nor --keep");
+        require(keepLast >= 1, "--keep-last must be at least 1");
+        require(
+                !pruneLost || (keep != null && every == null),
+                "--prune-lost requires --keep, and is for a single run without --every");
         Archive archive = archiveFlags.open(to);
         if (list) {
             return list(archive);
@@ -134,12 +155,12 @@ public final class BackupCommand extends ClientCommand {
     }
 
     private int backUp(Archive archive) throws IOException, InterruptedException {
-        BackupRun run = new BackupRun(restClient, archive, nodeAlone, concurrency);
+        BackupRun run = new BackupRun(restClient, archive, nodeAlone, concurrency, InstantSource.system());
         try (Location.Lock lock = archive.location().tryLock()) {
             if (lock == null) {
                 throw new IOException("another backup is writing to " + to + ". Wait until it has finished");
             }
-            BackupRun.Outcome outcome = run.run(lock, consistent);
+            BackupRun.Outcome outcome = run.run(lock, consistent, full);
             Manifest manifest = outcome.manifest();
             if (manifest.isComplete() && !nodeAlone) {
                 run.report(overdueAfter(manifest));
@@ -157,10 +178,10 @@ public final class BackupCommand extends ClientCommand {
         return (took.compareTo(every) > 0 ? took : every).multipliedBy(INTERVALS_UNTIL_OVERDUE);
     }
 
-    private static List<String> prune(Archive archive, Location.Lock lock, Manifest made, Duration keep)
+    private List<String> prune(Archive archive, Location.Lock lock, Manifest made, Duration keep)
             throws IOException, InterruptedException {
         try {
-            return new Pruning(archive, lock).run(made.ended().minus(keep));
+            return new Pruning(archive, lock).run(made, new Retention(keep, keepLast, pruneLost));
         } catch (IOException e) {
             throw new IOException(
                     "backup " + made.name() + " is complete, but old backups can't be removed: "
@@ -190,30 +211,12 @@ public final class BackupCommand extends ClientCommand {
     }
 
     private int list(Archive archive) throws IOException, InterruptedException {
-        List<BackupList.Listed> all = Manifest.readAll(
-                archive,
-                Manifest.names(archive),
-                manifest -> new BackupList.Listed(
-                        manifest.name(),
-                        manifest.content().began(),
-                        manifest.content().ended(),
-                        manifest.content().scope(),
-                        manifest.keyCount(),
-                        manifest.bytes(),
-                        manifest.isComplete(),
-                        manifest.content().consistent()));
-        TextTable table = new TextTable().row("BACKUP", "ENDED", "OF", "RECORDS", "SIZE", "STATE");
-        for (BackupList.Listed each : all) {
-            String state = each.consistent() ? "consistent" : "complete";
-            table.row(
-                    each.backup(),
-                    PointInTime.format(Instant.parse(each.ended()), ZoneOffset.UTC),
-                    each.scope(),
-                    Long.toString(each.records()),
-                    Units.bytes(each.bytes()),
-                    each.complete() ? state : "incomplete");
-        }
-        output.print(new BackupList(all), all.isEmpty() ? "there is no backup in " + to + "\n" : table.toString());
+        BackupList all = new BackupHistory(archive).list();
+        output.print(
+                all,
+                all.backups().isEmpty() && all.unreadable().isEmpty()
+                        ? "there is no backup in " + to + "\n"
+                        : BackupListText.of(all));
         return ExitStatus.OK;
     }
 }

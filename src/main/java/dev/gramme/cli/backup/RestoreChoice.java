@@ -1,6 +1,7 @@
 package dev.gramme.cli.backup;
 
 import dev.gramme.model.table.TableBuckets;
+import dev.gramme.tools.backup.BackupChoice;
 import dev.gramme.tools.backup.RestoreScope;
 import dev.gramme.tools.backup.StoredBackup;
 import dev.gramme.tools.location.Archive;
@@ -21,7 +22,10 @@ import picocli.CommandLine.Option;
  * restore from it.
  */
 final class RestoreChoice {
-    @Option(names = "--backup", paramLabel = "NAME", description = "Name of the backup (default: the newest).")
+    @Option(
+            names = "--backup",
+            paramLabel = "NAME",
+            description = "Name of the backup (default: the newest complete one).")
     private @Nullable String name;
 
     @Option(
@@ -83,10 +87,10 @@ final class RestoreChoice {
         return at == null ? null : PointInTime.parse(at, ZoneId.systemDefault());
     }
 
-    StoredBackup open(Archive archive, PrintStream remarks) throws IOException {
+    StoredBackup open(Archive archive, PrintStream remarks) throws IOException, InterruptedException {
         ZonedDateTime time = time();
-        StoredBackup backup =
-                time == null ? StoredBackup.open(archive, name) : StoredBackup.endedBy(archive, time.toInstant());
+        BackupChoice choice = new BackupChoice(archive);
+        StoredBackup backup = time == null ? choice.named(name) : choice.endedBy(time.toInstant());
         if (time != null || newName != null) {
             ZoneId zone = time == null ? ZoneOffset.UTC : time.getZone();
             remarks.println("using backup " + backup.manifest().name() + ", which ended at "

@@ -2,9 +2,11 @@ package dev.gramme.cli.backup;
 
 import dev.gramme.api.backup.MergeResult;
 import dev.gramme.api.backup.RestoreResult;
+import dev.gramme.api.backup.RestoredKeys;
 import dev.gramme.cli.ArchiveFlags;
 import dev.gramme.cli.ClientCommand;
 import dev.gramme.cli.ExitStatus;
+import dev.gramme.model.text.Printable;
 import dev.gramme.model.text.Units;
 import dev.gramme.protocol.backup.restore.BackupContents;
 import dev.gramme.runtime.QuarantinedFile;
@@ -18,11 +20,13 @@ import dev.gramme.tools.backup.RestoreScope;
 import dev.gramme.tools.backup.RestoreTarget;
 import dev.gramme.tools.backup.StoredBackup;
 import dev.gramme.tools.location.Address;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -45,7 +49,7 @@ import picocli.CommandLine.Option;
         },
         exitCodeList = {
             "0:all records have reached their owners and can be read, or with --verify-only: the backup is undamaged",
-            "4:the restore or a quarantined file was refused, or the restore has stopped"
+            "4:the restore or a quarantined file was refused, the restore has stopped, or something is missing"
         })
 public final class RestoreCommand extends ClientCommand {
     private static final int MAX_CONCURRENCY = 64;
@@ -72,6 +76,18 @@ public final class RestoreCommand extends ClientCommand {
 
     @Option(names = "--verify-only", description = "Only check the backup's files, without contacting the cluster.")
     private boolean verifyOnly;
+
+    @Option(
+            names = "--access-keys",
+            description =
+                    "Also restore the access keys of an encrypted backup, except those that this cluster has revoked.")
+    private boolean accessKeys;
+
+    @Option(
+            names = "--partial",
+            description =
+                    "Restore what is left of a damaged or incomplete backup. The exit status is 4 if anything is missing.")
+    private boolean partial;
 
     @Option(
             names = "--return-deleted",
@@ -113,7 +129,8 @@ public final class RestoreCommand extends ClientCommand {
             return merge(quarantined);
         }
         StoredBackup backup = choice.open(archiveFlags.open(Objects.requireNonNull(from)), output.remarks());
-        try (ReaderMark mark = backup.markAsRead()) {
+        try (ReaderMark mark = backup.markAsRead();
+                Closeable cache = verifyOnly ? null : backup.cacheDownloads()) {
             return verifyAndRestore(backup);
         }
     }
@@ -121,27 +138,70 @@ public final class RestoreCommand extends ClientCommand {
     private int verifyAndRestore(StoredBackup backup) throws IOException, InterruptedException {
         Manifest manifest = backup.manifest();
         ProgressLine line = new ProgressLine();
-        BackupContents contents = backup.verify();
+        BackupContents contents = backup.verify(choice.scope(), /* isThorough= */ verifyOnly);
+        backup.losses().forEach(lost -> System.err.println("gramme: " + Printable.of(describe(lost))));
         backup.warnOfGaps();
         if (manifest.isDuring(contents.transactions())) {
             System.err.println("gramme: warning: transactions ran while backup " + manifest.name()
                     + " was made, so it may hold a part of one. Check the data after a restore, or choose a backup"
                     + " that was made with --consistent");
         }
+        String flaw = backup.losses().isEmpty() ? "incomplete" : "damaged";
         if (verifyOnly) {
+            boolean isSound = manifest.isComplete() && backup.losses().isEmpty();
             output.print(
-                    RestoreRun.result(manifest, contents, /* cluster= */ null, /* kept= */ null),
-                    "backup " + manifest.name() + " is undamaged: " + Units.count(manifest.keyCount(), "record") + ", "
-                            + Units.bytes(manifest.bytes()) + "\n");
-            return ExitStatus.OK;
+                    RestoreRun.result(backup, contents, /* cluster= */ null, /* kept= */ null, /* accessKeys= */ null),
+                    "backup " + manifest.name() + " is " + (isSound ? "undamaged" : flaw) + ": "
+                            + Units.count(manifest.keyCount(), "record") + ", " + Units.bytes(manifest.bytes()) + "\n");
+            return isSound ? ExitStatus.OK : ExitStatus.FAILED;
+        }
+        boolean lacksData = !manifest.isComplete() || lostRecords(backup.losses()) > 0;
+        if (lacksData && !partial) {
+            throw new IOException(
+                    "backup " + manifest.name() + " is " + flaw
+                            + ", so nothing was restored. Choose another one, or add --partial to restore the rest of this one");
         }
         try (KeptKeys kept = new KeptKeys(backup.workDirectory(), keptFile)) {
-            report(manifest, new RestoreRun(restClient, settings(), backup, contents, kept, line).run());
-            return ExitStatus.OK;
+            RestoreRun.Outcome outcome = new RestoreRun(restClient, settings(), backup, contents, kept, line).run();
+            report(manifest, outcome);
+            if (lacksData) {
+                System.err.println("gramme: the backup is " + flaw
+                        + ", so the data named above is still missing. Another backup may have it");
+            }
+            boolean lacksKeys = outcome.result().accessKeys() instanceof RestoredKeys keys
+                    && !keys.conflicting().isEmpty();
+            return lacksData || lacksKeys ? ExitStatus.FAILED : ExitStatus.OK;
         } catch (RestoreRun.FailedException e) {
             System.err.println("gramme: " + e.getMessage());
             return ExitStatus.FAILED;
         }
+    }
+
+    private static long lostRecords(List<RestoreResult.Lost> losses) {
+        return losses.stream().mapToLong(RestoreResult.Lost::records).sum();
+    }
+
+    private static String describe(RestoreResult.Lost lost) {
+        String buckets = lost.buckets().entrySet().stream()
+                .map(each -> Units.count(each.getValue(), "record") + " of bucket " + each.getKey())
+                .collect(Collectors.joining(", "));
+        String what = lost.whole() ? "everything (" + Units.count(lost.records(), "record") + ")" : buckets;
+        return String.join("; ", lost.causes()) + ". Lost in partition " + lost.partition() + ": "
+                + (what.isEmpty() ? "nothing" : what);
+    }
+
+    private static String describe(@Nullable RestoredKeys keys) {
+        return keys == null
+                ? ""
+                : line("access keys restored", keys.restored())
+                        + line("access keys that stay revoked", keys.revoked())
+                        + line(
+                                "access keys left out, until you remove this cluster's keys of the same names and restore again",
+                                keys.conflicting());
+    }
+
+    private static String line(String title, List<String> names) {
+        return names.isEmpty() ? "" : title + ": " + Printable.of(String.join(", ", names)) + "\n";
     }
 
     private void report(Manifest manifest, RestoreRun.Outcome outcome) {
@@ -156,13 +216,22 @@ public final class RestoreCommand extends ClientCommand {
         }
         output.print(
                 outcome.result(),
-                "restored " + (scope.part().isEmpty() ? Units.count(manifest.keyCount(), "record") : scope.part())
+                "restored "
+                        + (scope.part().isEmpty()
+                                ? Units.count(
+                                        manifest.keyCount()
+                                                - lostRecords(outcome.result().lost()),
+                                        "record")
+                                : scope.part())
                         + " of backup " + manifest.name() + (scope.newName() == null ? "" : " as " + scope.newName())
-                        + " into cluster " + outcome.result().cluster() + "\n" + KeptKeys.describe(keptKeys, "backup"));
+                        + " into cluster " + outcome.result().cluster() + "\n"
+                        + describe(outcome.result().accessKeys()) + KeptKeys.describe(keptKeys, "backup"));
     }
 
     private int merge(Path path) throws IOException, InterruptedException {
-        require(!verifyOnly && !choice.needsBackup(), "--verify-only, --backup, --at and --as require --from");
+        require(
+                !verifyOnly && !accessKeys && !partial && !choice.needsBackup(),
+                "--access-keys, --partial, --verify-only, --backup, --at and --as require --from");
         List<Path> files = QuarantinedFile.at(path);
         // In a container, the data directory may be the only writable place.
         Path directory =
@@ -179,6 +248,7 @@ public final class RestoreCommand extends ClientCommand {
     }
 
     private RestoreRun.Settings settings() {
-        return new RestoreRun.Settings(choice.scope(), returnDeleted, concurrency, Duration.ofSeconds(giveUpSeconds));
+        return new RestoreRun.Settings(
+                choice.scope(), returnDeleted, accessKeys, concurrency, Duration.ofSeconds(giveUpSeconds));
     }
 }

@@ -9,6 +9,7 @@ import dev.gramme.model.table.Table;
 import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.text.Units;
 import dev.gramme.tools.ProgressLine;
+import dev.gramme.tools.backup.BackupChoice;
 import dev.gramme.tools.backup.ReaderMark;
 import dev.gramme.tools.backup.StoredBackup;
 import dev.gramme.tools.location.Address;
@@ -104,10 +105,11 @@ public final class ExportCommand extends ClientCommand {
         if (backups == null) {
             return export();
         }
-        saved = StoredBackup.open(archiveFlags.open(backups), backup);
+        saved = new BackupChoice(archiveFlags.open(backups)).named(backup);
         saved.warnOfGaps();
         try (ReaderMark mark = saved.markAsRead()) {
-            return export();
+            int status = export();
+            return saved.manifest().isComplete() ? status : ExitStatus.FAILED;
         }
     }
 

@@ -119,6 +119,7 @@ public final class Routes {
         declare("/v1/backup/{partition}", Map.of("GET", Need.ADMIN));
         declare("/v1/backups/snapshots/{id}", Map.of("POST", Need.ADMIN));
         declare("/v1/backups/reports", Map.of("POST", Need.ADMIN));
+        declare("/v1/backups/keys", Map.of("POST", Need.ADMIN, "PUT", Need.ADMIN));
         declare("/v1/restore", Map.of("POST", Need.ADMIN));
 
         declare("/v1/keys", Map.of("GET", Need.ADMIN, "POST", Need.ADMIN));

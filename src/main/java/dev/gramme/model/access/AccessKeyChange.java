@@ -44,4 +44,7 @@ public sealed interface AccessKeyChange {
      *     them was revoked
      */
     record Install(AccessKey key, boolean areMembersLost) implements AccessKeyChange {}
+
+    /** Adds the keys of a backup, by the rules of {@link KeyRestore}. */
+    record Restore(AccessKeyTable backup) implements AccessKeyChange {}
 }

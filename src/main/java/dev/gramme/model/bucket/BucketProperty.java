@@ -25,8 +25,7 @@ public record BucketProperty<T>(
     public enum Restore {
         /** Sets it in a bucket that is not configured, or is empty and has the default. Otherwise it warns. */
         REPLACE_DEFAULT,
-        /** Sets it only in a bucket that is not configured. */
-        IF_UNCONFIGURED,
+
         /** Adds it to what any bucket has. {@code BucketComparison} needs a rule for each such property. */
         ADD,
         NEVER
@@ -43,14 +42,14 @@ public record BucketProperty<T>(
             "r",
             PropertyType.Range.QUORUM,
             BucketProperties.DEFAULT_QUORUM,
-            Restore.IF_UNCONFIGURED,
+            Restore.REPLACE_DEFAULT,
             new Fixed<>(1, Merge.STRONG_WINS, BucketProperties::r, BucketPropertiesBuilder::r));
 
     public static final BucketProperty<Integer> W = new BucketProperty<>(
             "w",
             PropertyType.Range.QUORUM,
             BucketProperties.DEFAULT_QUORUM,
-            Restore.IF_UNCONFIGURED,
+            Restore.REPLACE_DEFAULT,
             new Fixed<>(2, Merge.STRONG_WINS, BucketProperties::w, BucketPropertiesBuilder::w));
 
     public static final BucketProperty<Integer> TTL = new BucketProperty<>(

@@ -6,7 +6,6 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
-import dev.gramme.protocol.antientropy.LeafScan;
 import dev.gramme.protocol.antientropy.MerkleTrees;
 import dev.gramme.protocol.backup.snapshot.LoopSnapshot;
 import dev.gramme.protocol.codec.BackupPage;
@@ -16,7 +15,6 @@ import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.IncompletePartitions;
-import dev.gramme.protocol.core.OwnedStates;
 import dev.gramme.protocol.core.reads.DiskReads;
 import dev.gramme.protocol.core.reads.ReadLane;
 import dev.gramme.protocol.hints.Hints;
@@ -154,7 +152,7 @@ public final class BackupReader {
                 reads.readPage(
                         partition,
                         ReadLane.BACKGROUND,
-                        () -> owned(asked, ring.partitions(), mostBytes),
+                        () -> BackupScan.page(store, asked, ring.partitions(), mostBytes),
                         context,
                         (page, at) -> reply.accept(() -> states(asked, page.get(), fence, context), at),
                         startOver);
@@ -202,19 +200,6 @@ public final class BackupReader {
                 onlyMembersHoldData ? PurgeFence.ofBackup(context.now().confirmedMillis()) : PurgeFence.NONE;
         PurgeFence purgedFence = context.cluster().purgeFences().purgedFence(partition);
         return new BackupReply(ReplicaStatus.OK, page, fence, purgedFence, dated, null, List.of());
-    }
-
-    /** Runs on any thread. */
-    private BackupPage owned(BackupRequest asked, int partitions, int mostBytes) {
-        int partition = asked.partition();
-        boolean states = asked.section() != BackupSection.DIGESTS;
-        LeafScan.Source stored = (after, until, maxBytes) -> store.scan(
-                        partition, after, until, maxBytes, ReplicaStore.LEAST_ENTRY_BYTES)
-                .withDigests(states);
-        OwnedStates.Page page = asked.leaves().isEmpty()
-                ? stored.page(asked.after(), null, mostBytes)
-                : LeafScan.page(partition, partitions, asked.leaves(), asked.after(), mostBytes, stored);
-        return new BackupPage(states, page.entries(), page.complete());
     }
 
     private BackupReply tree(BackupRequest asked, EventContext context) {

@@ -13,15 +13,21 @@ import org.jspecify.annotations.Nullable;
  * @param partition 0 to Q - 1
  * @param section what to read: the keys with their values or with hashes of them, the Merkle tree, or the hints
  * @param leaves the ranges of Merkle leaves whose keys are wanted, in order; empty for all keys
+ * @param only must be {@code ALL}, unless states are wanted and {@code leaves} is empty
  * @param after the last key of the page before; null for the first page
  */
 public record BackupRequest(
         int partition,
         BackupSection section,
         List<Message.LeafRange> leaves,
+        KeyFilter only,
         @Nullable Key after) {
     public BackupRequest {
         leaves = List.copyOf(leaves);
+    }
+
+    public BackupRequest(int partition, BackupSection section, List<Message.LeafRange> leaves, @Nullable Key after) {
+        this(partition, section, leaves, KeyFilter.Kind.ALL, after);
     }
 
     /** Asks for a page of the whole partition. */

@@ -11,6 +11,7 @@ import dev.gramme.model.version.Register;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.message.Message;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -56,6 +57,16 @@ public record BackupPage(boolean states, List<Message.KeyState> keyStates, boole
 
     public BackupPage {
         keyStates = List.copyOf(keyStates);
+    }
+
+    /** Returns this page in the order of keys, which its encoding needs. */
+    public BackupPage sorted() {
+        return new BackupPage(
+                states,
+                keyStates.stream()
+                        .sorted(Comparator.comparing(Message.KeyState::key))
+                        .toList(),
+                complete);
     }
 
     public byte[] encode() {

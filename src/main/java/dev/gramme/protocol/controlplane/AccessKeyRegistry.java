@@ -4,6 +4,7 @@ import dev.gramme.model.access.AccessKey;
 import dev.gramme.model.access.AccessKeyChange;
 import dev.gramme.model.access.AccessKeyTable;
 import dev.gramme.model.access.Grant;
+import dev.gramme.model.access.KeyRestore;
 import dev.gramme.model.access.Permission;
 import dev.gramme.model.access.StoredAccessKeys;
 import dev.gramme.model.text.Objection;
@@ -104,6 +105,7 @@ final class AccessKeyRegistry {
             case AccessKeyChange.Add add -> add(add, members, now, effects);
             case AccessKeyChange.Remove remove -> remove(remove.name(), now, effects);
             case AccessKeyChange.Rotate rotate -> rotate(rotate, now, effects);
+            case AccessKeyChange.Restore restore -> restore(restore.backup(), members, effects);
             case AccessKeyChange.Install install -> {
                 // An operator has put a key on this node's disk. If the operator also declares most members lost, all
                 // other admin keys are removed.
@@ -159,6 +161,27 @@ final class AccessKeyRegistry {
                 kept.with(new AccessKey(dot, add.grant(), now.wallMillis(), add.hash())
                         .signingWith(dot, add.forSigning())),
                 effects);
+        return ClusterCommandOutcome.DONE;
+    }
+
+    private ClusterCommandOutcome restore(
+            AccessKeyTable backup, Collection<MemberDescriptor> members, List<ControlEffect> effects) {
+        if (table.isOpen()) {
+            return ClusterCommandOutcome.refused(
+                    "this cluster has no keys yet, and can't be secured over the network. On a node's host, run: gramme key init --data DIR");
+        }
+        Optional<Objection> objection =
+                MemberDescriptor.objectionTo("the backup's access keys", AccessKeyCodec.formatOf(backup), members);
+        if (objection.isPresent()) {
+            return ClusterCommandOutcome.refused(objection.get().reason());
+        }
+        AccessKeyTable next = KeyRestore.of(table, backup).table();
+        // A full table must fit beside the first key of a new cluster.
+        if (next.keys().size() > Math.max(table.keys().size(), AccessKeyTable.MAX_KEYS + 1)) {
+            return ClusterCommandOutcome.refused("there would be more than " + AccessKeyTable.MAX_KEYS
+                    + " keys, which is the limit: remove some first");
+        }
+        replace(next, effects);
         return ClusterCommandOutcome.DONE;
     }
 

@@ -10,6 +10,7 @@ import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.core.OwnedStates;
 import dev.gramme.protocol.message.Message;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -126,6 +127,27 @@ public interface ReplicaStore {
      */
     default Page scan(int partition, @Nullable Key after, int maxBytes) {
         return scan(partition, after, null, maxBytes, LEAST_ENTRY_BYTES);
+    }
+
+    /** As {@link #scan}, but returns only the digests, which a store may know without reading the states. */
+    default OwnedStates.Page scanDigests(int partition, @Nullable Key after, @Nullable Key until, int maxBytes) {
+        return scan(partition, after, until, maxBytes, LEAST_ENTRY_BYTES).withDigests(false);
+    }
+
+    /** As {@link #scan}, but may leave out records. */
+    default Page scanPlain(int partition, @Nullable Key after, int maxBytes) {
+        return scan(partition, after, maxBytes);
+    }
+
+    /** As {@link #scan}, but returns only records, in the order of their names. The default suits a store in memory. */
+    default Page scanRecords(int partition, int partitions, @Nullable Key after, int maxBytes) {
+        List<Entry> records = scan(partition, null, Integer.MAX_VALUE).entries().stream()
+                .filter(entry ->
+                        entry.key().isRecord() && (after == null || Key.BY_NAME.compare(entry.key(), after) > 0))
+                .sorted(Comparator.comparing(Entry::key, Key.BY_NAME))
+                .toList();
+        int count = Math.min(records.size(), Math.ceilDiv(maxBytes, LEAST_ENTRY_BYTES));
+        return new Page(records.subList(0, count), count == records.size());
     }
 
     /**

@@ -6,6 +6,7 @@ import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.core.OwnedStates;
 import dev.gramme.protocol.replica.ReplicaStore;
 import dev.gramme.protocol.replica.ReplicaStore.Page;
 import dev.gramme.protocol.replica.StoreBrokenException;
@@ -260,6 +261,21 @@ public final class StateStore implements ReplicaStore {
     @Override
     public Page scan(int partition, @Nullable Key after, @Nullable Key until, int maxBytes, int minEntryBytes) {
         return page(partition, after, () -> new StatePageBuilder(until, maxBytes, minEntryBytes));
+    }
+
+    @Override
+    public OwnedStates.Page scanDigests(int partition, @Nullable Key after, @Nullable Key until, int maxBytes) {
+        return page(partition, after, () -> new BackupScans.Digests(until, maxBytes));
+    }
+
+    @Override
+    public Page scanPlain(int partition, @Nullable Key after, int maxBytes) {
+        return page(partition, after, () -> new BackupScans.Plain(maxBytes));
+    }
+
+    @Override
+    public Page scanRecords(int partition, int partitions, @Nullable Key after, int maxBytes) {
+        return reader.read(partition, layer -> new BackupScans.Records(layer.states(), partitions, after, maxBytes));
     }
 
     /** A page of the keys that follow {@code after}. */

@@ -2,26 +2,25 @@ package dev.gramme.tools.backup;
 
 import dev.gramme.api.backup.BackupManifest;
 import dev.gramme.model.encoding.MalformedException;
+import dev.gramme.model.ring.Key;
 import dev.gramme.model.text.Units;
 import dev.gramme.protocol.antientropy.MerkleTree;
 import dev.gramme.protocol.codec.BackupPage;
 import dev.gramme.protocol.message.Message;
+import dev.gramme.tools.backup.chain.Chain;
+import dev.gramme.tools.backup.chain.DataFiles;
 import dev.gramme.tools.location.Archive;
 import dev.gramme.tools.location.ArchiveReader;
+import dev.gramme.tools.location.DamageException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.BitSet;
-import java.util.List;
-import java.util.Locale;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.function.Predicate;
 
 /**
- * The format of a backup's data files, and the code that reads and checks them. {@link BackupFileWriter} writes them.
- * Each file has a random name, and never changes.
+ * Reads and checks the data files of versions 0.1 to 0.5, whose manifests have the formats 1 to 3.
  *
  * <p>A <em>whole file</em> has all states of one partition: eight magic bytes, then pages of states
  * ({@link BackupPage}), each preceded by its length in four bytes. The last page is marked as the last.
@@ -29,8 +28,6 @@ import java.util.regex.Pattern;
  * <p>A <em>file of changes</em> has only the states in those leaves of the partition's Merkle tree that have changed
  * since a whole file was written. They replace the same leaves of that file. It begins with other magic bytes, and a
  * bit for each leaf that tells whether it is replaced.
- *
- * <p>In backups before format 3, the digits in a file's name are the root of its Merkle tree.
  */
 final class BackupFile {
     /** The largest valid page: a full page and one more state. With N = 1, a value may have up to 1 GiB. */
@@ -40,55 +37,64 @@ final class BackupFile {
     private static final byte[] MAGIC_OF_CHANGES = "GRAMMEC1".getBytes(StandardCharsets.US_ASCII);
     private static final int BITS_BYTES = MerkleTree.LEAVES / Byte.SIZE;
 
-    private static final Pattern NAME = Pattern.compile("p[0-9]{4,}-([0-9a-f]{16})[.](gb|changes)");
-
     private BackupFile() {}
 
+    /** A summary of a complete file. */
+    record Facts(long keyCount, String sha256, MerkleTree tree) {}
+
     /**
-     * A summary of a complete file.
+     * Reads some buckets of a partition: its whole file, with the leaves that changed later taken from its file of
+     * changes.
      *
-     * @param plainBytes the size of its pages before compression
+     * @throws DamageException if a file is damaged, or is not the one that the manifest names
      */
-    record Facts(String name, long keyCount, long plainBytes, long bytes, String sha256, LeafTotals leaves) {
-        long root() {
-            return leaves.root();
-        }
-
-        /** Returns the manifest's entry for a file of a whole partition. */
-        BackupManifest.File entry(int partition) {
-            return new BackupManifest.File(
-                    partition, name, keyCount, bytes, sha256, Long.toHexString(root()), 0, List.of(), null);
+    static void read(
+            Archive archive, BackupManifest.File file, int partitions, Predicate<String> buckets, Chain.Pages pages)
+            throws IOException {
+        BackupManifest.Changes changes = file.changes();
+        BitSet replaced = changes == null ? new BitSet() : replacedLeaves(archive, changes.file());
+        Facts older = read(
+                archive,
+                file.file(),
+                file.partition(),
+                partitions,
+                only(
+                        key -> buckets.test(key.bucket()) && !replaced.get(MerkleTree.leafOf(key.token(), partitions)),
+                        pages));
+        requireMatch(archive, file.file(), older.sha256.equals(file.sha256()) && older.keyCount == file.records());
+        if (changes != null) {
+            Facts newer = read(
+                    archive,
+                    changes.file(),
+                    file.partition(),
+                    partitions,
+                    only(key -> buckets.test(key.bucket()), pages));
+            replaced.stream().forEach(leaf -> older.tree.replace(leaf, older.tree.leaf(leaf), newer.tree.leaf(leaf)));
+            requireMatch(
+                    archive,
+                    changes.file(),
+                    newer.sha256.equals(changes.sha256())
+                            && newer.keyCount == changes.records()
+                            && changes.root().equals(Long.toHexString(older.tree.root())));
         }
     }
 
-    static String newName(int partition, boolean isWhole) {
-        return String.format(
-                Locale.ROOT, "p%04d-%016x.%s", partition, new SecureRandom().nextLong(), isWhole ? "gb" : "changes");
-    }
-
-    static boolean isName(String name) {
-        return NAME.matcher(name).matches();
-    }
-
-    /** Returns the root of the Merkle tree over all states that a backup has of a partition; 0 if it is unknown. */
-    static long root(BackupManifest.File file) {
-        String root = file.changes() == null ? file.root() : file.changes().root();
-        if (root != null) {
-            return Long.parseUnsignedLong(root, 16);
+    private static void requireMatch(Archive archive, String name, boolean matches) throws IOException {
+        if (!matches) {
+            throw damaged(archive, name, new MalformedException("it does not match the manifest"));
         }
-        Matcher name = NAME.matcher(file.file());
-        return name.matches() ? Long.parseUnsignedLong(name.group(1), 16) : 0;
     }
 
-    /** Returns the first bytes of a file. */
-    static byte[] header(BitSet replaced) {
-        if (replaced.isEmpty()) {
-            return MAGIC;
-        }
-        byte[] header = Arrays.copyOf(MAGIC_OF_CHANGES, MAGIC.length + BITS_BYTES);
-        byte[] bits = replaced.toByteArray();
-        System.arraycopy(bits, 0, header, MAGIC.length, bits.length);
-        return header;
+    private static Chain.Pages only(Predicate<Key> wanted, Chain.Pages pages) {
+        return (page, bytes) -> {
+            BackupPage rest = new BackupPage(
+                    /* states= */ true,
+                    page.keyStates().stream()
+                            .filter(each -> wanted.test(each.key()))
+                            .toList(),
+                    page.complete());
+            pages.page(rest, rest.keyStates().size() == page.keyStates().size() ? bytes : rest.encode());
+        };
     }
 
     /** Returns which leaves the file replaces; none if it holds a whole partition. */
@@ -105,8 +111,8 @@ final class BackupFile {
     }
 
     /** Returns which leaves a file of changes replaces. */
-    static BitSet replacedLeaves(Archive archive, String name) throws IOException {
-        try (ArchiveReader in = archive.open(Manifest.DATA + name)) {
+    private static BitSet replacedLeaves(Archive archive, String name) throws IOException {
+        try (ArchiveReader in = archive.open(DataFiles.FOLDER + name)) {
             return readHeader(in);
         } catch (MalformedException e) {
             throw damaged(archive, name, e);
@@ -114,13 +120,8 @@ final class BackupFile {
     }
 
     private static IOException damaged(Archive archive, String name, MalformedException what) {
-        return new IOException(
-                archive.location().describe(Manifest.DATA + name) + " is damaged: " + what.getMessage(), what);
-    }
-
-    /** Receives the pages of a file. */
-    interface Pages {
-        void page(BackupPage page, byte[] bytes) throws IOException;
+        return new DamageException(
+                archive.location().describe(DataFiles.FOLDER + name), String.valueOf(what.getMessage()), what);
     }
 
     /**
@@ -129,11 +130,12 @@ final class BackupFile {
      *
      * @throws IOException naming the file and what is wrong with it
      */
-    static Facts read(Archive archive, String name, int partition, int partitions, Pages pages) throws IOException {
-        LeafTotals leaves = new LeafTotals();
+    static Facts read(Archive archive, String name, int partition, int partitions, Chain.Pages pages)
+            throws IOException {
+        MerkleTree tree = new MerkleTree();
         long keyCount = 0;
-        long plainBytes = 0;
-        try (ArchiveReader in = archive.open(Manifest.DATA + name)) {
+
+        try (ArchiveReader in = archive.open(DataFiles.FOLDER + name)) {
             BitSet replaced = readHeader(in);
             boolean complete = false;
             while (!complete) {
@@ -150,18 +152,19 @@ final class BackupFile {
                             && !replaced.get(MerkleTree.leafOf(each.key().token(), partitions))) {
                         throw new MalformedException(each.key() + " does not belong to the leaves that it replaces");
                     }
-                    leaves.add(each, partitions);
+                    tree.add(
+                            MerkleTree.leafOf(each.key().token(), partitions),
+                            MerkleTree.entryHash(each.key().token(), each.digest()));
                 }
                 keyCount += page.keyStates().size();
-                plainBytes += bytes.length;
+
                 pages.page(page, bytes);
                 complete = page.complete();
             }
             if (in.read(1).length > 0) {
                 throw new MalformedException("there is more data after the last page");
             }
-            Archive.Stored stored = in.finish();
-            return new Facts(name, keyCount, plainBytes, stored.bytes(), stored.sha256(), leaves);
+            return new Facts(keyCount, in.finish(), tree);
         } catch (MalformedException e) {
             throw damaged(archive, name, e);
         }

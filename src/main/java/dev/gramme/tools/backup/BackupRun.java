@@ -9,6 +9,7 @@ import dev.gramme.protocol.core.Backoff;
 import dev.gramme.tools.ErrorText;
 import dev.gramme.tools.ProgressLine;
 import dev.gramme.tools.Workers;
+import dev.gramme.tools.backup.chain.DataFiles;
 import dev.gramme.tools.location.Archive;
 import dev.gramme.tools.location.Location;
 import dev.gramme.tools.rest.MemberAddress;
@@ -16,11 +17,13 @@ import dev.gramme.tools.rest.RestClient;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.HashSet;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
@@ -49,13 +52,16 @@ public final class BackupRun {
     private static final long FIRST_SNAPSHOT_PAUSE_MILLIS = 250;
     private static final long MAX_SNAPSHOT_PAUSE_MILLIS = 16_000;
 
+    /** This machine's clock dates a backup only while it is so close to the cluster's. */
+    private static final Duration MAX_CLOCK_SKEW = Duration.ofSeconds(5);
+
     private final RestClient restClient;
     private final Archive archive;
     /** Whether to back up only the partitions of one node ({@code --node}). */
     private final boolean nodeAlone;
 
     private final int concurrency;
-    private final Instant began = Instant.now();
+    private final InstantSource localClock;
     private final long beganNanos = System.nanoTime();
     private final LongAdder fetched = new LongAdder();
     private final ProgressLine line = new ProgressLine();
@@ -78,7 +84,12 @@ public final class BackupRun {
     /** @param incomplete the partitions that may lack states */
     public record Outcome(Manifest manifest, long newFiles, long newBytes, List<Integer> incomplete) {}
 
-    public BackupRun(RestClient restClient, Archive archive, boolean nodeAlone, int concurrency) {
+    /** The parts of the manifest that are known before the copy. */
+    private record Context(Instant began, List<String> predecessors, BackedUpSetup setup) {}
+
+    public BackupRun(
+            RestClient restClient, Archive archive, boolean nodeAlone, int concurrency, InstantSource localClock) {
+        this.localClock = localClock;
         this.restClient = restClient;
         this.archive = archive;
         this.nodeAlone = nodeAlone;
@@ -92,13 +103,28 @@ public final class BackupRun {
         }
     }
 
-    public Outcome run(Location.Lock lock, boolean isConsistent) throws IOException, InterruptedException {
-        Manifest last = lastManifest();
+    /** @param isFull whether to copy everything, and reuse no file of an earlier backup */
+    public Outcome run(Location.Lock lock, boolean isConsistent, boolean isFull)
+            throws IOException, InterruptedException {
+        Instant began = begin();
+        BackupHistory history = new BackupHistory(archive);
+        Manifest last = history.newest(history.names(), manifest -> true);
+        Manifest lastWhole = last == null || last.isWhole() ? last : history.newest(history.names(), Manifest::isWhole);
+        checkCluster(last);
+        List<Manifest> own = Stream.concat(Stream.ofNullable(lastWhole), Stream.ofNullable(last))
+                .filter(this::isOfThisCluster)
+                .toList();
+        List<String> predecessors =
+                lastWhole == null ? List.of() : history.predecessorsAfter(lastWhole, overview.clusterId());
+        BackedUpSetup setup = BackedUpSetup.read(
+                sources.getFirst().client(), overview, archive.isEncrypted(), own.isEmpty() ? null : own.getLast());
         discardUploads();
-        PreviousBackup previous = new PreviousBackup(archive, last, began);
-        ParallelBackup backup = isConsistent ? copySnapshot(previous, last == null, lock) : copy(previous);
+        PreviousBackup previous = new PreviousBackup(archive, isFull ? List.of() : own, began);
+        ParallelBackup backup = isConsistent
+                ? copySnapshot(previous, previous.lastFiles().findAny().isEmpty(), lock)
+                : copy(previous);
         line.end(backup.progress());
-        if (!archive.location().sync(Manifest.DATA)) {
+        if (!archive.location().sync(DataFiles.FOLDER)) {
             System.err.println("gramme: warning: the file system of " + archive + " can't fsync directories."
                     + " If its machine loses power in the next minute, back up again");
         }
@@ -106,10 +132,15 @@ public final class BackupRun {
         BitSet incomplete = backup.moved();
         incomplete.or(backup.missing(wanted));
         Manifest manifest = new Manifest(
-                Manifest.nameAfter(last, began),
-                content(backup, isConsistent, !incomplete.isEmpty() || backup.hintsMissing()));
+                Manifest.nameAfter(history.names(), began),
+                content(
+                        backup,
+                        new Context(began, predecessors, setup),
+                        isConsistent,
+                        !incomplete.isEmpty() || backup.hintsMissing()));
         deleteCreatedExcept(manifest.fileNames(), lock);
         publish(manifest, lock);
+        previous.deleteSummaries();
         warn(manifest, backup, backup.missing(wanted));
         return new Outcome(
                 manifest,
@@ -118,32 +149,55 @@ public final class BackupRun {
                 incomplete.stream().boxed().toList());
     }
 
-    /** Returns the newest manifest, or null. It must be of the same cluster, because its files will be reused. */
-    private @Nullable Manifest lastManifest() throws IOException {
-        List<String> names = Manifest.names(archive);
-        if (names.isEmpty()) {
-            return null;
+    /** Returns the median of the members' times, or this machine's if that is about the same. */
+    private Instant now() {
+        Instant local = localClock.instant();
+        List<Instant> times = sources.stream()
+                .flatMap(source -> source.now().stream())
+                .sorted()
+                .toList();
+        return times.isEmpty() || isClose(times.get(times.size() / 2), local) ? local : times.get(times.size() / 2);
+    }
+
+    private static boolean isClose(Instant one, Instant other) {
+        return Duration.between(one, other).abs().compareTo(MAX_CLOCK_SKEW) <= 0;
+    }
+
+    private Instant begin() {
+        Instant began = now();
+        if (!isClose(began, localClock.instant())) {
+            System.err.println(
+                    "gramme: warning: this machine's clock shows " + localClock.instant() + ", and the cluster's "
+                            + began + ". The backup gets the cluster's time. Set the clock that is wrong");
         }
-        Manifest last;
-        try {
-            last = Manifest.read(archive, names.getLast());
-        } catch (IOException e) {
-            throw new IOException(
-                    "can't continue the last backup: " + ErrorText.describe(e)
-                            + ". If that manifest is damaged, delete it",
-                    e);
+        return began;
+    }
+
+    private boolean isOfThisCluster(Manifest earlier) {
+        return earlier.content().clusterId() == null
+                || Objects.equals(earlier.content().clusterId(), overview.clusterId());
+    }
+
+    /** A location belongs to one cluster, and to its successors with the same name and number of partitions. */
+    private void checkCluster(@Nullable Manifest last) throws IOException {
+        if (last == null) {
+            return;
         }
         if (!last.cluster().equals(overview.cluster()) || last.partitions() != overview.partitions()) {
             throw new IOException(archive + " holds backups of cluster " + last.cluster() + " with "
                     + last.partitions() + " partitions. Use another location for cluster " + overview.cluster()
                     + " with " + overview.partitions());
         }
-        return last;
+        if (!isOfThisCluster(last)) {
+            System.err.println(
+                    "gramme: warning: backup " + last.name()
+                            + " is of an earlier cluster with this name. That cluster's backups stay until you pass --prune-lost");
+        }
     }
 
     private void discardUploads() {
         try {
-            archive.location().discardUploads(Manifest.DATA);
+            archive.location().discardUploads(DataFiles.FOLDER);
         } catch (IOException e) {
             System.err.println(
                     "gramme: warning: can't remove the uploads of interrupted backups: " + ErrorText.describe(e));
@@ -177,10 +231,10 @@ public final class BackupRun {
 
     /**
      * Copies from a snapshot. Nodes need memory for as long as they keep one, so if much may have to be copied, an
-     * ordinary copy comes first. Its result is not used directly: it saves summaries of its files in {@code previous},
-     * through which the read of the snapshot finds these files and fetches only the changes since.
+     * ordinary copy comes first. Its result is not used directly: the read of the snapshot continues its chains, and
+     * fetches only the changes since.
      *
-     * @param isFirst whether the archive has no backup yet
+     * @param isFirst whether there are no chains to continue
      */
     private ParallelBackup copySnapshot(PreviousBackup previous, boolean isFirst, Location.Lock lock)
             throws IOException, InterruptedException {
@@ -209,8 +263,8 @@ public final class BackupRun {
             if (failure.isEmpty()) {
                 return backup;
             }
-            // Keeps the whole files that the next attempt can build on.
-            deleteCreatedExcept(previous.summarised().stream(), lock);
+            // Keeps the files that the next attempt can build on.
+            deleteCreatedExcept(previous.lastFiles(), lock);
             if (attempt == MAX_SNAPSHOT_ATTEMPTS) {
                 throw new IOException("no consistent backup was made: "
                         + failure.get().reason() + ". Try again later, or without --consistent");
@@ -241,10 +295,14 @@ public final class BackupRun {
                     "no member of the ring answers at its advertised address. Check the addresses with 'gramme status'",
                     false);
         }
+        // The first one describes the cluster, so it should know the id and run the newest version.
+        answering.sort(
+                Comparator.comparing((BackupSource source) -> source.overview().clusterId() == null)
+                        .thenComparing(source -> !source.overview().filters()));
         return answering;
     }
 
-    private BackupManifest content(ParallelBackup backup, boolean isConsistent, boolean isIncomplete) {
+    private BackupManifest content(ParallelBackup backup, Context context, boolean isConsistent, boolean isIncomplete) {
         // Without a snapshot, a transaction that ran during the backup may be in it only in part.
         boolean duringTransactions = !isConsistent
                 && overview.buckets().stream().anyMatch(bucket -> "strong".equals(bucket.consistency()))
@@ -254,9 +312,9 @@ public final class BackupRun {
                 Manifest.FORMAT,
                 overview.cluster(),
                 overview.clusterId(),
-                nodeAlone ? "node " + overview.node() : "cluster",
-                began.toString(),
-                Instant.now().toString(),
+                nodeAlone ? "node " + overview.node() : Manifest.CLUSTER_SCOPE,
+                context.began().toString(),
+                now().toString(),
                 overview.hash(),
                 overview.partitions(),
                 overview.replicas(),
@@ -270,6 +328,10 @@ public final class BackupRun {
                 duringTransactions,
                 isConsistent,
                 isIncomplete,
+                localClock.instant().toString(),
+                context.predecessors(),
+                context.setup().setup(),
+                context.setup().accessKeys(),
                 files);
     }
 
@@ -279,11 +341,12 @@ public final class BackupRun {
      */
     private void deleteCreatedExcept(Stream<String> needed, Location.Lock lock)
             throws IOException, InterruptedException {
-        Set<String> superseded = new HashSet<>(created.keySet());
-        needed.forEach(superseded::remove);
+        DataFiles files = new DataFiles(created.keySet(), Set.of());
+        needed.forEach(files::keep);
+        Set<String> superseded = files.unneeded();
         created.keySet().removeAll(superseded);
         lock.confirm();
-        Workers.forEach(superseded, "files removed", name -> archive.location().delete(Manifest.DATA + name));
+        Workers.forEach(superseded, "files removed", name -> archive.location().delete(DataFiles.FOLDER + name));
     }
 
     /**

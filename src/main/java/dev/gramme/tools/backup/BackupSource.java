@@ -6,17 +6,22 @@ import dev.gramme.model.encoding.MalformedException;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.antientropy.MerkleTree;
+import dev.gramme.protocol.backup.KeyFilter;
 import dev.gramme.protocol.backup.PageFences;
 import dev.gramme.protocol.backup.snapshot.SnapshotAttempt;
 import dev.gramme.protocol.codec.BackupPage;
+import dev.gramme.protocol.message.LeafRanges;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.tools.rest.ProblemText;
 import dev.gramme.tools.rest.RestClient;
 import java.net.http.HttpHeaders;
 import java.nio.ByteBuffer;
+import java.time.Instant;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
@@ -51,6 +56,7 @@ final class BackupSource {
     private final RestClient node;
     private final PageClient pages;
     private final BackupOverview overview;
+    private final long overviewNanos;
     private final BitSet owns = new BitSet();
     private final LongAdder fetchedBytes;
     /** The combined fences of all pages, for each partition. */
@@ -115,6 +121,7 @@ final class BackupSource {
         this.node = node;
         this.fetchedBytes = fetchedBytes;
         this.overview = askOverview();
+        this.overviewNanos = nanoClock.getAsLong();
         this.pages = new PageClient(node, overview.pages());
         this.hasHints = overview.hints() > 0;
         overview.owns().forEach(owns::set);
@@ -127,6 +134,14 @@ final class BackupSource {
     /** Returns what the node reported: the cluster's name, Q, N, the ring's version and the buckets' properties. */
     BackupOverview overview() {
         return overview;
+    }
+
+    /** Returns the cluster's time, as this node has it; empty if its version does not tell. */
+    Optional<Instant> now() {
+        return overview.timeMillis() == 0
+                ? Optional.empty()
+                : Optional.of(
+                        Instant.ofEpochMilli(overview.timeMillis()).plusNanos(nanoClock.getAsLong() - overviewNanos));
     }
 
     RestClient client() {
@@ -229,12 +244,14 @@ final class BackupSource {
                 return Long.parseUnsignedLong(root, 16);
             }
         }
-        LeafTotals leaves = new LeafTotals();
-        Cursor digests = new Cursor(PageRequest.of(partition, "digests"));
+        MerkleTree tree = new MerkleTree();
+        Cursor digests = digests(partition, new BitSet());
         for (Message.KeyState next = digests.next(); next != null; next = digests.next()) {
-            leaves.add(next, partitions);
+            tree.add(
+                    MerkleTree.leafOf(next.key().token(), partitions),
+                    MerkleTree.entryHash(next.key().token(), next.digest()));
         }
-        return leaves.root();
+        return tree.root();
     }
 
     /** Asks for the leaves of the partition's Merkle tree. */
@@ -252,13 +269,18 @@ final class BackupSource {
     }
 
     /**
-     * Reads the partition's states, in the order of their keys.
+     * Reads the partition's states, in the order of the filter.
      *
      * @param leaves of its Merkle tree whose states are wanted; empty for all
      */
-    Cursor states(int partition, BitSet leaves) {
+    Cursor states(int partition, BitSet leaves, KeyFilter only) {
         return new Cursor(
-                hasSnapshot() ? PageRequest.ofSnapshot(partition, leaves) : PageRequest.ofStates(partition, leaves));
+                new PageRequest(partition, hasSnapshot() ? "snapshot" : "states", LeafRanges.text(leaves), only, ""));
+    }
+
+    /** As {@link #states}, but reads the current digests, also during a snapshot. */
+    Cursor digests(int partition, BitSet leaves) {
+        return new Cursor(new PageRequest(partition, "digests", LeafRanges.text(leaves), KeyFilter.Kind.ALL, ""));
     }
 
     /** Reads the hints for keys of the partition. A consistent backup leaves out those for strong keys. */
@@ -308,6 +330,11 @@ final class BackupSource {
                 keyStates = snapshot == null || hasSnapshot()
                         ? page.keyStates()
                         : SnapshotAttempt.withoutStrongKeys(page.keyStates());
+                keyStates = keyStates.stream()
+                        .filter(each -> first.only().accepts(each.key()))
+                        .sorted(Comparator.comparing(
+                                Message.KeyState::key, first.only().order()))
+                        .toList();
                 taken = 0;
                 next = answer.headers().firstValue("Gramme-Next").orElse(null);
                 if ((next == null) != page.complete()) {
@@ -316,7 +343,7 @@ final class BackupSource {
                 }
             }
             Message.KeyState keyState = keyStates.get(taken++);
-            if (last != null && last.compareTo(keyState.key()) >= 0) {
+            if (last != null && first.only().order().compare(last, keyState.key()) >= 0) {
                 throw new UnavailableException(id() + " sent the records of " + first.path() + " out of order");
             }
             last = keyState.key();

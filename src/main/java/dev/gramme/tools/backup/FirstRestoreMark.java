@@ -46,6 +46,11 @@ final class FirstRestoreMark {
         this.path = "/v1/kv/" + BUCKET + "/" + RestPaths.encode(source) + "?r=1&w=1";
     }
 
+    /** Returns the source of a cluster's backups. Those of older versions have no id. */
+    static String nameOf(String cluster, @Nullable String clusterId) {
+        return clusterId == null ? cluster : cluster + ", " + clusterId;
+    }
+
     /** Returns the time of the first restore; null if there has been none. */
     @Nullable
     Instant find() {

@@ -7,24 +7,24 @@ import dev.gramme.api.Json;
 import dev.gramme.api.backup.BackupManifest;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.backup.restore.BackedUpTransactions;
-import dev.gramme.tools.Workers;
+import dev.gramme.protocol.backup.restore.Retention;
+import dev.gramme.tools.backup.chain.DataFiles;
 import dev.gramme.tools.location.Archive;
+import dev.gramme.tools.location.DamageException;
 import dev.gramme.tools.location.Location;
 import java.io.IOException;
-import java.nio.file.NoSuchFileException;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
-import java.util.Collections;
+import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The manifest of one backup: its files with their checksums, and the properties of the cluster.
@@ -33,11 +33,13 @@ import org.jspecify.annotations.Nullable;
  * written without white space. It is written last, so an interrupted backup has none.
  */
 public record Manifest(String name, BackupManifest content) {
-    /** Format 2 added the files of changes, and format 3 compression and encryption. */
-    static final int FORMAT = 3;
+    /** Format 2 added the files of changes, format 3 compression and encryption, and format 4 chains. */
+    static final int FORMAT = 4;
+
+    private static final int FORMAT_WITH_CHAINS = 4;
+    static final String CLUSTER_SCOPE = "cluster";
 
     static final String FOLDER = "manifests/";
-    static final String DATA = "data/";
 
     private static final DateTimeFormatter NAME =
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
@@ -48,8 +50,12 @@ public record Manifest(String name, BackupManifest content) {
     }
 
     /** Names a backup after its beginning in UTC, or later if that is needed to sort it after the last one. */
-    static String nameAfter(@Nullable Manifest last, Instant began) {
-        Instant earliest = last == null ? began : timeOf(last.name).plusSeconds(1);
+    static String nameAfter(List<String> names, Instant began) {
+        Instant earliest = names.stream()
+                .map(Manifest::timeOf)
+                .max(Comparator.naturalOrder())
+                .orElse(Instant.EPOCH)
+                .plusSeconds(1);
         return NAME.format(began.isBefore(earliest) ? earliest : began);
     }
 
@@ -66,7 +72,7 @@ public record Manifest(String name, BackupManifest content) {
         ObjectNode document = JsonNodeFactory.instance.objectNode();
         document.set("manifest", content);
         document.put("sha256", checksum(content));
-        backup.write(file(name), Bytes.utf8(document.toPrettyString() + "\n").array());
+        backup.write(file(name), Bytes.utf8(document + "\n").array());
         backup.location().sync(FOLDER);
     }
 
@@ -82,12 +88,12 @@ public record Manifest(String name, BackupManifest content) {
         try {
             document = Json.tree(json);
         } catch (IOException e) {
-            throw new IOException(file + " is damaged: it is not valid JSON", e);
+            throw new DamageException(file, "it is not valid JSON", e);
         }
         JsonNode content = document.path("manifest");
         if (!content.isObject()
                 || !checksum(content).equals(document.path("sha256").asText())) {
-            throw new IOException(file + " is damaged: its checksum does not match");
+            throw new DamageException(file, "its checksum does not match", null);
         }
         int format = content.path("format").asInt();
         if (format < 1 || format > FORMAT) {
@@ -99,28 +105,18 @@ public record Manifest(String name, BackupManifest content) {
 
     /** Returns the names of all backups, the oldest first. */
     public static List<String> names(Archive backup) throws IOException {
-        return backup.location().list(FOLDER).stream()
-                .map(Location.Entry::name)
-                .filter(file -> file.endsWith(EXTENSION))
-                .map(file -> file.substring(0, file.length() - EXTENSION.length()))
-                .sorted()
-                .toList();
+        return List.copyOf(written(backup).keySet());
     }
 
-    /**
-     * Reads all manifests, several at a time, and keeps a part of each. Those that are removed meanwhile are left out.
-     */
-    public static <T> List<T> readAll(Archive backup, List<String> names, Function<Manifest, T> part)
-            throws IOException, InterruptedException {
-        Map<String, T> parts = Collections.synchronizedSortedMap(new TreeMap<>());
-        Workers.forEach(names, "manifests read", name -> {
-            try {
-                parts.put(name, part.apply(read(backup, name)));
-            } catch (NoSuchFileException removed) {
-                // It is no longer a backup.
+    /** Returns when each manifest was written, by the clock of the storage. */
+    static SortedMap<String, Instant> written(Archive backup) throws IOException {
+        SortedMap<String, Instant> times = new TreeMap<>();
+        for (Location.Entry file : backup.location().list(FOLDER)) {
+            if (file.name().endsWith(EXTENSION)) {
+                times.put(file.name().substring(0, file.name().length() - EXTENSION.length()), file.modified());
             }
-        });
-        return List.copyOf(parts.values());
+        }
+        return times;
     }
 
     private static String checksum(JsonNode content) {
@@ -138,7 +134,7 @@ public record Manifest(String name, BackupManifest content) {
 
     /** Whether all members contributed to the backup. */
     boolean isOfAllMembers() {
-        return content.scope().equals("cluster") && content.unanswered().isEmpty();
+        return isOfCluster() && content.unanswered().isEmpty();
     }
 
     /**
@@ -178,11 +174,49 @@ public record Manifest(String name, BackupManifest content) {
         return Instant.parse(content.ended());
     }
 
-    /** The names of its files in {@link #DATA}. */
+    /** The data files that it names. Of a chain, that is only the last. */
     Stream<String> fileNames() {
-        return files().stream()
-                .flatMap(file -> file.changes() == null
-                        ? Stream.of(file.file())
-                        : Stream.of(file.file(), file.changes().file()));
+        return files().stream().flatMap(Manifest::namesIn);
+    }
+
+    static Stream<String> namesIn(BackupManifest.File file) {
+        return file.changes() == null
+                ? Stream.of(file.file())
+                : Stream.of(file.file(), file.changes().file());
+    }
+
+    boolean isOfCluster() {
+        return content.scope().equals(CLUSTER_SCOPE);
+    }
+
+    /** Whether it is a complete backup of the whole cluster. */
+    boolean isWhole() {
+        return isComplete() && isOfCluster();
+    }
+
+    boolean hasChains() {
+        return content.format() >= FORMAT_WITH_CHAINS;
+    }
+
+    /** Whether none of its files is missing or known to be damaged. */
+    boolean isSound(DataFiles files) {
+        return fileNames().allMatch(files::isSound);
+    }
+
+    Retention.Backup describe(boolean isSound) {
+        long values = files().stream()
+                .flatMap(file -> Stream.ofNullable(file.chain()))
+                .mapToLong(BackupManifest.Head::values)
+                .sum();
+        return new Retention.Backup(
+                name,
+                content.clusterId(),
+                ended(),
+                Instant.parse(Objects.requireNonNullElse(content.endedLocally(), content.ended())),
+                content.scope(),
+                isComplete() && isSound,
+                isOfAllMembers(),
+                content.consistent(),
+                new Retention.Size(keyCount(), hasChains() ? values : null));
     }
 }

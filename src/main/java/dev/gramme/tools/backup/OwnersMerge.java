@@ -2,73 +2,88 @@ package dev.gramme.tools.backup;
 
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.backup.KeyFilter;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.tools.backup.BackupSource.UnavailableException;
 import java.io.IOException;
-import java.util.BitSet;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.PriorityQueue;
-import java.util.TreeMap;
+import java.util.Queue;
+import java.util.SortedMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Produces the states of a partition's backup file by a k-way merge of its replicas. It reads the owners that
- * {@link PartitionBackup} has chosen side by side in key order, and merges the states of each key with each other and
- * with the hints for that key.
+ * Reads the owners that {@link PartitionBackup} has chosen side by side, and brings the copies of each key together.
  */
 final class OwnersMerge {
-    /** The next state of one owner. */
-    private record Head(Message.KeyState keyState, BackupSource.Cursor cursor) {}
-
-    private final List<BackupSource.Cursor> cursors;
-    private final PriorityQueue<Head> heads =
-            new PriorityQueue<>(Comparator.comparing(head -> head.keyState().key()));
-    private BackupSource lastAsked;
-
-    /** @param leaves the leaves of the partition's Merkle tree whose states are wanted; empty for all */
-    OwnersMerge(List<BackupSource> owners, int partition, BitSet leaves) {
-        this.cursors =
-                owners.stream().map(owner -> owner.states(partition, leaves)).toList();
-        this.lastAsked = owners.getFirst();
+    /** Receives the copies of one key. */
+    interface Copies {
+        /** Returns whether to go on. */
+        boolean accept(List<Message.KeyState> copies) throws IOException;
     }
 
-    /** Returns the owner that failed, after {@link #write} has thrown an {@link UnavailableException}. */
+    /** @param cursor null for a hint */
+    private record Head(Message.KeyState keyState, BackupSource.@Nullable Cursor cursor) {}
+
+    private final List<BackupSource> owners;
+    private final List<Message.KeyState> hints = new ArrayList<>();
+    private BackupSource lastAsked;
+
+    OwnersMerge(List<BackupSource> owners, SortedMap<Key, VersionSet> hinted) {
+        this.owners = owners;
+        this.lastAsked = owners.getFirst();
+        hinted.forEach((key, state) -> hints.add(new Message.KeyState(key, StateDigest.of(state), state)));
+    }
+
+    /** Returns the owner that failed, after {@link #read} has thrown an {@link UnavailableException}. */
     BackupSource lastAsked() {
         return lastAsked;
     }
 
-    /** @param hints are merged as well, and removed */
-    void write(TreeMap<Key, VersionSet> hints, BackupFileWriter writer) throws UnavailableException, IOException {
-        for (BackupSource.Cursor cursor : cursors) {
-            advance(cursor);
+    /** Merges the owners' answers to a request, and the hints that pass its filter. */
+    void read(KeyFilter filter, Function<BackupSource, BackupSource.Cursor> request, Copies receiver)
+            throws UnavailableException, IOException {
+        Queue<Head> heads = new PriorityQueue<>(
+                Comparator.comparing((Head head) -> head.keyState().key(), filter.order()));
+        hints.stream().filter(hint -> filter.accepts(hint.key())).forEach(hint -> heads.add(new Head(hint, null)));
+        for (BackupSource owner : owners) {
+            advance(request.apply(owner), heads);
         }
-        while (!heads.isEmpty() || !hints.isEmpty()) {
-            Key key = heads.isEmpty()
-                    ? hints.firstKey()
-                    : heads.element().keyState().key();
-            if (hints.lowerKey(key) != null) {
-                // A key that exists only in a hint comes first.
-                key = hints.firstKey();
-            }
-            VersionSet state = hints.remove(key);
+        boolean goesOn = true;
+        while (goesOn && !heads.isEmpty()) {
+            Key key = heads.element().keyState().key();
+            List<Message.KeyState> copies = new ArrayList<>(owners.size());
             while (!heads.isEmpty() && heads.element().keyState().key().equals(key)) {
                 Head head = heads.remove();
-                state = state == null
-                        ? head.keyState().state()
-                        : state.mergeAndRemember(head.keyState().state());
-                advance(head.cursor());
+                copies.add(head.keyState());
+                advance(head.cursor(), heads);
             }
-            writer.add(new Message.KeyState(key, StateDigest.of(Objects.requireNonNull(state)), state));
+            goesOn = receiver.accept(copies);
         }
     }
 
-    private void advance(BackupSource.Cursor cursor) throws UnavailableException {
-        lastAsked = cursor.source();
-        Message.KeyState keyState = cursor.next();
-        if (keyState != null) {
-            heads.add(new Head(keyState, cursor));
+    /** Merges the states of a key, as anti-entropy would. */
+    static Message.KeyState merged(List<Message.KeyState> copies) {
+        if (copies.size() == 1) {
+            return copies.getFirst();
+        }
+        VersionSet state = copies.stream()
+                .map(Message.KeyState::state)
+                .reduce(VersionSet::mergeAndRemember)
+                .orElseThrow();
+        return new Message.KeyState(copies.getFirst().key(), StateDigest.of(state), state);
+    }
+
+    private void advance(BackupSource.@Nullable Cursor cursor, Queue<Head> heads) throws UnavailableException {
+        if (cursor != null) {
+            lastAsked = cursor.source();
+            if (cursor.next() instanceof Message.KeyState keyState) {
+                heads.add(new Head(keyState, cursor));
+            }
         }
     }
 }

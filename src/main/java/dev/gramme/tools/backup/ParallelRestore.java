@@ -118,7 +118,13 @@ final class ParallelRestore {
     }
 
     private void send(BackupManifest.File file) throws IOException {
-        backup.read(file, (page, read) -> route(file, page, read));
+        LongAdder wanted = new LongAdder();
+        backup.read(file, (page, read) -> {
+            route(file, page, read);
+            wanted.add(page.keyStates().size());
+        });
+        // The states of other buckets count as progress too.
+        keyCount.add(file.keysInAll() - wanted.sum());
         // The writes of committed transactions that had not reached their keys when the backup was made. Each gets its
         // own page, because together they may be too large for one.
         for (Message.KeyState completed : plan.completions(file.partition(), manifest.partitions())) {

@@ -5,12 +5,16 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.backup.PageFences;
+import dev.gramme.protocol.backup.chain.ChainPolicy;
+import dev.gramme.protocol.backup.chain.Increment;
+import dev.gramme.protocol.backup.chain.StateIndex;
 import dev.gramme.protocol.codec.BackupPage;
 import dev.gramme.tools.backup.BackupSource.UnavailableException;
+import dev.gramme.tools.backup.chain.ChainWriter;
 import dev.gramme.tools.location.Archive;
+import dev.gramme.tools.location.DamageException;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,7 +26,7 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Backs up one partition into one file, which holds the merged states of all its owners.
+ * Backs up one partition, so that its chain holds the merged states of all its owners.
  *
  * <ol>
  *   <li>Read the hints that any member stores for the partition. They come first, so that a hint that is delivered in
@@ -30,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>Group the owners by the roots of their Merkle trees. Owners with the same root hold the same states, so only
  *       one of each group is read, or the next one if it fails.
  *   <li>If all owners agree, there are no hints, and the {@link PreviousBackup} has that root, reuse its files.
- *   <li>Otherwise fetch the leaves that have changed ({@link PartitionChanges}), or the whole partition, and merge the
+ *   <li>Otherwise fetch what has changed ({@link PartitionChanges}), and merge the
  *       states of each key ({@link OwnersMerge}). The owners themselves will converge to the same result, because
  *       merging is commutative, associative and idempotent.
  * </ol>
@@ -43,6 +47,9 @@ final class PartitionBackup {
      * had ({@link PageFences#isTorn}). If that persists, an owner may be running on an older copy of its disk.
      */
     static final int MAX_ATTEMPTS = 3;
+
+    /** The index of a chain with more bytes of states needs a permit too, because it may take much memory. */
+    private static final long LARGE_CHAIN_BYTES = 2 << 20;
 
     private final int partition;
     private final int partitions;
@@ -58,6 +65,8 @@ final class PartitionBackup {
     private boolean ownerMissing;
     private boolean moved;
     private Permit permit = Permit.NONE;
+    /** Whether the last read has left a chain that is due for a full copy. */
+    private boolean isOvergrown;
     /**
      * The owners that have not failed, in groups of which only one must be read. {@link #fetch} removes failed owners
      * from these very lists, so that {@link #contributors} leaves them out.
@@ -153,6 +162,9 @@ final class PartitionBackup {
     @Nullable
     Result run() throws IOException {
         Result result = read();
+        if (isOvergrown) {
+            result = read();
+        }
         // A purge ended during the read. Read again, because this file could be restored only until the next purge.
         for (int again = 1; again < MAX_ATTEMPTS && result != null && fences().isTorn(); again++) {
             result = read();
@@ -175,7 +187,8 @@ final class PartitionBackup {
      * minutes and the hints and roots are outdated by then.
      */
     private @Nullable Result read() throws IOException {
-        Result result = attempt();
+        PreviousBackup.Base base = previous.of(partition);
+        Result result = attempt(base);
         if (permit == Permit.AWAITED) {
             copies.acquireUninterruptibly();
             permit = Permit.HELD;
@@ -183,7 +196,7 @@ final class PartitionBackup {
             hintsMissing = false;
             ownerMissing = false;
             moved = false;
-            result = hasFailed.getAsBoolean() ? null : attempt();
+            result = hasFailed.getAsBoolean() ? null : attempt(base);
         }
         return result;
     }
@@ -194,7 +207,8 @@ final class PartitionBackup {
      * @return null if a permit is needed and none is free, in which case {@link #permit} is {@code AWAITED}; otherwise
      *     null means that no owner could be read, or that the whole backup has failed
      */
-    private @Nullable Result attempt() throws IOException {
+    private @Nullable Result attempt(PreviousBackup.Base base) throws IOException {
+
         members.forEach(member -> member.beginAttempt(partition));
         boolean mayBeHinted = members.stream().anyMatch(BackupSource::mayHaveHints);
         SortedMap<Key, VersionSet> hints = mayBeHinted ? hints() : new TreeMap<>();
@@ -212,18 +226,40 @@ final class PartitionBackup {
         if (byRoot.size() == 1 && hints.isEmpty()) {
             Map.Entry<Long, List<BackupSource>> all =
                     byRoot.entrySet().iterator().next();
-            Result there = existing(all.getKey(), ids(all.getValue()));
-            if (there != null) {
-                return there;
+            // An empty partition has the root 0, and needs no file.
+            if (all.getKey() == 0) {
+                return new Result(null);
+            }
+            if (base.entry() instanceof BackupManifest.File last
+                    && Long.toHexString(all.getKey()).equals(last.root())) {
+                return result(last, ids(all.getValue()));
             }
         }
-        PartitionChanges changes =
-                PartitionChanges.find(partition, partitions, previous, byRoot.values(), hints.keySet());
-        // Null changes mean that the whole partition must be fetched.
-        if ((changes == null || changes.isLarge()) && permit == Permit.NONE) {
+        return extend(base, byRoot.values(), hints);
+    }
+
+    /** Adds a file to the chain, or to a beginning of it. Returns null as {@link #attempt} does. */
+    private @Nullable Result extend(
+            PreviousBackup.Base base, Collection<List<BackupSource>> byRoot, SortedMap<Key, VersionSet> hints)
+            throws IOException {
+        if (base.chain().links().stream().anyMatch(link -> link.liveBytes() > LARGE_CHAIN_BYTES) && !tryPermit()) {
+            return null;
+        }
+        StateIndex index;
+        try {
+            index = base.chain().index(bucket -> true);
+        } catch (DamageException e) {
+            return extend(previous.afterDamage(e), byRoot, hints);
+        }
+        PartitionChanges changes = new PartitionChanges(partition, partitions, index, byRoot, hints.keySet());
+        return (changes.isLarge() && !tryPermit()) || hasFailed.getAsBoolean() ? null : fetch(base, hints, changes);
+    }
+
+    private boolean tryPermit() {
+        if (permit == Permit.NONE) {
             permit = copies.tryAcquire() ? Permit.HELD : Permit.AWAITED;
         }
-        return permit == Permit.AWAITED || hasFailed.getAsBoolean() ? null : fetch(groups, hints, changes);
+        return permit == Permit.HELD;
     }
 
     /**
@@ -306,75 +342,30 @@ final class PartitionBackup {
         return hints;
     }
 
-    /**
-     * Looks for existing files that hold exactly what the owners do: those in the last manifest, or else the
-     * partition's last whole file, which an interrupted backup may have written.
-     *
-     * @return null if there are none, so that states must be fetched
-     */
-    private @Nullable Result existing(long root, List<String> owners) {
-        // The root of an empty partition, which needs no file.
-        if (root == 0) {
-            return new Result(null);
-        }
-        BackupManifest.File last = previous.of(partition);
-        if (last != null && root == BackupFile.root(last)) {
-            if (previous.isUnchanged(last)) {
-                return result(last, owners, last.changes());
-            }
-            warnings.add("a file of partition " + partition + " in the last backup, " + last.file()
-                    + " or the one with its changes, is damaged; fetching the partition again");
-        }
-        BackupFile.Facts whole = previous.summary(partition);
-        return whole != null && whole.root() == root && previous.isUnchanged(whole.entry(partition))
-                ? result(whole.entry(partition), owners, /* changes= */ null)
-                : null;
+    /** @param from the owners whose states the chain holds */
+    private Result result(BackupManifest.File chain, List<String> from) {
+        return new Result(chain.confirmed(fence().value(), from));
     }
 
     /**
-     * Returns a result that consists of a whole file, and perhaps a file of changes on top of it.
+     * Reads the first owner of each group, and writes the changes to a new file. If an owner fails halfway, the file is
+     * begun again without that owner.
      *
-     * @param from the owners whose states these files hold
-     */
-    private Result result(BackupManifest.File last, List<String> from, BackupManifest.@Nullable Changes changes) {
-        return new Result(new BackupManifest.File(
-                partition,
-                last.file(),
-                last.records(),
-                last.bytes(),
-                last.sha256(),
-                last.root(),
-                fence().value(),
-                from,
-                changes));
-    }
-
-    /**
-     * Reads the first owner of each group, and writes their merged states to a new file. If an owner fails halfway, the
-     * file is begun again without that owner.
-     *
-     * @param byRoot the owners in groups that hold the same; those that fail are removed
-     * @param changes the only leaves to read; null for the whole partition
      * @return null if all owners have failed
      */
-    private @Nullable Result fetch(
-            Collection<List<BackupSource>> byRoot, SortedMap<Key, VersionSet> hints, @Nullable PartitionChanges changes)
+    private @Nullable Result fetch(PreviousBackup.Base base, SortedMap<Key, VersionSet> hints, PartitionChanges changes)
             throws IOException {
-        // An empty set stands for all leaves.
-        BitSet wanted = changes == null ? new BitSet() : changes.leaves();
-        while (!byRoot.isEmpty()) {
-            List<BackupSource> owners = byRoot.stream().map(List::getFirst).toList();
-            OwnersMerge merge = new OwnersMerge(owners, partition, wanted);
-            try (BackupFileWriter writer = new BackupFileWriter(archive, partition, partitions, wanted)) {
-                // The merge consumes its map of hints, and another round of this loop needs them again.
-                merge.write(new TreeMap<>(hints), writer);
-                if (changes == null && writer.isEmpty()) {
-                    return new Result(null);
-                }
-                return written(writer.finish(), ids(owners), changes);
+        while (!groups.isEmpty()) {
+            List<BackupSource> owners = groups.stream().map(List::getFirst).toList();
+            OwnersMerge merge = new OwnersMerge(owners, hints);
+            try (ChainWriter writer = new ChainWriter(archive, partition, base.chain())) {
+                Increment.Result increment = changes.fetch(merge, writer, base.merges());
+                return increment.states() == 0
+                        ? new Result(null)
+                        : result(finish(base, writer, increment), ids(owners));
             } catch (UnavailableException e) {
-                byRoot.forEach(same -> same.remove(merge.lastAsked()));
-                if (byRoot.removeIf(List::isEmpty)) {
+                groups.forEach(same -> same.remove(merge.lastAsked()));
+                if (groups.removeIf(List::isEmpty)) {
                     missing(e);
                 } else {
                     failed(e, "; reading another owner that has the same data");
@@ -384,16 +375,22 @@ final class PartitionBackup {
         return null;
     }
 
-    private Result written(BackupFile.Facts file, List<String> from, @Nullable PartitionChanges changes) {
-        created.put(file.name(), file.bytes());
-        if (changes != null) {
-            return result(changes.before(), from, changes.written(file));
+    private BackupManifest.File finish(PreviousBackup.Base base, ChainWriter writer, Increment.Result increment)
+            throws IOException {
+        if (base.entry() instanceof BackupManifest.File last
+                && Long.toHexString(increment.root()).equals(last.root())) {
+            return last;
         }
+        BackupManifest.File entry = writer.finish(increment);
+        created.put(entry.file(), writer.storedBytes());
+        List<ChainPolicy.Link> links = new ArrayList<>(base.chain().links());
+        links.add(increment.link());
+        isOvergrown = ChainPolicy.isOvergrown(links);
         try {
-            previous.save(partition, file);
+            previous.save(entry, /* isFullCopy= */ links.size() == 1);
         } catch (IOException failure) {
-            warnings.add("can't write a summary, so the next backup will copy whole partitions: " + failure);
+            warnings.add("can't write a summary, so an interrupted backup would start over: " + failure);
         }
-        return result(file.entry(partition), from, /* changes= */ null);
+        return entry;
     }
 }

@@ -1,87 +1,126 @@
 package dev.gramme.tools.backup;
 
-import dev.gramme.api.backup.BackupManifest;
+import dev.gramme.api.backup.BackupOverview;
 import dev.gramme.model.ring.Key;
 import dev.gramme.protocol.antientropy.MerkleTree;
+import dev.gramme.protocol.backup.KeyFilter;
+import dev.gramme.protocol.backup.chain.Increment;
+import dev.gramme.protocol.backup.chain.StateIndex;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.tools.backup.BackupSource.UnavailableException;
+import dev.gramme.tools.backup.chain.ChainWriter;
+import java.io.IOException;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The plan for an incremental backup of one partition: the leaves of its Merkle tree that have changed since its last
- * whole file was written. {@link PartitionBackup} fetches only the keys in these leaves, and writes them to a file of
- * changes ({@link BackupFile}). Changes are always relative to the whole file, so a restore reads at most two files for
- * a partition.
- *
- * @param before the partition's last whole file
- * @param leavesBefore the Merkle tree of that file
- * @param leaves the leaves in which an owner differs from that file, or for which there are hints
+ * Fetches what has changed in a partition since some point of its chain. It narrows the search from the Merkle leaves
+ * to the digests in those that differ, and then to the changed keys. A step is left out if it would cost more than it
+ * saves. However much is fetched, the {@link Increment} stores only the changes.
  */
-record PartitionChanges(BackupManifest.File before, LeafTotals leavesBefore, BitSet leaves) {
-    /** If more have changed, the next backup writes a whole file again. */
+final class PartitionChanges {
+    /** If more differ, one scan of the partition is cheaper. */
     private static final int MAX_LEAVES = MerkleTree.LEAVES / 4;
-    /** For a smaller partition, finding the changes costs about as much as reading all of it. */
-    static final long LEAST_BYTES = 64 << 10;
+    /** For a smaller partition, comparing the leaves costs about as much as reading all of it. */
+    private static final long LEAST_BYTES = 64 << 10;
+    /** In a smaller partition, the states of a leaf cost little more than their digests. */
+    static final long LEAST_BYTES_FOR_DIGESTS = 2 << 20;
+    /** Looking up a key costs a node about as much as scanning so many bytes. */
+    private static final int LOOKUP_BYTES = 2 << 10;
 
+    private static final int MAX_LOOKUPS = 500_000;
     private static final long LARGE_BYTES = 256 << 10;
 
-    /**
-     * Finds the leaves that have changed.
-     *
-     * @param byRoot the partition's owners, in groups that hold the same
-     * @param hinted keys of which hints were read
-     * @return null if the whole partition must be read
-     */
-    static @Nullable PartitionChanges find(
-            int partition,
-            int partitions,
-            PreviousBackup previous,
-            Collection<List<BackupSource>> byRoot,
-            Set<Key> hinted) {
-        BackupFile.Facts whole = previous.summary(partition);
-        if (whole == null
-                || whole.plainBytes() < LEAST_BYTES
-                || !byRoot.stream()
-                        .flatMap(List::stream)
-                        .allMatch(owner -> owner.overview().leaves())) {
-            return null;
-        }
-        BackupManifest.File before = whole.entry(partition);
-        LeafTotals leavesBefore = whole.leaves();
+    private final int partition;
+    private final int partitions;
+    private final StateIndex index;
+    private final boolean hasFilters;
+    /** Those in which an owner differs from the index, or for which there are hints; empty for all. */
+    private final BitSet leaves;
+
+    /** @param byRoot the partition's owners, in groups that hold the same */
+    PartitionChanges(
+            int partition, int partitions, StateIndex index, Collection<List<BackupSource>> byRoot, Set<Key> hinted) {
+        this.partition = partition;
+        this.partitions = partitions;
+        this.index = index;
+        List<BackupOverview> owners = byRoot.stream()
+                .flatMap(List::stream)
+                .map(BackupSource::overview)
+                .toList();
+        this.hasFilters = owners.stream().allMatch(BackupOverview::filters);
+        this.leaves = index.bytes() >= LEAST_BYTES && owners.stream().allMatch(BackupOverview::leaves)
+                ? changedLeaves(byRoot, hinted)
+                : new BitSet();
+    }
+
+    private BitSet changedLeaves(Collection<List<BackupSource>> byRoot, Set<Key> hinted) {
         BitSet changed = new BitSet();
         hinted.forEach(key -> changed.set(MerkleTree.leafOf(key.token(), partitions)));
         try {
             for (List<BackupSource> same : byRoot) {
-                changed.or(leavesBefore.differing(same.getFirst().leaves(partition)));
+                changed.or(index.differing(same.getFirst().leaves(partition)));
             }
-        } catch (BackupSource.UnavailableException seenAgain) {
+        } catch (UnavailableException seenAgain) {
             // Reading the whole partition will report the error.
-            return null;
+            return new BitSet();
         }
-        boolean isWorthwhile = !changed.isEmpty() && changed.cardinality() <= MAX_LEAVES;
-        return isWorthwhile && previous.isUnchanged(before)
-                ? new PartitionChanges(before, leavesBefore, changed)
-                : null;
+        return changed.cardinality() <= MAX_LEAVES ? changed : new BitSet();
     }
 
-    /**
-     * Whether fetching the changes counts against {@code --concurrency}, as copying a whole partition does. That limit
-     * matters because an upload buffers its data in memory.
-     */
+    /** Whether the fetch counts against {@code --concurrency}, because its upload may need much memory. */
     boolean isLarge() {
-        return before.bytes() / MerkleTree.LEAVES * leaves.cardinality() > LARGE_BYTES;
+        return leaves.isEmpty() || index.bytes() / MerkleTree.LEAVES * leaves.cardinality() > LARGE_BYTES;
     }
 
-    /** Returns the manifest's entry for the new file of changes. */
-    BackupManifest.Changes written(BackupFile.Facts facts) {
-        return new BackupManifest.Changes(
-                facts.name(),
-                facts.keyCount(),
-                leavesBefore.keysIn(leaves),
-                facts.bytes(),
-                facts.sha256(),
-                Long.toHexString(leavesBefore.rootWith(leaves, facts.leaves())));
+    /** Writes the changed states. After a failure, it can be called again with other owners and another writer. */
+    Increment.Result fetch(OwnersMerge owners, ChainWriter writer, int merges)
+            throws UnavailableException, IOException {
+        Increment increment = new Increment(index, partitions);
+        for (KeyFilter filter : filters(owners, increment)) {
+            BitSet within = filter == KeyFilter.Kind.ALL ? leaves : new BitSet();
+            owners.read(filter, owner -> owner.states(partition, within, filter), copies -> {
+                Message.KeyState merged = OwnersMerge.merged(copies);
+                if (increment.offer(merged)) {
+                    writer.add(merged);
+                }
+                return true;
+            });
+        }
+        return increment.finish(leaves, merges);
+    }
+
+    /** Returns the filters that together cover all keys that may have changed. */
+    private List<KeyFilter> filters(OwnersMerge owners, Increment increment) throws UnavailableException, IOException {
+        if (hasFilters && index.bytes() >= LEAST_BYTES_FOR_DIGESTS) {
+            long mostLookups = Math.min(MAX_LOOKUPS, index.bytes() / LOOKUP_BYTES);
+            List<Long> changed = new ArrayList<>();
+            owners.read(KeyFilter.Kind.ALL, owner -> owner.digests(partition, leaves), copies -> {
+                long token = copies.getFirst().key().token().high();
+                if (!increment.keepIfUnchanged(copies) && (changed.isEmpty() || changed.getLast() != token)) {
+                    changed.add(token);
+                }
+                return changed.size() <= mostLookups;
+            });
+            if (changed.size() <= mostLookups) {
+                return inBatches(changed);
+            }
+            increment.forgetDigests();
+        }
+        return hasFilters && leaves.isEmpty()
+                ? List.of(KeyFilter.Kind.PLAIN, KeyFilter.Kind.RECORDS)
+                : List.of(KeyFilter.Kind.ALL);
+    }
+
+    private static List<KeyFilter> inBatches(List<Long> tokens) {
+        List<KeyFilter> batches = new ArrayList<>();
+        for (int from = 0; from < tokens.size(); from += KeyFilter.MAX_TOKENS) {
+            batches.add(
+                    new KeyFilter.Tokens(tokens.subList(from, Math.min(tokens.size(), from + KeyFilter.MAX_TOKENS))));
+        }
+        return batches;
     }
 }

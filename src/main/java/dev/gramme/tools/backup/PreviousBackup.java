@@ -1,162 +1,183 @@
 package dev.gramme.tools.backup;
 
+import dev.gramme.api.Json;
 import dev.gramme.api.backup.BackupManifest;
-import dev.gramme.model.encoding.ByteReader;
-import dev.gramme.model.encoding.ByteWriter;
-import dev.gramme.model.encoding.MalformedException;
-import dev.gramme.model.version.Bytes;
+import dev.gramme.protocol.backup.chain.ChainPolicy;
+import dev.gramme.tools.ErrorText;
+import dev.gramme.tools.Workers;
+import dev.gramme.tools.backup.chain.BlockReader;
+import dev.gramme.tools.backup.chain.Chain;
+import dev.gramme.tools.backup.chain.DataFiles;
 import dev.gramme.tools.location.Archive;
+import dev.gramme.tools.location.DamageException;
 import dev.gramme.tools.location.Location;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.format.DateTimeParseException;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last backup in an archive. The next one reuses the files of partitions that have not changed since.
+ * The chains that a backup can continue: those of the last backups, as far as they are sound.
  *
- * <p>The archive keeps a <em>summary</em> of each partition's last whole file, with the leaves of its Merkle tree. So
- * the next backup finds the changes without reading that file, even if the backup that wrote it was interrupted. If a
- * summary is missing or damaged, the whole partition is copied. Thread-safe.
+ * <p>Until its manifest is written, a backup keeps a <em>summary</em> of each full copy, by which the next run finds
+ * the file after an interruption. Thread-safe.
  */
 final class PreviousBackup {
     /** Some file systems record modification times only to two seconds. */
     private static final Duration TIME_STEP = Duration.ofSeconds(2);
+
     /**
-     * The first backup of each hour verifies one file in 31, chosen by the hour. Since 31 is prime, backups at any
+     * The first backup of each hour verifies one partition in 31, chosen by the hour. Since 31 is prime, backups at any
      * steady interval eventually verify every file. If the last backup is older than {@link #VERIFY_ALL_AFTER}, all
      * files are verified.
      */
     static final int TURNS = 31;
 
     private static final Duration VERIFY_ALL_AFTER = Duration.ofDays(8);
+    private static final String SUMMARIES = "summaries/";
+
+    /**
+     * @param entry can be reused if the owners have its root; null if there is none, or if it must be replaced
+     * @param chain the files that a new one would follow
+     * @param merges for the {@link ChainPolicy.Link} of the new file
+     */
+    record Base(BackupManifest.@Nullable File entry, Chain chain, int merges) {}
 
     private final Archive archive;
+    private final BlockReader blocks;
+    private final Map<Integer, BackupManifest.File> entries = new ConcurrentHashMap<>();
     /** The files that this process has written or verified. */
     private final Set<String> intact = ConcurrentHashMap.newKeySet();
 
-    private final Map<Integer, BackupManifest.File> files = new TreeMap<>();
-
-    /** By partition, the name of the whole file whose summary this process has saved last. */
-    private final Map<Integer, String> summarised = new ConcurrentHashMap<>();
-
+    private final Set<String> summaries = ConcurrentHashMap.newKeySet();
+    /** Ends the names of the summaries that were written since the last backup. */
+    private final String summarySuffix;
     /** When the last backup ended. A file that was modified later is verified before it is reused. */
     private final Instant written;
-    /** The hours since the epoch, which decide which partitions' files are verified (see {@link #TURNS}). */
-    private final long turn;
 
-    private final boolean verifiesAll;
+    private final Instant now;
     /** Whether this is the first backup of the current hour. */
     private final boolean isNewTurn;
 
     /**
-     * @param last null if there is none
+     * @param last the backups to continue. The later ones take precedence
      * @param now decides which files have their checksums verified
      */
-    PreviousBackup(Archive archive, @Nullable Manifest last, Instant now) {
+    PreviousBackup(Archive archive, List<Manifest> last, Instant now) throws IOException {
         this.archive = archive;
-        if (last != null) {
-            last.files().forEach(file -> files.put(file.partition(), file));
-        }
-        this.written = last == null ? Instant.MIN : ended(last);
-        this.turn = Duration.between(Instant.EPOCH, now).toHours();
-        this.verifiesAll = written.isBefore(now.minus(VERIFY_ALL_AFTER));
-        this.isNewTurn = last == null || Manifest.timeOf(last.name()).isBefore(now.truncatedTo(ChronoUnit.HOURS));
+        this.blocks = new BlockReader(archive);
+        this.now = now;
+        this.written = last.isEmpty() ? Instant.EPOCH : last.getLast().ended().minus(TIME_STEP);
+        this.isNewTurn =
+                last.isEmpty() || hourOf(Instant.parse(last.getLast().content().began())) != hourOf(now);
+        this.summarySuffix =
+                "-after-" + (last.isEmpty() ? "none" : last.getLast().name());
+        last.stream()
+                .flatMap(manifest -> manifest.files().stream())
+                .filter(file -> file.chain() != null)
+                .forEach(file -> entries.put(file.partition(), file));
+        archive.location().list(SUMMARIES).stream()
+                .map(Location.Entry::name)
+                .filter(name -> name.matches("p[0-9]{4,}(-after-.*)?"))
+                .forEach(summaries::add);
     }
 
-    private static Instant ended(Manifest manifest) {
+    private static long hourOf(Instant time) {
+        return Duration.between(Instant.EPOCH, time).toHours();
+    }
+
+    Base of(int partition) throws IOException {
+        BackupManifest.File entry = entryOf(partition);
+        if (entry == null) {
+            return new Base(null, Chain.empty(blocks), 0);
+        }
         try {
-            return Instant.parse(manifest.content().ended()).minus(TIME_STEP);
-        } catch (DateTimeParseException unknown) {
-            return Instant.MIN;
+            Chain whole = Chain.open(blocks, entry);
+            List<ChainPolicy.Link> sound =
+                    whole.first(soundFiles(whole, partition)).links();
+            ChainPolicy.Next next = ChainPolicy.next(sound);
+            boolean isReusable = sound.size() == whole.links().size() && !ChainPolicy.isOvergrown(sound);
+            return new Base(isReusable ? entry : null, whole.first(next.keptFiles()), next.merges());
+        } catch (DamageException e) {
+            return afterDamage(e);
         }
     }
 
-    /** The partition in the last backup; null if it has no file there. */
-    BackupManifest.@Nullable File of(int partition) {
-        return files.get(partition);
+    /** Returns the base of a full copy. */
+    Base afterDamage(DamageException damage) {
+        System.err.println("gramme: " + damage.getMessage() + "; fetching the partition again");
+        return new Base(null, Chain.empty(blocks), 0);
     }
 
-    /** Returns the summary of the partition's last whole file, which may no longer exist; null if there is none. */
-    BackupFile.@Nullable Facts summary(int partition) {
+    private BackupManifest.@Nullable File entryOf(int partition) {
+        BackupManifest.File last = entries.get(partition);
+        if (!summaries.contains(summaryName(partition)) || (last != null && intact.contains(last.file()))) {
+            return last;
+        }
         try {
-            ByteReader in = new ByteReader(Bytes.of(archive.read(summaryName(partition))));
-            return new BackupFile.Facts(
-                    in.bytes("name").text(),
-                    in.varint("records"),
-                    in.varint("plain size"),
-                    in.varint("size"),
-                    in.bytes("checksum").text(),
-                    LeafTotals.decode(ByteBuffer.wrap(in.bytes("leaves").array())));
-        } catch (IOException | MalformedException missingOrDamaged) {
-            return null;
+            return Json.read(archive.read(SUMMARIES + summaryName(partition)), BackupManifest.File.class);
+        } catch (IOException damaged) {
+            return last;
         }
-    }
-
-    /** Stores the summary of a whole file that this process has just written. */
-    void save(int partition, BackupFile.Facts whole) throws IOException {
-        intact.add(whole.name());
-        summarised.put(partition, whole.name());
-        ByteWriter out = new ByteWriter(LeafTotals.ENCODED_BYTES)
-                .bytes(Bytes.utf8(whole.name()))
-                .varint(whole.keyCount())
-                .varint(whole.plainBytes())
-                .varint(whole.bytes())
-                .bytes(Bytes.utf8(whole.sha256()))
-                .bytes(Bytes.of(whole.leaves().encode().array()));
-        archive.write(summaryName(partition), out.toBytes().array());
-    }
-
-    /** Returns the files whose summaries this process has saved last. */
-    List<String> summarised() {
-        return List.copyOf(summarised.values());
-    }
-
-    static String summaryName(int partition) {
-        return String.format(Locale.ROOT, "summaries/p%04d", partition);
     }
 
     /**
-     * Whether both files of the partition are as the last backup left them. Their checksums are compared if it is the
-     * partition's turn, or if a file may have been written since. A file that can't be read counts as changed, so that
-     * one bad sector does not stop all later backups.
+     * Counts the files before the first damaged one. It reads those that may have been modified, or have their turn.
      */
-    boolean isUnchanged(BackupManifest.File file) {
-        BackupManifest.Changes changes = file.changes();
-        boolean isItsTurn = verifiesAll || (isNewTurn && (file.partition() + turn) % TURNS == 0);
-        return isUnchanged(file.file(), file.bytes(), file.sha256(), isItsTurn)
-                && (changes == null || isUnchanged(changes.file(), changes.bytes(), changes.sha256(), isItsTurn));
-    }
-
-    /**
-     * Whether the file exists with this size and content. The checksum needs a read of the whole file, so it is skipped
-     * if the file is older than {@link #written} and it is not the file's turn.
-     */
-    private boolean isUnchanged(String name, long bytes, String sha256, boolean isItsTurn) {
-        if (intact.contains(name)) {
-            return true;
-        }
-        try {
-            Location.Entry found = archive.location().find(Manifest.DATA + name);
-            boolean isUnchanged = found != null
-                    && found.bytes() == bytes
-                    && ((found.modified().isBefore(written) && !isItsTurn)
-                            || archive.sha256(Manifest.DATA + name).equals(sha256));
-            if (isUnchanged) {
-                intact.add(name);
+    private int soundFiles(Chain chain, int partition) throws IOException {
+        boolean isItsTurn =
+                written.isBefore(now.minus(VERIFY_ALL_AFTER)) || (isNewTurn && (partition + hourOf(now)) % TURNS == 0);
+        List<String> names = chain.names();
+        for (int i = 0; i < names.size(); i++) {
+            String name = names.get(i);
+            boolean isTrusted = intact.contains(name) || (!isItsTurn && isUntouched(name));
+            if (blocks.marks().files().contains(name) || !(isTrusted || chain.isIntact(i))) {
+                System.err.println("gramme: " + archive.location().describe(DataFiles.FOLDER + name)
+                        + " is damaged; fetching the partition again");
+                return i;
             }
-            return isUnchanged;
-        } catch (IOException missingOrUnreadable) {
-            return false;
+            intact.add(name);
+        }
+        return names.size();
+    }
+
+    private boolean isUntouched(String name) throws IOException {
+        return archive.location().find(DataFiles.FOLDER + name) instanceof Location.Entry found
+                && found.modified().isBefore(written);
+    }
+
+    /** Notes a chain whose last file this process has just written. Another read of the partition continues it. */
+    void save(BackupManifest.File entry, boolean isFullCopy) throws IOException {
+        intact.add(entry.file());
+        entries.put(entry.partition(), entry);
+        if (isFullCopy) {
+            archive.write(SUMMARIES + summaryName(entry.partition()), Json.write(entry));
+            summaries.add(summaryName(entry.partition()));
+        }
+    }
+
+    /** Returns the last file of each chain. */
+    Stream<String> lastFiles() {
+        return entries.values().stream().map(BackupManifest.File::file);
+    }
+
+    private String summaryName(int partition) {
+        return String.format(Locale.ROOT, "p%04d", partition) + summarySuffix;
+    }
+
+    /** Call this once a manifest lists the files. */
+    void deleteSummaries() throws InterruptedException {
+        try {
+            Workers.forEach(
+                    summaries, "summaries removed", name -> archive.location().delete(SUMMARIES + name));
+        } catch (IOException e) {
+            System.err.println("gramme: warning: can't remove a summary: " + ErrorText.describe(e));
         }
     }
 }

@@ -1,24 +1,26 @@
 package dev.gramme.tools.backup;
 
+import dev.gramme.model.text.Units;
 import dev.gramme.protocol.backup.restore.Retention;
 import dev.gramme.tools.Workers;
+import dev.gramme.tools.backup.chain.DamageMarks;
+import dev.gramme.tools.backup.chain.DataFiles;
 import dev.gramme.tools.location.Archive;
 import dev.gramme.tools.location.Location;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Collectors;
 
 /**
  * Implements {@code gramme backup --keep}: after a complete backup, removes the old ones that {@link Retention}
  * selects, and then the data files that no remaining manifest lists.
  *
  * <p>A backup consists of a manifest and the data files that it lists, and backups share the files of unchanged
- * partitions. Manifests are deleted first, so a crash never leaves a backup without its files. A manifest that can't be
- * read stops the pruning, because it may need any file. A backup is spared while it has a {@link ReaderMark}, a file
+ * partitions. Manifests are deleted first, so a crash never leaves a backup without its files. A damaged manifest
+ * stays, and so do the files that are older than it. A backup is spared while it has a {@link ReaderMark}, a file
  * which shows that a restore or an export is reading it.
  */
 public final class Pruning {
@@ -39,48 +41,75 @@ public final class Pruning {
     }
 
     /** Returns the names of the removed backups. */
-    public List<String> run(Instant cutoff) throws IOException, InterruptedException {
+    public List<String> run(Manifest made, Retention retention) throws IOException, InterruptedException {
         // Listed while the lock is certainly held, so that no file of a later writer is among them.
-        List<String> names = Manifest.names(archive);
-        if (names.stream()
-                        .filter(name -> Manifest.timeOf(name).isBefore(cutoff))
-                        .count()
-                < names.size() / MANIFESTS_PER_EXPIRED) {
+        BackupHistory history = new BackupHistory(archive);
+        if (!retention.acceptsLoss() && !isWorthwhile(history, made.ended().minus(retention.age()))) {
             return List.of();
         }
-        Set<String> unneeded = location.list(Manifest.DATA).stream()
-                .map(Location.Entry::name)
-                .filter(BackupFile::isName)
-                .collect(Collectors.toCollection(ConcurrentHashMap::newKeySet));
+        List<Location.Entry> listed = location.list(DataFiles.FOLDER);
+        DamageMarks marks = new DamageMarks(location);
+        DataFiles files =
+                new DataFiles(listed.stream().map(Location.Entry::name).toList(), marks.files());
         lock.confirm();
-
-        List<Retention.Backup> all = Manifest.readAll(archive, names, Pruning::describe);
-        List<String> expired = Retention.expired(all, cutoff, beingRead(names.getLast()));
+        List<String> expired = expired(history, files, made, retention);
+        lock.confirm();
         Workers.forEach(expired, "backups removed", name -> location.delete(Manifest.file(name)));
         location.sync(Manifest.FOLDER);
 
-        List<String> kept = Manifest.names(archive);
+        BackupHistory kept = new BackupHistory(archive);
         // A reader may have begun just before its manifest was deleted. Then the files are left to a later run.
-        if (kept.containsAll(beingRead(kept.getLast()))) {
-            Workers.forEach(
-                    kept,
-                    "manifests read",
-                    name -> Manifest.read(archive, name).fileNames().forEach(unneeded::remove));
+        if (kept.names().containsAll(beingRead(made.name()))) {
+            keepFilesOf(kept, listed, files);
             lock.confirm();
-            Workers.forEach(unneeded, "files removed", name -> location.delete(Manifest.DATA + name));
+            Workers.forEach(files.unneeded(), "files removed", name -> location.delete(DataFiles.FOLDER + name));
+            marks.files().stream().filter(name -> !files.isKept(name)).toList().forEach(marks::remove);
         }
         return expired;
     }
 
-    private static Retention.Backup describe(Manifest manifest) {
-        return new Retention.Backup(
-                manifest.name(),
-                manifest.ended(),
-                manifest.content().scope(),
-                manifest.isComplete(),
-                manifest.isOfAllMembers(),
-                manifest.content().consistent(),
-                manifest.keyCount() == 0);
+    private static boolean isWorthwhile(BackupHistory history, Instant cutoff) {
+        long old = history.names().stream()
+                .filter(name -> Manifest.timeOf(name).isBefore(cutoff)
+                        || history.written(name).isBefore(cutoff))
+                .count();
+        return old >= history.names().size() / MANIFESTS_PER_EXPIRED;
+    }
+
+    private List<String> expired(BackupHistory history, DataFiles files, Manifest made, Retention retention)
+            throws IOException, InterruptedException {
+        // A manifest that somebody has renamed may sort last. It stays.
+        List<Retention.Backup> all =
+                new ArrayList<>(history.readAll(manifest -> manifest.describe(manifest.isSound(files))));
+        all.removeIf(each -> each.name().compareTo(made.name()) >= 0);
+        all.add(made.describe(made.isSound(files)));
+        Retention.Verdict verdict = retention.judge(all, beingRead(made.name()));
+        if (!verdict.beforeLoss().isEmpty()) {
+            System.err.println("gramme: warning: keeping "
+                    + Units.count(verdict.beforeLoss().size(), "old backup")
+                    + " of another cluster, or with far more keys than this one has." + " If data was lost, restore "
+                    + verdict.beforeLoss().getLast() + " or a later one. Otherwise, back up once with --prune-lost");
+        }
+        List<String> expired = new ArrayList<>(verdict.expired());
+        if (retention.acceptsLoss()) {
+            expired.addAll(history.damaged());
+        }
+        return expired;
+    }
+
+    private static void keepFilesOf(BackupHistory kept, List<Location.Entry> listed, DataFiles files)
+            throws IOException, InterruptedException {
+        Workers.forEach(kept.names(), "manifests read", name -> {
+            if (kept.read(name) instanceof Manifest manifest) {
+                manifest.fileNames().forEach(files::keepBeyondGaps);
+            } else {
+                System.err.println("gramme: warning: keeping the files that " + name
+                        + " may need. To remove them, back up once with --prune-lost");
+                listed.stream()
+                        .filter(file -> !file.modified().isAfter(kept.written(name)))
+                        .forEach(file -> files.keep(file.name()));
+            }
+        });
     }
 
     /**

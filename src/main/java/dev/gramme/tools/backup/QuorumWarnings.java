@@ -19,13 +19,16 @@ import java.util.Set;
 final class QuorumWarnings {
     private QuorumWarnings() {}
 
-    /** @param backedUp the buckets of the backup. Those that the cluster has configured already keep their quorums */
+    /** @param backedUp the buckets of the backup. The plan itself warns of those that keep other quorums */
     static List<String> of(List<Bucket> backedUp, RestorePlan plan, RestorePlan.Target target) {
-        Set<String> created = new HashSet<>();
-        plan.changes().forEach(bucket -> created.add(bucket.bucket()));
-        created.removeAll(target.buckets().keySet());
+        Set<String> changed = new HashSet<>();
+        plan.changes().forEach(bucket -> changed.add(bucket.bucket()));
+        changed.removeIf(name -> target.buckets().get(name) instanceof BucketProperties present
+                && plan.changes().stream()
+                        .anyMatch(next ->
+                                next.bucket().equals(name) && next.r() == present.r() && next.w() == present.w()));
         return backedUp.stream()
-                .filter(bucket -> created.contains(bucket.bucket()) && bucket.n() != target.replicas())
+                .filter(bucket -> changed.contains(bucket.bucket()) && bucket.n() != target.replicas())
                 .filter(bucket ->
                         bucket.table() == null && !bucket.consistency().equals(Bucket.STRONG))
                 .flatMap(bucket -> of(bucket, target.replicas()).stream())

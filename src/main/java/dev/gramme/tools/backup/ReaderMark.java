@@ -2,7 +2,6 @@ package dev.gramme.tools.backup;
 
 import dev.gramme.tools.RepeatingTask;
 import dev.gramme.tools.location.Location;
-import dev.gramme.tools.location.Upload;
 import java.io.Closeable;
 import java.io.IOException;
 import java.security.SecureRandom;
@@ -59,9 +58,7 @@ public final class ReaderMark implements Closeable {
     }
 
     private void write() throws IOException {
-        try (Upload empty = location.create(file)) {
-            empty.commit();
-        }
+        location.touch(file);
     }
 
     @Override

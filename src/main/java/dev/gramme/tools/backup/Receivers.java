@@ -63,6 +63,10 @@ final class Receivers {
         return members.values().stream().anyMatch(BackupOverview::keptKeys);
     }
 
+    boolean allRestoreAccessKeys() {
+        return members.values().stream().allMatch(BackupOverview::filters);
+    }
+
     /** The number of members that know neither transactions nor the command that restores a strong key. */
     long olderMembers() {
         return members.values().stream().filter(member -> !readsBack(member)).count();

@@ -2,7 +2,9 @@ package dev.gramme.tools.backup;
 
 import dev.gramme.api.backup.BackupManifest;
 import dev.gramme.api.backup.RestoreResult;
+import dev.gramme.api.backup.RestoredKeys;
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.text.Printable;
 import dev.gramme.model.text.Units;
@@ -19,6 +21,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>Set the properties of the buckets, and send the states that an interrupted run has not sent yet.
  *   <li>Wait until all hints are delivered, so that every owner has the states.
  *   <li>Read the states back, and report the keys that have kept another value ({@link KeptKeys}).
+ *   <li>Start the change streams, and restore the access keys, which lets the applications in.
  * </ol>
  *
  * <p>The node that receives a state passes it on to its owners, usually as hints.
@@ -46,7 +50,8 @@ public final class RestoreRun {
      * @param returnDeleted whether to restore even if deleted values may reappear
      * @param giveUp how long to go on without progress
      */
-    public record Settings(RestoreScope scope, boolean returnDeleted, int concurrency, Duration giveUp) {}
+    public record Settings(
+            RestoreScope scope, boolean returnDeleted, boolean accessKeys, int concurrency, Duration giveUp) {}
 
     /**
      * @param keptKeys those that the members have reported; {@code result} omits them if the members can't report all
@@ -101,6 +106,7 @@ public final class RestoreRun {
         if (!plan.differences().isEmpty()) {
             throw new FailedException(describeDifferences());
         }
+        String accessKeys = settings.accessKeys() ? accessKeys() : null;
         // If the mark exists, a bucket with the new name was created by an earlier run of this restore, which may
         // continue.
         FirstRestoreMark mark = target.firstRestoreOf(sourceName());
@@ -110,7 +116,7 @@ public final class RestoreRun {
         }
         RestoreProgress progress = loadProgress();
         // Also null if this is the first restore, which the call then records.
-        Instant firstRestore = isInPlace ? null : mark.findOrRecord();
+        Instant firstRestore = isInPlace ? null : firstRestore(mark);
         Function<BackupManifest.File, PurgeFence> fences = fences(firstRestore);
         ParallelRestore writes = new ParallelRestore(
                 backup,
@@ -136,16 +142,69 @@ public final class RestoreRun {
         if (failure != null) {
             throw new FailedException(failure);
         }
+        startStreams();
+        RestoredKeys restoredKeys = accessKeys == null ? null : target.restoreAccessKeys(accessKeys, settings.giveUp());
         RestoreResult.Kept keptKeys = kept.finish();
         return new Outcome(
-                result(manifest, contents, target.cluster(), target.receivers().reportKeptKeys() ? keptKeys : null),
+                result(
+                        backup,
+                        contents,
+                        target.cluster(),
+                        target.receivers().reportKeptKeys() ? keptKeys : null,
+                        restoredKeys),
                 keptKeys);
+    }
+
+    /** Returns the backup's access keys, after checking that they can be restored. */
+    private String accessKeys() throws FailedException {
+        if (!(manifest.content().accessKeys() instanceof String keys)) {
+            throw new FailedException("backup " + manifest.name()
+                    + " has no access keys, so nothing was restored. Only encrypted backups of version 0.6 or later have them."
+                    + " Restore without --access-keys, and create the keys again");
+        }
+        if (!target.receivers().allRestoreAccessKeys()) {
+            throw new FailedException(
+                    "--access-keys needs version 0.6 on all members, so nothing was restored. Upgrade them first");
+        }
+        if (!target.hasAccessKeys()) {
+            throw new FailedException(
+                    "--access-keys needs a secured cluster, so nothing was restored. On a node's host, run: gramme key init --data DIR");
+        }
+        return keys;
+    }
+
+    /** A backup from before its cluster had an id may have been restored earlier, under the name alone. */
+    private @Nullable Instant firstRestore(FirstRestoreMark mark) {
+        Instant byName = isCopy || manifest.content().clusterId() == null
+                ? null
+                : target.firstRestoreOf(manifest.cluster()).find();
+        Instant byId = mark.findOrRecord();
+        return byName == null || (byId != null && byId.isBefore(byName)) ? byId : byName;
+    }
+
+    /** Streams start after the data is back, so that their readers do not take it for new writes. */
+    private void startStreams() throws InterruptedException {
+        for (Map.Entry<String, ChangeStream> each : plan.streams().entrySet()) {
+            String bucket = each.getKey();
+            ChangeStream stream = each.getValue();
+            if (isInPlace && target.buckets().containsKey(bucket)) {
+                // Somebody has probably ended it since the backup.
+                System.err.println("gramme: warning: the change stream of bucket " + bucket
+                        + " stays off. To start it, run 'gramme bucket set " + bucket + " --changes " + stream.kind()
+                        + " --shards " + stream.shards() + "'");
+            } else {
+                target.startStream(bucket, stream, settings.giveUp());
+                System.err.println("gramme: bucket " + bucket
+                        + " has a new change stream. Old positions get 410, so its readers must copy the bucket again");
+            }
+        }
     }
 
     /** Returns the name of the {@link FirstRestoreMark}. Each copy of a bucket or table has a mark of its own. */
     private String sourceName() {
         if (!isCopy) {
-            return manifest.cluster();
+            return FirstRestoreMark.nameOf(
+                    manifest.cluster(), manifest.content().clusterId());
         }
         // The detours map each bucket of the backup to its new name, which is empty for all but the copied one.
         String newBucket = String.join("", plan.detours().values());
@@ -155,7 +214,7 @@ public final class RestoreRun {
     /** Finds out which files an interrupted restore has sent already. */
     private RestoreProgress loadProgress() throws IOException {
         // The plan's detours are the buckets that it renames or skips. If they differ, all files must be sent again.
-        String destination = target.cluster() + (plan.detours().isEmpty() ? "" : plan.detours());
+        String destination = target.identity() + scope.part() + (plan.detours().isEmpty() ? "" : plan.detours());
         RestoreProgress progress =
                 new RestoreProgress(backup.workDirectory(), manifest, destination, target.ringVersion());
         if (progress.files() > 0 && !hasEarlierKeys(progress)) {
@@ -213,6 +272,12 @@ public final class RestoreRun {
     private List<String> warnings() {
         List<String> warnings = new ArrayList<>(plan.notes());
         warnings.addAll(QuorumWarnings.of(backup.buckets(), plan, target));
+        if (!settings.accessKeys()
+                && !isInPlace
+                && scope.part().isEmpty()
+                && manifest.content().accessKeys() != null) {
+            warnings.add("the backup's access keys are restored only with --access-keys");
+        }
         if (plan.hasStrongKeys() && target.mayMergeStrongKeys()) {
             warnings.add(
                     "if all owners of a strong key run an older version, and the key already has a value, the older of"
@@ -270,14 +335,21 @@ public final class RestoreRun {
     }
 
     public static RestoreResult result(
-            Manifest manifest, BackupContents contents, @Nullable String cluster, RestoreResult.@Nullable Kept kept) {
+            StoredBackup backup,
+            BackupContents contents,
+            @Nullable String cluster,
+            RestoreResult.@Nullable Kept kept,
+            @Nullable RestoredKeys accessKeys) {
+        Manifest manifest = backup.manifest();
         return new RestoreResult(
                 manifest.name(),
                 manifest.keyCount(),
                 manifest.bytes(),
                 cluster,
                 manifest.isDuring(contents.transactions()),
-                kept);
+                kept,
+                backup.losses(),
+                accessKeys);
     }
 
     /**

@@ -1,9 +1,13 @@
 package dev.gramme.tools.backup;
 
+import dev.gramme.api.Bucket;
+import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.protocol.backup.restore.BackupContents;
 import dev.gramme.protocol.backup.restore.RestorePlan;
 import dev.gramme.protocol.backup.restore.Selection;
+import dev.gramme.protocol.index.Entries;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,5 +37,17 @@ public record RestoreScope(
             return "table " + table;
         }
         return bucket == null ? "" : "bucket " + bucket;
+    }
+
+    /** Of the hidden buckets, only the transactions matter, and only for strong buckets. */
+    Predicate<String> bucketsToRead(BackupContents contents, List<Bucket> declared) {
+        if (part().isEmpty()) {
+            return name -> !Entries.isHidden(name) || name.equals(Catalogue.TRANSACTIONS);
+        }
+        String only = table == null ? bucket : contents.bucketOfTable(table);
+        boolean isStrong = declared.stream()
+                .anyMatch(
+                        each -> each.bucket().equals(only) && each.consistency().equals(Bucket.STRONG));
+        return name -> name.equals(only) || (isStrong && name.equals(Catalogue.TRANSACTIONS));
     }
 }

@@ -3,12 +3,15 @@ package dev.gramme.tools.backup;
 import dev.gramme.api.Bucket;
 import dev.gramme.api.BucketChange;
 import dev.gramme.api.Json;
+import dev.gramme.api.access.AccessKeyList;
 import dev.gramme.api.backup.BackupOverview;
 import dev.gramme.api.backup.KeptKey;
+import dev.gramme.api.backup.RestoredKeys;
 import dev.gramme.api.backup.RestoredPage;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.BucketPropertiesBuilder;
 import dev.gramme.model.bucket.BucketProperty;
+import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.bucket.TableDefinition;
 import dev.gramme.model.text.Units;
 import dev.gramme.model.version.Bytes;
@@ -26,6 +29,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +38,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,6 +79,8 @@ public final class RestoreTarget implements RestorePlan.Target {
     private final SortedMap<String, BucketProperties> buckets;
 
     private final Receivers receivers;
+    /** Null if no member knows one. */
+    private final @Nullable String clusterId;
 
     private RestoreTarget(RestClient nodes, BackupOverview overview) {
         this.nodes = nodes;
@@ -95,6 +102,10 @@ public final class RestoreTarget implements RestorePlan.Target {
                     "no member of the ring answers. Check the members with 'gramme cluster status'", false);
         }
         this.receivers = new Receivers(nodes, answers);
+        this.clusterId = answers.values().stream()
+                .flatMap(each -> Stream.ofNullable(each.clusterId()))
+                .findFirst()
+                .orElse(null);
     }
 
     /** Returns the cluster that {@code asked} belongs to. Requests are spread over all members of its ring. */
@@ -124,9 +135,18 @@ public final class RestoreTarget implements RestorePlan.Target {
         return overview.ringVersion();
     }
 
-    /** Whether the backup was made of this cluster, as far as the name and the number of partitions tell. */
+    /** Returns the cluster's name, with its id if it has one. */
+    String identity() {
+        return FirstRestoreMark.nameOf(cluster(), clusterId);
+    }
+
+    /**
+     * Whether the backup was made of this cluster. If it has no id, only the name and the number of partitions tell.
+     */
     boolean isSourceOf(Manifest manifest) {
-        return manifest.cluster().equals(cluster()) && manifest.partitions() == overview.partitions();
+        return manifest.content().clusterId() instanceof String id
+                ? id.equals(clusterId)
+                : manifest.cluster().equals(cluster()) && manifest.partitions() == overview.partitions();
     }
 
     int partitions() {
@@ -205,18 +225,46 @@ public final class RestoreTarget implements RestorePlan.Target {
      *     has none of its own here yet, it then also gets those that equal the defaults, and its chosen quorums
      */
     void set(BucketProperties bucket, boolean isDeclared, Duration giveUp) throws InterruptedException {
-        BucketChange change = changeTo(bucket, isDeclared);
+        change(bucket.bucket(), changeTo(bucket, isDeclared), giveUp);
+    }
+
+    void startStream(String bucket, ChangeStream stream, Duration giveUp) throws InterruptedException {
+        change(
+                bucket,
+                Json.fromFields(Map.of("changes", stream.kind(), "shards", stream.shards()), BucketChange.class),
+                giveUp);
+    }
+
+    boolean hasAccessKeys() {
+        return !nodes.get("/v1/keys", AccessKeyList.class).keys().isEmpty();
+    }
+
+    RestoredKeys restoreAccessKeys(String base64, Duration giveUp) throws IOException, InterruptedException {
+        Answer answer = sendWithRetries(
+                receivers.all(),
+                "PUT",
+                BackedUpSetup.KEYS_PATH,
+                "application/octet-stream",
+                Base64.getDecoder().decode(base64),
+                giveUp);
+        if (!answer.error().isEmpty()) {
+            throw new IOException("the data is restored, but the access keys are not: " + answer.error());
+        }
+        return Json.read(answer.body().array(), RestoredKeys.class);
+    }
+
+    private void change(String bucket, BucketChange change, Duration giveUp) throws InterruptedException {
         String error = sendWithRetries(
                         receivers.all(),
                         "PUT",
-                        RestPaths.bucketPath(bucket.bucket()),
+                        RestPaths.bucketPath(bucket),
                         "application/json",
                         Json.write(change),
                         giveUp)
                 .error();
         if (!error.isEmpty()) {
             throw new RestClient.RequestFailedException(
-                    "can't set the properties of bucket " + bucket.bucket() + ": " + error, false);
+                    "can't set the properties of bucket " + bucket + ": " + error, false);
         }
     }
 
@@ -227,12 +275,7 @@ public final class RestoreTarget implements RestorePlan.Target {
         boolean isWhole = isDeclared && !buckets.containsKey(bucket.bucket());
         Map<String, Object> fields = new TreeMap<>();
         for (BucketProperty<?> property : BucketProperty.ALL) {
-            boolean isRestored = switch (property.restore()) {
-                case REPLACE_DEFAULT, ADD -> true;
-                case IF_UNCONFIGURED -> isWhole;
-                case NEVER -> false;
-            };
-            if (isRestored && property.differs(bucket, before)) {
+            if (property.restore() != BucketProperty.Restore.NEVER && property.differs(bucket, before)) {
                 fields.putAll(property.toJson(bucket));
             }
         }

@@ -2,46 +2,45 @@ package dev.gramme.tools.backup;
 
 import dev.gramme.api.Bucket;
 import dev.gramme.api.backup.BackupManifest;
+import dev.gramme.api.backup.RestoreResult;
 import dev.gramme.model.document.DocumentState;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Version;
-import dev.gramme.protocol.antientropy.MerkleTree;
+import dev.gramme.protocol.backup.chain.StateIndex;
 import dev.gramme.protocol.backup.restore.BackupContents;
-import dev.gramme.protocol.codec.BackupPage;
+import dev.gramme.protocol.backup.restore.StateKind;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.tools.Workers;
+import dev.gramme.tools.backup.chain.BlockReader;
+import dev.gramme.tools.backup.chain.Chain;
 import dev.gramme.tools.location.Archive;
+import dev.gramme.tools.location.DamageException;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.DoubleConsumer;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Predicate;
 
-/**
- * One backup in an archive, opened for reading. It needs no cluster.
- *
- * <p>Each partition has a whole file, and perhaps a later file of changes ({@link BackupFile}). This class checks both
- * files, and presents them as one sequence of pages.
- */
+/** One backup in an archive, opened for reading. It needs no cluster. */
 public final class StoredBackup {
-    /**
-     * A backup is named after the time at which it began, or a later one if the previous backup was named by a clock
-     * that was ahead. {@link #endedBy} allows for this much difference.
-     */
-    private static final Duration MAX_CLOCK_SKEW = Duration.ofHours(1);
-
     private final Archive archive;
     private final Manifest manifest;
+    private final BlockReader blocks;
+    /** The findings of {@link #verify}, by partition. Later reads accept these losses, and no others. */
+    private final SortedMap<Integer, RestoreResult.Lost> losses = Collections.synchronizedSortedMap(new TreeMap<>());
+    /** The buckets that were verified, and that a restore reads. */
+    private Predicate<String> wanted = bucket -> true;
 
-    StoredBackup(Archive archive, Manifest manifest) {
+    StoredBackup(Archive archive, Manifest manifest) throws IOException {
         this.archive = archive;
         this.manifest = manifest;
+        this.blocks = new BlockReader(archive);
     }
 
     /** Receives a key with the values that readers would see. */
@@ -49,38 +48,10 @@ public final class StoredBackup {
         void key(Key key, List<Version> siblings) throws IOException;
     }
 
-    /** @param name of the backup; null for the newest */
-    public static StoredBackup open(Archive archive, @Nullable String name) throws IOException {
-        List<String> names = names(archive);
-        if (name != null && !names.contains(name)) {
-            throw new IOException("there is no backup '" + name + "' in " + archive + ". The newest is "
-                    + names.getLast() + "; 'gramme backup --list' shows all");
-        }
-        return new StoredBackup(archive, Manifest.read(archive, name == null ? names.getLast() : name));
-    }
-
-    /** Opens the last complete backup of the whole cluster that had ended at this time. */
-    public static StoredBackup endedBy(Archive archive, Instant time) throws IOException {
-        for (String name : names(archive).reversed()) {
-            if (Manifest.timeOf(name).isBefore(time.plus(MAX_CLOCK_SKEW))) {
-                Manifest manifest = Manifest.read(archive, name);
-                if (!manifest.ended().isAfter(time)
-                        && manifest.isComplete()
-                        && manifest.content().scope().equals("cluster")) {
-                    return new StoredBackup(archive, manifest);
-                }
-            }
-        }
-        throw new IOException("no complete backup of the cluster in " + archive + " had ended at " + time
-                + ". 'gramme backup --list' shows all");
-    }
-
-    private static List<String> names(Archive archive) throws IOException {
-        List<String> names = Manifest.names(archive);
-        if (names.isEmpty()) {
-            throw new IOException("there is no backup in " + archive + ". Create one with 'gramme backup --to'");
-        }
-        return names;
+    /** Avoids repeated downloads, until the result is closed. */
+    public Closeable cacheDownloads() {
+        blocks.cacheDownloads();
+        return blocks;
     }
 
     public Manifest manifest() {
@@ -110,6 +81,10 @@ public final class StoredBackup {
             System.err.println("gramme: backup " + manifest.name()
                     + " is incomplete, because partitions moved or hints could not be read while it was made");
         }
+        if (!manifest.isOfCluster()) {
+            System.err.println("gramme: backup " + manifest.name() + " has only the data of "
+                    + manifest.content().scope());
+        }
         List<String> unanswered = manifest.content().unanswered();
         if (!unanswered.isEmpty()) {
             System.err.println("gramme: " + String.join(", ", unanswered) + " did not answer when backup "
@@ -117,45 +92,58 @@ public final class StoredBackup {
         }
     }
 
-    /** Checks every file, and returns what the backup holds. */
-    public BackupContents verify() throws IOException, InterruptedException {
+    /**
+     * Checks what a restore of this scope reads, and returns what that holds. Damage is reported by {@link #losses}.
+     *
+     * @param isThorough whether to decode every state, and not only to compare the checksums
+     */
+    public BackupContents verify(RestoreScope scope, boolean isThorough) throws IOException, InterruptedException {
         BackupContents contents =
                 new BackupContents(RestoreTarget.properties(buckets()).values());
-        readAll("partitions checked", contents::add);
+        boolean isOfAll = isThorough && scope.part().isEmpty();
+        wanted = isOfAll ? bucket -> true : scope.bucketsToRead(contents, buckets());
+        Verification check = new Verification(archive, blocks, manifest.partitions(), wanted, contents);
+        Verification.Depth depth = isOfAll
+                ? Verification.Depth.WHOLE_FILES
+                : isThorough ? Verification.Depth.STATES : Verification.Depth.CHECKSUMS;
+        Workers.forEach(
+                manifest.files(),
+                "partitions checked",
+                file -> check.run(file, depth).ifPresent(lost -> losses.put(file.partition(), lost)));
         // A transaction that was in flight during the backup may have written only some of its keys. These can be
         // checked only in a second pass, once the transaction records have all been read.
-        if (contents.transactions().hasUnfinished()) {
-            readAll(
+        Set<String> unfinished = contents.transactions().unfinishedBuckets();
+        if (!unfinished.isEmpty()) {
+            // The plan must know these buckets, to leave out those that are beyond the scope.
+            unfinished.forEach(bucket -> contents.add(new StateKind(bucket, false, StateKind.Holds.NO_VALUE)));
+            Workers.forEach(
+                    manifest.files(),
                     "partitions searched for unfinished transactions",
-                    keyState -> contents.transactions().compare(keyState, manifest.isOfAllMembers()));
+                    file -> read(file, unfinished::contains, (page, bytes) -> {
+                        synchronized (contents) {
+                            page.keyStates()
+                                    .forEach(each -> contents.transactions().compare(each, manifest.isOfAllMembers()));
+                        }
+                    }));
         }
         return contents;
     }
 
-    /** @param keyStates is called by one thread at a time */
-    private void readAll(String progress, Consumer<Message.KeyState> keyStates)
-            throws IOException, InterruptedException {
-        Workers.forEach(
-                manifest.files(),
-                progress,
-                file -> read(file, (page, bytes) -> {
-                    synchronized (this) {
-                        page.keyStates().forEach(keyStates);
-                    }
-                }));
+    public List<RestoreResult.Lost> losses() {
+        return List.copyOf(losses.values());
     }
 
     /** Names the last backup before this one that has the partitions; empty if there is none. */
     private String lastWith(List<Integer> partitions) throws IOException {
-        for (String earlier : Manifest.names(archive).reversed()) {
-            if (earlier.compareTo(manifest.name()) < 0
-                    && Collections.disjoint(
-                            Manifest.read(archive, earlier).content().missing(), partitions)) {
-                return ". The latest earlier backup that has them is " + earlier
-                        + ": restore that one too, with --backup " + earlier;
-            }
-        }
-        return "";
+        BackupHistory history = new BackupHistory(archive);
+        Manifest earlier = history.newest(
+                history.namesBefore(manifest),
+                each -> each.isOfCluster()
+                        && Collections.disjoint(each.content().missing(), partitions));
+        return earlier == null
+                ? ""
+                : ". The latest earlier backup that has them is " + earlier.name()
+                        + ": restore that one too, with --backup " + earlier.name();
     }
 
     /**
@@ -173,15 +161,14 @@ public final class StoredBackup {
                 .orElse(ConflictPolicy.SIBLINGS);
         double filesRead = 0;
         for (BackupManifest.File file : manifest.files()) {
-            read(file, (page, bytes) -> {
+            read(file, bucket::equals, (page, bytes) -> {
                 for (Message.KeyState keyState : page.keyStates()) {
-                    if (keyState.key().bucket().equals(bucket)) {
-                        List<Version> siblings = DocumentState.resolve(keyState.state(), policy, now)
-                                .unexpired(now)
-                                .values();
-                        if (!siblings.isEmpty()) {
-                            values.key(keyState.key(), siblings);
-                        }
+
+                    List<Version> siblings = DocumentState.resolve(keyState.state(), policy, now)
+                            .unexpired(now)
+                            .values();
+                    if (!siblings.isEmpty()) {
+                        values.key(keyState.key(), siblings);
                     }
                 }
             });
@@ -190,48 +177,29 @@ public final class StoredBackup {
     }
 
     /**
-     * Reads one partition: its whole file, with the leaves that changed later taken from its file of changes.
+     * Reads the current states of one partition, in no particular order of pages.
      *
-     * @throws IOException if a file is damaged, or is not the one that the manifest names
+     * @throws IOException if states are lost that {@link #verify} has not reported
      */
-    void read(BackupManifest.File file, BackupFile.Pages pages) throws IOException {
-        BackupManifest.Changes changes = file.changes();
-        if (changes == null) {
-            read(file.partition(), file.file(), file.records(), file.sha256(), pages);
+    void read(BackupManifest.File file, Chain.Pages pages) throws IOException {
+        read(file, wanted, pages);
+    }
+
+    private void read(BackupManifest.File file, Predicate<String> buckets, Chain.Pages pages) throws IOException {
+        RestoreResult.Lost known = losses.get(file.partition());
+        if (known != null && known.whole()) {
             return;
         }
-        BitSet replaced = BackupFile.replacedLeaves(archive, changes.file());
-        BackupFile.Pages unchanged = (page, bytes) -> without(replaced, page, bytes, pages);
-        LeafTotals older = read(file.partition(), file.file(), file.records(), file.sha256(), unchanged);
-        LeafTotals newer = read(file.partition(), changes.file(), changes.records(), changes.sha256(), pages);
-        // The two files together must give the Merkle root that the manifest has recorded.
-        if (!changes.root().equals(Long.toHexString(older.rootWith(replaced, newer)))) {
-            throw new IOException(
-                    archive.location().describe(Manifest.DATA + changes.file()) + " does not belong to " + file.file());
+        if (file.chain() == null) {
+            BackupFile.read(archive, file, manifest.partitions(), buckets, pages);
+            return;
         }
-    }
-
-    private LeafTotals read(int partition, String name, long keyCount, String sha256, BackupFile.Pages pages)
-            throws IOException {
-        String path = archive.location().describe(Manifest.DATA + name);
-        BackupFile.Facts facts = BackupFile.read(archive, name, partition, manifest.partitions(), pages);
-        if (!facts.sha256().equals(sha256) || facts.keyCount() != keyCount) {
-            throw new IOException(path + " is damaged: it does not match the manifest of backup " + manifest.name()
-                    + " (its SHA-256 is " + facts.sha256() + ")");
-        }
-        return facts.leaves();
-    }
-
-    /** Passes a page on to {@code pages}, without its states in the {@code replaced} leaves of the Merkle tree. */
-    private void without(BitSet replaced, BackupPage page, byte[] bytes, BackupFile.Pages pages) throws IOException {
-        List<Message.KeyState> kept = page.keyStates().stream()
-                .filter(each -> !replaced.get(MerkleTree.leafOf(each.key().token(), manifest.partitions())))
-                .toList();
-        if (kept.size() == page.keyStates().size()) {
-            pages.page(page, bytes);
-        } else {
-            BackupPage rest = new BackupPage(/* states= */ true, kept, page.complete());
-            pages.page(rest, rest.encode());
+        Chain chain = Chain.open(blocks, file);
+        StateIndex index = chain.index(buckets);
+        List<DamageException> damage = chain.read(index, buckets, manifest.partitions(), pages);
+        RestoreResult.Lost lost = Verification.lossOf(file, index, damage);
+        if (lost.records() > (known == null ? 0 : known.records())) {
+            throw damage.isEmpty() ? new IOException(lost.causes().getFirst()) : damage.getFirst();
         }
     }
 }

@@ -5,9 +5,10 @@
  *
  * <pre>
  * manifests/NAME.json       one for each backup, written last (Manifest)
- * data/p0042-ID.gb          all states of a partition (BackupFile)
- * data/p0042-ID.changes     the states that have changed since such a file
- * summaries/p0042           the Merkle tree of the partition's last whole file (PreviousBackup)
+ * data/p0042-ID-full.gb     all states of a partition (package chain)
+ * data/p0042-ID-PARENT.inc  the states that have changed since the file PARENT
+ * damaged/FILE              marks a data file that was found damaged (DamageMarks)
+ * summaries/p0042-...       finds a full copy after an interruption (PreviousBackup)
  * reading-NAME-ID           marks a backup that is being read (ReaderMark)</pre>
  *
  * <p>Data files never change, so several manifests can list the same file. Nodes send and receive states in

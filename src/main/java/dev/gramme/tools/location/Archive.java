@@ -1,12 +1,16 @@
 package dev.gramme.tools.location;
 
 import dev.gramme.model.version.Bytes;
-import dev.gramme.model.version.Hashes;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.security.DigestInputStream;
-import java.util.HexFormat;
+import java.util.zip.Deflater;
+import java.util.zip.DeflaterOutputStream;
+import java.util.zip.GZIPOutputStream;
+import java.util.zip.Inflater;
+import java.util.zip.InflaterInputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,9 +21,6 @@ import org.jspecify.annotations.Nullable;
 public final class Archive {
     static final Bytes ENCRYPTED = Bytes.utf8("GRAMMEE1");
     static final int BUFFER_BYTES = 64 << 10;
-
-    /** The size and the checksum of a file as it is stored. */
-    public record Stored(long bytes, String sha256) {}
 
     private final Location location;
     private final @Nullable EncryptionKey key;
@@ -33,8 +34,8 @@ public final class Archive {
         return location;
     }
 
-    public ArchiveWriter create(String name) throws IOException {
-        return new ArchiveWriter(location.create(name), name, key, true);
+    public boolean isEncrypted() {
+        return key != null;
     }
 
     public ArchiveReader open(String name) throws IOException {
@@ -49,9 +50,16 @@ public final class Archive {
 
     /** Writes a small file. JSON is not compressed unless it is encrypted, so that people and scripts can read it. */
     public void write(String name, byte[] content) throws IOException {
-        try (ArchiveWriter file =
-                new ArchiveWriter(location.create(name), name, key, key != null || !name.endsWith(".json"))) {
-            file.write(content);
+        try (Upload file = location.create(name)) {
+            OutputStream stored = file.out();
+            if (key != null) {
+                stored.write(ENCRYPTED.array());
+                stored.write(key.id().array());
+                stored = key.encrypt(stored, name);
+            }
+            try (OutputStream out = key == null && name.endsWith(".json") ? stored : new GZIPOutputStream(stored)) {
+                out.write(content);
+            }
             file.commit();
         }
     }
@@ -62,11 +70,39 @@ public final class Archive {
         }
     }
 
-    /** Computes the checksum of a file without decrypting or decompressing it. */
-    public String sha256(String name) throws IOException {
-        try (DigestInputStream hashed = new DigestInputStream(location.open(name), Hashes.digest("SHA-256"))) {
-            hashed.transferTo(OutputStream.nullOutputStream());
-            return HexFormat.of().formatHex(hashed.getMessageDigest().digest());
+    /**
+     * Compresses and encrypts a part of a file, so that it can be read without the rest.
+     *
+     * @param place is authenticated too, so that parts can't be exchanged
+     */
+    public byte[] pack(byte[] content, String place) throws IOException {
+        ByteArrayOutputStream stored = new ByteArrayOutputStream();
+        Deflater deflater = new Deflater(Deflater.BEST_SPEED);
+        try (OutputStream out = new DeflaterOutputStream(
+                key == null ? stored : key.encrypt(stored, place),
+                deflater,
+                Math.min(BUFFER_BYTES, content.length + 1))) {
+            out.write(content);
+        } finally {
+            deflater.end();
+        }
+        return stored.toByteArray();
+    }
+
+    /** Reverses {@link #pack}. */
+    public byte[] unpack(byte[] packed, String place) throws DamageException {
+        InputStream stored = new ByteArrayInputStream(packed);
+        Inflater inflater = new Inflater();
+        try (InputStream in = new InflaterInputStream(
+                key == null ? stored : key.decrypt(stored, place),
+                inflater,
+                Math.min(BUFFER_BYTES, packed.length + 1))) {
+            return in.readAllBytes();
+        } catch (IOException e) {
+            throw new DamageException(
+                    location.describe(place), key == null ? "it can't be decompressed" : "its authentication fails", e);
+        } finally {
+            inflater.end();
         }
     }
 

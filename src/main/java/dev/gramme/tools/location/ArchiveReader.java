@@ -50,14 +50,14 @@ public final class ArchiveReader implements Closeable {
     /** With a key, a plain file is refused, because anybody with access to the storage could have written it. */
     private void checkKey(@Nullable EncryptionKey key, Bytes id) throws IOException {
         if (key == null && isEncrypted) {
-            throw new IOException(description + " is encrypted. Name its key with --encryption-key-file");
+            throw new DamageException(description + " is encrypted. Name its key with --encryption-key-file");
         }
         if (key != null && !isEncrypted) {
-            throw new IOException(description + " is not encrypted, or is damaged. Read unencrypted backups without"
+            throw new DamageException(description + " is not encrypted, or is damaged. Read unencrypted backups without"
                     + " --encryption-key-file, and write encrypted ones to a location of their own");
         }
         if (key != null && !key.id().equals(id)) {
-            throw new IOException(
+            throw new DamageException(
                     description + " was encrypted with another key, or is damaged. Check --encryption-key-file");
         }
     }
@@ -74,17 +74,14 @@ public final class ArchiveReader implements Closeable {
     private IOException explained(IOException failure) {
         return stored.failure != null
                 ? stored.failure
-                : new IOException(
-                        description + " is damaged: "
-                                + (isEncrypted ? "its authentication fails" : "it can't be decompressed"),
-                        failure);
+                : new DamageException(
+                        description, isEncrypted ? "its authentication fails" : "it can't be decompressed", failure);
     }
 
-    /** Reads the rest of the file, and returns what was stored. */
-    public Archive.Stored finish() throws IOException {
+    /** Reads the rest of the file, and returns the SHA-256 of the stored bytes. */
+    public String finish() throws IOException {
         stored.transferTo(OutputStream.nullOutputStream());
-        return new Archive.Stored(
-                stored.count, HexFormat.of().formatHex(stored.getMessageDigest().digest()));
+        return HexFormat.of().formatHex(stored.getMessageDigest().digest());
     }
 
     @Override
@@ -93,11 +90,11 @@ public final class ArchiveReader implements Closeable {
     }
 
     /**
-     * Counts and hashes the stored bytes, and remembers a failure of the storage, so that it is not reported as a
-     * damaged file. Callers read only blocks, so single bytes are not counted.
+     * Hashes the stored bytes, and remembers a failure of the storage, so that it is not reported as a
+     * damaged file. Callers never read single bytes.
      */
     private static final class StoredBytes extends DigestInputStream {
-        private long count;
+
         private @Nullable IOException failure;
 
         StoredBytes(InputStream in) {
@@ -107,9 +104,7 @@ public final class ArchiveReader implements Closeable {
         @Override
         public int read(byte[] bytes, int offset, int length) throws IOException {
             try {
-                int read = super.read(bytes, offset, length);
-                count += Math.max(0, read);
-                return read;
+                return super.read(bytes, offset, length);
             } catch (IOException e) {
                 failure = e;
                 throw e;

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.profiles.ProfileFile;
 
 /**
@@ -15,6 +16,7 @@ import software.amazon.awssdk.profiles.ProfileFile;
 final class AwsSettings {
     private final Map<String, String> environment;
     private final ProfileFile profiles;
+    private @Nullable AwsTransport transport;
 
     AwsSettings(Map<String, String> environment) throws IOException {
         this.environment = environment;
@@ -47,6 +49,14 @@ final class AwsSettings {
 
     Optional<String> variable(String name) {
         return Optional.ofNullable(environment.get(name)).map(String::strip).filter(value -> !value.isEmpty());
+    }
+
+    /** Returns the transport with these settings, which all requests share. */
+    synchronized AwsTransport transport() throws IOException {
+        if (transport == null) {
+            transport = new AwsTransport(this);
+        }
+        return transport;
     }
 
     String profile() {

@@ -36,6 +36,18 @@ public final class Directory implements Location {
     }
 
     @Override
+    public byte[] read(String name, long offset, int length) throws IOException {
+        try (FileChannel file = FileChannel.open(root.resolve(name))) {
+            return Channels.newInputStream(file.position(offset)).readNBytes(length);
+        }
+    }
+
+    @Override
+    public boolean isRemote() {
+        return false;
+    }
+
+    @Override
     public @Nullable Entry find(String name) throws IOException {
         return entry(name, root.resolve(name));
     }

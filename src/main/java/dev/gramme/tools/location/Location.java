@@ -25,6 +25,12 @@ public interface Location {
     /** @throws java.nio.file.NoSuchFileException if there is no such file */
     InputStream open(String name) throws IOException;
 
+    /** Reads a part of a file. It returns fewer bytes if the file ends earlier, and fails as {@link #open} does. */
+    byte[] read(String name, long offset, int length) throws IOException;
+
+    /** Whether each read is a download. */
+    boolean isRemote();
+
     /** Returns null if there is no such file. */
     @Nullable
     Entry find(String name) throws IOException;
@@ -38,6 +44,13 @@ public interface Location {
 
     /** Begins a file, which replaces any other of this name when it is committed. */
     Upload create(String name) throws IOException;
+
+    /** Writes an empty file. */
+    default void touch(String name) throws IOException {
+        try (Upload empty = create(name)) {
+            empty.commit();
+        }
+    }
 
     /** Does nothing if there is no such file. */
     void delete(String name) throws IOException;

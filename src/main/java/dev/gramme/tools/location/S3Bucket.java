@@ -29,13 +29,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The HTTP layer beneath {@link S3Prefix}, {@link S3Upload}, {@link S3Download} and {@link S3Lock}. It sends signed
+ * The HTTP layer beneath {@link S3Prefix}, {@link S3Upload} and {@link S3Download}. It sends signed
  * requests to one S3 bucket, retries transient failures with exponential backoff, and turns other errors into messages
  * that say what to check. Thread-safe.
  */
 final class S3Bucket {
     static final int NOT_FOUND = 404;
-    static final int PRECONDITION_FAILED = 412;
 
     /** The pauses between so many attempts add up to about 25 seconds. */
     private static final int MAX_ATTEMPTS = 9;
@@ -43,7 +42,7 @@ final class S3Bucket {
     private static final int MAX_FIRST_ATTEMPTS = 4;
 
     private static final long FIRST_PAUSE_MILLIS = 100;
-    /** S3 answers 409 to one of two concurrent conditional writes. */
+    /** S3 answers 409 to one of two conflicting operations. */
     private static final Set<Integer> TRANSIENT = Set.of(408, 409, 429, 500, 502, 503, 504);
 
     private static final Pattern ERROR_FIELD = Pattern.compile("<(?:Code|Message)>([^<]*)<");
@@ -57,6 +56,7 @@ final class S3Bucket {
     private final String url;
     private final String region;
     private final AwsCredentials credentials;
+    private final AwsTransport transport;
     private volatile boolean hasAnswered;
 
     S3Bucket(String name, @Nullable String endpoint, AwsSettings settings) throws IOException {
@@ -64,6 +64,7 @@ final class S3Bucket {
         this.url = url(name, endpoint, settings);
         this.region = settings.region();
         this.credentials = new AwsCredentials(settings);
+        this.transport = settings.transport();
     }
 
     /** Amazon wants the bucket in the host, but its certificates do not cover names with dots. */
@@ -94,13 +95,6 @@ final class S3Bucket {
     private static Response whole(HttpMethod method, ResponseInputStream answer) throws IOException {
         try (answer) {
             Response response = new Response(answer.headers(), answer.readAllBytes(), answer.statusCode());
-            if (method != HttpMethod.HEAD
-                    && response.content().length
-                            < answer.header("Content-Length")
-                                    .map(Long::parseLong)
-                                    .orElse(0L)) {
-                throw new IOException("the answer was cut off");
-            }
             // CompleteMultipartUpload sends its status before it knows the outcome.
             if (method == HttpMethod.POST
                     && response.isOk()
@@ -119,7 +113,7 @@ final class S3Bucket {
             AnswerReader<T> reader)
             throws IOException {
         for (int attempt = 1; ; attempt++) {
-            Request request = details.apply(request(key).method(method));
+            Request request = details.apply(request(key, attempt).method(method));
             String error;
             boolean isTransient = true;
             try {
@@ -143,11 +137,11 @@ final class S3Bucket {
     }
 
     /** The client's own retries are off, because they cover neither the body of an answer nor expiring credentials. */
-    private Request request(String key) throws IOException {
+    private Request request(String key, int attempt) throws IOException {
         return Client.s3()
                 .region(region)
                 .credentials(credentials.get())
-                .connectTimeout(10, TimeUnit.SECONDS)
+                .httpClient(transport.forAttempt(attempt))
                 .readTimeout(30, TimeUnit.SECONDS)
                 .retryMaxAttempts(1)
                 .retryException(failure -> false)
@@ -172,6 +166,7 @@ final class S3Bucket {
         }
         return switch (answer.statusCode()) {
             case 401, 403 -> ". Check the credentials and their permissions";
+            case 407 -> ". Check the user and the password in HTTPS_PROXY";
             case NOT_FOUND -> ". Check that the bucket exists";
             default -> "";
         };

@@ -6,6 +6,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.NoSuchFileException;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -15,6 +16,7 @@ import java.util.Set;
 final class S3Download extends InputStream {
     private static final int MAX_ATTEMPTS_WITHOUT_PROGRESS = 4;
     private static final int PARTIAL_CONTENT = 206;
+    private static final int BEYOND_THE_END = 416;
 
     private final S3Bucket bucket;
     private final String key;
@@ -35,6 +37,29 @@ final class S3Download extends InputStream {
         }
         this.tag = in.header("ETag").orElse("*");
         this.sizeBytes = in.header("Content-Length").map(Long::parseLong).orElse(0L);
+    }
+
+    /** Implements {@link Location#read}. A broken answer is requested again as a whole. */
+    static byte[] range(S3Bucket bucket, String key, long offset, int length) throws IOException {
+        return bucket.send(
+                        HttpMethod.GET,
+                        key,
+                        request -> request.header("Range", "bytes=" + offset + "-" + (offset + length - 1)),
+                        Set.of(S3Bucket.NOT_FOUND, BEYOND_THE_END),
+                        answer -> rangeIn(answer, offset, length))
+                .orElseThrow(() -> new NoSuchFileException(bucket.describe(key)));
+    }
+
+    private static Optional<byte[]> rangeIn(ResponseInputStream answer, long offset, int length) throws IOException {
+        try (answer) {
+            return switch (answer.statusCode()) {
+                case S3Bucket.NOT_FOUND -> Optional.empty();
+                case BEYOND_THE_END -> Optional.of(new byte[0]);
+                case PARTIAL_CONTENT -> Optional.of(answer.readAllBytes());
+                // A store that ignores ranges sends the whole object.
+                default -> Optional.of(answer.skip(offset) < offset ? new byte[0] : answer.readNBytes(length));
+            };
+        }
     }
 
     @Override

@@ -38,6 +38,16 @@ public final class S3Prefix implements Location {
     }
 
     @Override
+    public byte[] read(String name, long offset, int length) throws IOException {
+        return S3Download.range(bucket, prefix + name, offset, length);
+    }
+
+    @Override
+    public boolean isRemote() {
+        return true;
+    }
+
+    @Override
     public @Nullable Entry find(String name) throws IOException {
         Response answer = bucket.send(HttpMethod.HEAD, prefix + name, request -> request, S3Bucket.NOT_FOUND);
         return answer.isOk()
@@ -117,7 +127,7 @@ public final class S3Prefix implements Location {
 
     @Override
     public @Nullable Lock tryLock() throws IOException {
-        return S3Lock.tryAcquire(bucket, prefix + "lock", S3Lock.LEASE);
+        return LeaseLock.tryAcquire(this);
     }
 
     @Override

@@ -23,6 +23,7 @@ import java.time.format.DateTimeParseException;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -45,7 +46,15 @@ final class TemporaryCredentials {
         String action = "AssumeRoleWithWebIdentity";
         String form = form(action, role) + "&WebIdentityToken="
                 + RestPaths.encode(Files.readString(Path.of(tokenFile)).strip());
-        return ofXml(action, send("POST", tokenService(), Map.of("Content-Type", FORM), form, TIMEOUT_MILLIS));
+        return ofXml(
+                action,
+                send(
+                        settings.transport().forAttempt(1),
+                        "POST",
+                        tokenService(),
+                        Map.of("Content-Type", FORM),
+                        form,
+                        TIMEOUT_MILLIS));
     }
 
     AwsCredentials.Found ofRole(String role, @Nullable String externalId, Credentials caller) throws IOException {
@@ -57,6 +66,8 @@ final class TemporaryCredentials {
                     Client.service("sts")
                             .region(settings.region())
                             .credentials(caller)
+                            .httpClient(settings.transport().forAttempt(1))
+                            .readTimeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
                             .build()
                             .url(tokenService())
                             .method(HttpMethod.POST)
@@ -111,6 +122,7 @@ final class TemporaryCredentials {
                 .replaceFirst("/$", "");
         try {
             String token = send(
+                    HttpClient.defaultClient(),
                     "PUT",
                     base + "/latest/api/token",
                     Map.of("X-aws-ec2-metadata-token-ttl-seconds", "60"),
@@ -140,16 +152,21 @@ final class TemporaryCredentials {
     }
 
     private static String get(String url, Map<String, String> headers) throws IOException {
-        return send("GET", url, headers, null, TIMEOUT_MILLIS);
+        return send(HttpClient.defaultClient(), "GET", url, headers, null, TIMEOUT_MILLIS);
     }
 
-    /** Sends a request without a signature. */
+    /** Sends a request without a signature. The machine's own services are never reached through a proxy. */
     private static String send(
-            String method, String url, Map<String, String> headers, @Nullable String body, int timeoutMillis)
+            HttpClient client,
+            String method,
+            String url,
+            Map<String, String> headers,
+            @Nullable String body,
+            int timeoutMillis)
             throws IOException {
         byte[] bytes = body == null ? null : body.getBytes(StandardCharsets.UTF_8);
-        try (ResponseInputStream answer = HttpClient.defaultClient()
-                .request(URI.create(url).toURL(), method, headers, bytes, timeoutMillis, timeoutMillis)) {
+        try (ResponseInputStream answer =
+                client.request(URI.create(url).toURL(), method, headers, bytes, timeoutMillis, timeoutMillis)) {
             String text = new String(answer.readAllBytes(), StandardCharsets.UTF_8);
             if (answer.statusCode() != 200) {
                 throw new IOException(

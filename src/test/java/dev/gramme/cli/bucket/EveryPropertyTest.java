@@ -65,10 +65,10 @@ class EveryPropertyTest {
         run(export, "import", "-", "--bucket", "imported");
 
         // The exceptions are named here, so that a wrong rule in a declaration fails the test.
-        assertHasAllBut("new", "changes");
+        assertHasAllBut("new");
         assertHasAllBut("copy", "changes");
         assertHasAllBut("imported", "changes");
-        assertHasAllBut("empty", "changes", "r", "w");
+        assertHasAllBut("empty");
         for (BucketProperty<?> property : BucketProperty.ALL) {
             if (property.restore() == Restore.REPLACE_DEFAULT && !property.equals(BucketProperty.POLICY)) {
                 assertThat(shown("used")).doesNotContainEntry(property.name(), example(property));
@@ -81,7 +81,7 @@ class EveryPropertyTest {
         await().untilAsserted(() -> {
             Map<String, Object> missing = examples();
             shown(bucket).forEach(missing::remove);
-            assertThat(missing).as("what the bucket %s lacks", bucket).containsOnlyKeys(lacking);
+            assertThat(missing.keySet()).as("what the bucket %s lacks", bucket).containsExactly(lacking);
         });
     }
 

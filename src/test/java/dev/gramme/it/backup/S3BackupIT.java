@@ -121,7 +121,7 @@ class S3BackupIT {
     @Test
     void every_listed_backup_restores_after_the_command_or_the_server_is_killed() throws Exception {
         String place = "s3://backups/kills --encryption-key-file key";
-        String backUp = "backup --concurrency 1 --keep 1s --to " + place;
+        String backUp = "backup --concurrency 1 --keep 1s --keep-last 1 --to " + place;
         Location location = s3.location("s3://backups/kills");
         changeAllKeys();
         run(backUp);
@@ -129,7 +129,11 @@ class S3BackupIT {
         for (String folder : List.of("", "data/", "manifests/")) {
             changeAllKeys();
             beginAndWatch(backUp, location, folder).process.destroyForcibly().waitFor();
-            location.delete("lock");
+            for (String name : names(location, "")) {
+                if (name.startsWith("lock")) {
+                    location.delete(name);
+                }
+            }
             assertListedBackupsRestore(place);
         }
         changeAllKeys();
@@ -151,13 +155,13 @@ class S3BackupIT {
         Location location = s3.location("s3://backups/writers");
         try (Location.Lock held = location.tryLock()) {
             assertThat(begin("backup --to s3://backups/writers").awaitStatus(4)).contains("another backup is writing");
-            // This is what the holder finds after a takeover, and what the next writer finds after a kill.
+            // A writer of version 0.5 takes its own lock, and is killed.
             new Archive(location, null)
                     .write("lock", Bytes.utf8("of a killed writer").array());
             assertThatThrownBy(held::confirm).hasMessageContaining("another backup has taken");
         }
         run("backup --to s3://backups/writers");
-        assertThat(location.find("lock")).isNull();
+        assertThat(names(location, "")).isEmpty();
     }
 
     @Test

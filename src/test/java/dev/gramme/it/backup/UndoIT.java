@@ -173,6 +173,9 @@ class UndoIT {
             DynamoDb.insist(() -> client.putItem(put -> put.tableName(name).item(item)));
             run("backup --to ~/tables");
             client.deleteTable(delete -> delete.tableName(name));
+            Program.Run inPlace = Program.run(directory, words("restore --from ~/tables --table " + name));
+            assertThat(inPlace.status()).as(inPlace.err()).isEqualTo(4);
+            assertThat(inPlace.err()).contains("--as " + name);
             for (String copy : List.of("old-" + name, name)) {
                 run("restore --from ~/tables --table " + name + " --as " + copy);
 

@@ -100,6 +100,7 @@ class HelmChartIT {
         String notes = tools.run("helm install gramme " + KubernetesTools.CHART
                 // The API server validates the CronJob. No job is run.
                 + " --set backup.to=s3://backups/shop,backup.encryptionKeySecret=key,backup.schedule=@yearly"
+                + " --set backup.caSecret=store,backup.httpsProxy=http://proxy.test:3128"
                 + " --set cluster.partitions=8,ports.http=" + ports.get(0) + ",ports.bridge=" + ports.get(1));
         assertThat(notes).contains("https://gramme.shop.svc:" + ports.get(0));
         client = new PodClient(api, directory, ports.get(0));

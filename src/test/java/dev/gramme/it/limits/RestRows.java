@@ -18,7 +18,7 @@ final class RestRows {
         repairNow scrub scrubNow cancelScrub plan join leave replace remove weight commit cancel backup accessKeys
         losses acceptLosses
         addAccessKey removeAccessKey rotateAccessKey audit echo doctor supportBundle top zone replicas
-        snapshotStep reportBackup""".split("\\s+"));
+        snapshotStep reportBackup backUpKeys restoreKeys""".split("\\s+"));
 
     private static final byte[] VALUE = Fixture.controlCharacters(Fixture.MAX_VALUE_BYTES);
     private static final String LONG_NAME = "n".repeat(1_022);

@@ -90,6 +90,7 @@ final class AdminRequest {
                 node.accessKeys.named(remove.name()).isEmpty();
             case AccessKeyChange.Rotate ignored -> true;
             case AccessKeyChange.Install ignored -> true;
+            case AccessKeyChange.Restore ignored -> true;
         };
     }
 }

@@ -103,7 +103,7 @@ class BackupAgeTest {
                         + "}");
             case "/v1/restore" -> asked.uri().endsWith("check=true") ? checkReply : restoreReply;
             case "/v1/kv/b/k" -> keyReply;
-            case MARK_PATH -> firstRestoreMark(asked);
+            case MARK_PATH, MARK_PATH + "%2C%20old" -> firstRestoreMark(asked);
             default ->
                 index == 1 && !secondAnswers
                         ? Reply.problem(409, "partition-lacking", "")
@@ -214,6 +214,18 @@ class BackupAgeTest {
         backUp();
         cluster = "other";
         purgedUpTo(5);
+        assertThat(restore().status()).isZero();
+        assertThat(restoreRequests()).containsExactly("POST /v1/restore?stamp=any");
+    }
+
+    @Test
+    void a_cluster_is_recognised_by_its_id_and_not_by_its_name() throws IOException {
+        more[1] = ",\"clusterId\":\"old\"";
+        backUp();
+        purgedUpTo(5);
+        assertThat(restore().err()).contains("has purged tombstones");
+
+        more[1] = ",\"clusterId\":\"new\"";
         assertThat(restore().status()).isZero();
         assertThat(restoreRequests()).containsExactly("POST /v1/restore?stamp=any");
     }

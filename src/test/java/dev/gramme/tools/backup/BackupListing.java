@@ -7,6 +7,8 @@ import dev.gramme.api.backup.BackupManifest;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.project.released.Listing;
+import dev.gramme.tools.backup.chain.BlockReader;
+import dev.gramme.tools.backup.chain.Chain;
 import dev.gramme.tools.location.Archive;
 import dev.gramme.tools.location.Directory;
 import dev.gramme.tools.location.EncryptionKey;
@@ -15,7 +17,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,11 +42,7 @@ public final class BackupListing {
         manifest.content().buckets().forEach(bucket -> lines.add("bucket " + fields(bucket)));
         for (BackupManifest.File file : manifest.files()) {
 
-            BackupFile.Facts facts =
-                    BackupFile.read(archive, file.file(), file.partition(), manifest.partitions(), (page, bytes) -> {});
-            lines.add("partition " + file.partition() + " root=" + Long.toHexString(facts.root()) + " sha256="
-                    + facts.sha256() + " stamp=" + file.stamp()
-                    + (file.changes() == null ? "" : " " + file.changes()));
+            lines.add("partition " + file.partition() + describe(archive, file, manifest.partitions()));
             new StoredBackup(archive, manifest)
                     .read(
                             file,
@@ -57,16 +54,7 @@ public final class BackupListing {
 
     /** Returns the keys of the newest backup in {@code directory}, with their states. */
     public static Map<Key, VersionSet> states(Path directory) throws IOException {
-        Manifest manifest = Manifest.read(
-                Archives.in(directory), Manifest.names(Archives.in(directory)).getLast());
-        Map<Key, VersionSet> states = new TreeMap<>();
-        for (BackupManifest.File file : manifest.files()) {
-            new StoredBackup(Archives.in(directory), manifest)
-                    .read(
-                            file,
-                            (page, bytes) -> page.keyStates().forEach(each -> states.put(each.key(), each.state())));
-        }
-        return states;
+        return Archives.states(Archives.last(Archives.in(directory)));
     }
 
     /** Leaves out the fields that a release did not have, if they have their defaults. */
@@ -82,5 +70,16 @@ public final class BackupListing {
             fields.remove("records");
         }
         return fields;
+    }
+
+    private static String describe(Archive archive, BackupManifest.File file, int partitions) throws IOException {
+        if (file.chain() != null) {
+            return " root=" + file.root() + " stamp=" + file.stamp() + " "
+                    + Chain.open(new BlockReader(archive), file).names();
+        }
+        BackupFile.Facts facts =
+                BackupFile.read(archive, file.file(), file.partition(), partitions, (page, bytes) -> {});
+        return " root=" + Long.toHexString(facts.tree().root()) + " sha256=" + facts.sha256() + " stamp=" + file.stamp()
+                + (file.changes() == null ? "" : " " + file.changes());
     }
 }

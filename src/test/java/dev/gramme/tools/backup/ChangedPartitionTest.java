@@ -9,14 +9,13 @@ import dev.gramme.cli.Terminal;
 import dev.gramme.cli.Terminal.Run;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.VersionSet;
-import dev.gramme.protocol.codec.BackupPage;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -71,32 +70,21 @@ class ChangedPartitionTest {
                 Archives.in(directory), Manifest.names(Archives.in(directory)).getLast());
     }
 
-    private SortedMap<Key, VersionSet> content() throws IOException {
-        SortedMap<Key, VersionSet> content = new TreeMap<>();
-        Manifest manifest = last();
-        for (BackupManifest.File file : manifest.files()) {
-            new StoredBackup(Archives.in(directory), manifest)
-                    .read(
-                            file,
-                            (page, bytes) -> BackupPage.decode(bytes)
-                                    .keyStates()
-                                    .forEach(each -> assertThat(content.put(each.key(), each.state()))
-                                            .isNull()));
-        }
-        return content;
+    private Map<Key, VersionSet> content() throws IOException {
+        return BackupListing.states(directory);
     }
 
     @Test
     void a_second_backup_holds_everything_and_has_copied_only_what_changed() throws IOException {
         long whole = backUp();
-        assertThat(last().files().getFirst().changes()).isNull();
+        assertThat(last().files().getFirst().file()).endsWith(".gb");
         node.put("key-7");
         node.put("a new key");
         node.forget("key-8");
         assertThat(backUp()).isBetween(1L, whole / 50);
         assertThat(content()).isEqualTo(node.states);
         assertThat(last().keyCount()).isEqualTo(KEYS);
-        assertThat(last().files().getFirst().changes()).isNotNull();
+        assertThat(last().files().getFirst().file()).endsWith(".inc");
 
         assertThat(backUp()).isZero();
         node.put("key-9");
@@ -114,6 +102,8 @@ class ChangedPartitionTest {
                 .containsExactly(
                         "/v1/cluster/members",
                         "/v1/backup",
+                        "/v1/keys",
+                        "/v1/cluster/members",
                         "/v1/backup?roots=true",
                         "/v1/backups/reports?overdueAfter=93600");
         assertThat(content()).isEqualTo(node.states);
@@ -132,14 +122,11 @@ class ChangedPartitionTest {
     }
 
     @Test
-    void after_many_changes_the_whole_partition_is_copied_again() throws IOException {
-        backUp();
-        for (int i = 0; i < KEYS; i += 2) {
-            node.put("key-" + i);
-        }
-        backUp();
+    void after_most_keys_are_purged_the_chain_begins_again() throws IOException {
+        long whole = backUp();
+        IntStream.range(KEYS / 10, KEYS).forEach(i -> node.forget("key-" + i));
+        assertThat(backUp()).isEqualTo(last().bytes()).isLessThan(whole / 5);
         assertThat(content()).isEqualTo(node.states);
-        assertThat(last().files().getFirst().changes()).isNull();
     }
 
     @Test
@@ -147,7 +134,7 @@ class ChangedPartitionTest {
         backUp();
         node.put("key-7");
         backUp();
-        BackupManifest.Changes changes = last().files().getFirst().changes();
+        BackupManifest.File changes = last().files().getFirst();
         Path file = directory.resolve("data").resolve(changes.file());
         byte[] bytes = Files.readAllBytes(file);
         bytes[bytes.length - 20] ^= 1;
@@ -156,17 +143,17 @@ class ChangedPartitionTest {
         assertThat(damaged.status()).isEqualTo(ExitStatus.FAILED);
         assertThat(damaged.err()).contains(changes.file()).contains("is damaged");
         Run again = Terminal.run("backup", "--to", directory.toString(), "--url", node.url());
-        assertThat(again.err()).contains("is damaged; fetching the partition again");
+        assertThat(again.err()).contains("is damaged", "fetching the partition again");
         assertThat(content()).isEqualTo(node.states);
     }
 
     @Test
-    void without_its_summary_the_whole_partition_is_copied() throws IOException {
-        backUp();
-        node.put("key-7");
-        Files.write(directory.resolve(PreviousBackup.summaryName(0)), new byte[100]);
-        backUp();
-        assertThat(last().files().getFirst().changes()).isNull();
+    void a_node_of_an_older_version_is_asked_for_no_filter_and_only_changes_are_stored() throws IOException {
+        node.hasFilters = false;
+        long whole = backUp();
+        IntStream.range(0, KEYS / 2).forEach(i -> node.put("key-" + i));
+        assertThat(backUp()).isLessThan(whole);
+        assertThat(node.asked()).noneMatch(asked -> asked.uri().contains("only="));
         assertThat(content()).isEqualTo(node.states);
     }
 
@@ -175,16 +162,18 @@ class ChangedPartitionTest {
         backUp();
         node.put("key-7");
         unreadable(directory.resolve("data").resolve(last().files().getFirst().file()));
-        backUp();
+        assertThat(Terminal.run("backup", "--to", directory.toString(), "--url", node.url())
+                        .err())
+                .contains("fetching the partition again");
         assertThat(content()).isEqualTo(node.states);
     }
 
     @Test
     void without_a_way_to_write_the_summary_a_backup_is_complete_and_warns() throws IOException {
-        unreadable(directory.resolve(PreviousBackup.summaryName(0)));
+        unreadable(directory.resolve("summaries/p0000-after-none"));
         Run run = Terminal.run("backup", "--to", directory.toString(), "--url", node.url());
         assertThat(run.status()).as(run.err()).isZero();
-        assertThat(run.err()).contains("the next backup will copy whole partitions");
+        assertThat(run.err()).contains("an interrupted backup would start over");
         node.put("key-7");
         backUp();
         assertThat(content()).isEqualTo(node.states);

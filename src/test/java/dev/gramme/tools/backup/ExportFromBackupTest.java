@@ -81,6 +81,7 @@ class ExportFromBackupTest {
 
     @Test
     void a_table_and_the_properties_of_a_bucket_are_exported() throws IOException {
+        directory = directory.resolve("of-its-own");
         String bucket = TableBuckets.prefix("orders") + "000001s";
         String definition = """
             {"Table":{"TableName":"orders","KeySchema":[{"AttributeName":"id","KeyType":"HASH"}],\
@@ -102,6 +103,7 @@ class ExportFromBackupTest {
 
     @Test
     void a_document_is_exported_as_its_json() throws IOException {
+        directory = directory.resolve("of-its-own");
         Action change = Change.put(Bytes.utf8("{\"visits\": 1}")).asPatch(Bytes.EMPTY);
         Content document = DocumentState.of(VersionSet.EMPTY)
                 .with(List.of(new DocumentState.Asked(new Dot(1, 1), change)), CausalContext.EMPTY, 1, 0)

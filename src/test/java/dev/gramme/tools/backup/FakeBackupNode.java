@@ -1,5 +1,6 @@
 package dev.gramme.tools.backup;
 
+import dev.gramme.cli.ConnectionFlags;
 import dev.gramme.cli.FakeNode;
 import dev.gramme.cli.FakeNode.Asked;
 import dev.gramme.cli.FakeNode.Reply;
@@ -13,19 +14,26 @@ import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.antientropy.MerkleTree;
+import dev.gramme.protocol.backup.KeyFilter;
 import dev.gramme.protocol.codec.BackupPage;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.message.BundledAnswer;
 import dev.gramme.protocol.message.LeafRanges;
 import dev.gramme.protocol.message.Message;
+import dev.gramme.tools.rest.RestClient;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -55,6 +63,14 @@ final class FakeBackupNode implements AutoCloseable {
     /** The properties of its buckets, in JSON, with commas between them. */
     volatile String buckets = "";
 
+    /** Whether it supports the parameter {@code only}, as version 0.6 does. */
+    volatile boolean hasFilters = true;
+
+    volatile String cluster = "demo";
+    volatile String clusterId = "1";
+    volatile InstantSource clock = InstantSource.system();
+    final LongAdder statesSent = new LongAdder();
+
     /** @param partitions Q */
     FakeBackupNode(int partitions, int valueBytes) throws IOException {
         this.valueBytes = valueBytes;
@@ -64,6 +80,23 @@ final class FakeBackupNode implements AutoCloseable {
 
     String url() {
         return server.url();
+    }
+
+    RestClient client() {
+        return new ConnectionFlags().newClient().to(url());
+    }
+
+    /** Writes a value that compresses to about half. */
+    void putRandom(Key key, Random random) {
+        byte[] bytes = new byte[valueBytes / 2];
+        random.nextBytes(bytes);
+        put(key, Content.value(Bytes.utf8(HexFormat.of().formatHex(bytes)), "text/plain"));
+    }
+
+    /** Comes back empty, under another id if the whole cluster was lost. */
+    void wipe(String newClusterId) {
+        List.copyOf(states.keySet()).forEach(this::forget);
+        clusterId = newClusterId;
     }
 
     List<Asked> asked() {
@@ -86,14 +119,20 @@ final class FakeBackupNode implements AutoCloseable {
     void put(Key key, Content content) {
         counter++;
         Version version = new Version(new Dot(1, counter), counter, content);
-        VersionSet state = VersionSet.EMPTY.put(CausalContext.EMPTY, version);
+        put(key, VersionSet.EMPTY.put(CausalContext.EMPTY, version));
+    }
+
+    void put(Key key, VersionSet state) {
         VersionSet before = states.put(key, state);
         tree(key).replace(leaf(key), before == null ? 0 : entry(key, before), entry(key, state));
     }
 
     /** As if a delete had been purged. */
     void forget(String name) {
-        Key key = Key.of("b", name);
+        forget(Key.of("b", name));
+    }
+
+    void forget(Key key) {
         tree(key).replace(leaf(key), entry(key, states.remove(key)), 0);
     }
 
@@ -125,7 +164,7 @@ final class FakeBackupNode implements AutoCloseable {
         if (uri.startsWith("/v1/restore") || uri.startsWith("/v1/buckets/")) {
             return Reply.json("{\"bucket\":\"b\"}");
         }
-        if (uri.startsWith("/v1/kv/b?")) {
+        if (uri.startsWith("/v1/kv/b?") || uri.equals("/v1/keys")) {
             return Reply.json("{\"keys\":[]}");
         }
         if (uri.startsWith("/v1/backup?") || uri.equals("/v1/backup")) {
@@ -139,7 +178,8 @@ final class FakeBackupNode implements AutoCloseable {
         String roots = owned.stream()
                 .map(p -> "{\"partition\":" + p + ",\"root\":\"" + root(p) + "\"}")
                 .collect(Collectors.joining(","));
-        return Reply.json("{\"cluster\":\"demo\",\"node\":\"n1\",\"partitions\":" + trees.size()
+        return Reply.json("{\"cluster\":\"" + cluster + "\",\"clusterId\":\"" + clusterId + "\",\"filters\":"
+                + hasFilters + ",\"timeMillis\":" + clock.millis() + ",\"node\":\"n1\",\"partitions\":" + trees.size()
                 + ",\"replicas\":1,\"ringVersion\":1,\"roots\":true,\"leaves\":true,\"pages\":" + (pagesTogether > 0)
                 + ",\"hints\":0,\"owns\":" + owned + ",\"buckets\":[" + buckets + "],\"stamps\":{},\"partitionRoots\":["
                 + roots
@@ -156,8 +196,8 @@ final class FakeBackupNode implements AutoCloseable {
         for (String parameter : uri.substring(uri.indexOf('?') + 1).split("&")) {
             String[] fields = parameter.substring("page=".length()).split("/", -1);
             if (answers.size() < pagesTogether) {
-                Reply reply =
-                        page(fields[0] + "?part=" + fields[1] + (fields[2].isEmpty() ? "" : "&leaves=") + fields[2]);
+                Reply reply = page(fields[0] + "?part=" + fields[1] + (fields[2].isEmpty() ? "" : "&leaves=")
+                        + fields[2] + (fields.length > 4 ? "&only=" + fields[4] : ""));
                 Map<String, String> headers = reply.headers().stream()
                         .collect(Collectors.toMap(h -> h.split(": ")[0], h -> h.split(": ")[1]));
                 byte[] body = reply.body().getBytes(StandardCharsets.ISO_8859_1);
@@ -194,16 +234,19 @@ final class FakeBackupNode implements AutoCloseable {
             return Reply.problem(409, "partition-incomplete", "");
         }
         String leaves = request.contains("&leaves=") ? request.substring(request.indexOf("&leaves=") + 8) : "0-4095";
-        List<Message.LeafRange> wanted = LeafRanges.parse(leaves, MerkleTree.LEAVES);
+        BitSet wanted = new BitSet();
+        LeafRanges.parse(leaves, MerkleTree.LEAVES).forEach(range -> wanted.set(range.first(), range.last() + 1));
+        KeyFilter only = KeyFilter.parse(request.contains("&only=") ? request.split("&only=")[1] : "");
         List<Message.KeyState> records = new ArrayList<>();
         states.forEach((key, state) -> {
             int leaf = leaf(key);
-            if (partition(key) == partition
-                    && wanted.stream().anyMatch(range -> range.first() <= leaf && leaf <= range.last())) {
+            if (partition(key) == partition && wanted.get(leaf) && only.accepts(key)) {
                 records.add(new Message.KeyState(key, StateDigest.of(state), state));
             }
         });
-        return Reply.bytes(new BackupPage(true, records, true).encode(), headers);
+        boolean withStates = !request.contains("part=digests");
+        statesSent.add(withStates ? records.size() : 0);
+        return Reply.bytes(new BackupPage(withStates, records, true).encode(), headers);
     }
 
     @Override

@@ -92,11 +92,13 @@ class IncompleteBackupTest {
         content.putArray("unanswered").add("n2");
         Manifest.write(Archives.in(directory), "20990101T000000Z", content);
 
-        Run run = Terminal.run("restore", "--from", directory.toString(), "--verify-only");
-
+        Run run = Terminal.run(
+                "restore", "--from", directory.toString(), "--verify-only", "--backup", "20990101T000000Z");
+        assertThat(run.status()).isEqualTo(ExitStatus.FAILED);
         assertThat(run.err()).contains("does not contain partitions [3]", "--backup " + whole, "n2 did not answer");
-        assertThat(Terminal.run("restore", "--from", directory.toString(), "--verify-only", "--backup", whole)
+        assertThat(Terminal.run("restore", "--from", directory.toString(), "--verify-only")
                         .err())
+                .contains("using backup " + whole)
                 .doesNotContain("does not contain");
     }
 }

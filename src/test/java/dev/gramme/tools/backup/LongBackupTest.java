@@ -99,7 +99,7 @@ class LongBackupTest {
         backup = new ParallelBackup(
                 Archives.in(directory),
                 1,
-                new PreviousBackup(Archives.in(directory), null, Instant.EPOCH),
+                new PreviousBackup(Archives.in(directory), List.of(), Instant.EPOCH),
                 new LongAdder());
     }
 

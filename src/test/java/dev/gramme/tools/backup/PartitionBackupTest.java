@@ -53,7 +53,7 @@ class PartitionBackupTest {
                 0,
                 1,
                 Archives.in(directory),
-                new PreviousBackup(Archives.in(directory), null, Instant.EPOCH),
+                new PreviousBackup(Archives.in(directory), List.of(), Instant.EPOCH),
                 members,
                 true,
                 copies,
@@ -77,7 +77,7 @@ class PartitionBackupTest {
     private long copies() {
         return Stream.of(first, second, third)
                 .flatMap(owner -> owner.asked().stream())
-                .filter(asked -> asked.uri().contains("part=states"))
+                .filter(asked -> asked.uri().contains("part=states&only=plain"))
                 .count();
     }
 

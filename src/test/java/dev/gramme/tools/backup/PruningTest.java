@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gramme.cli.Terminal;
+import dev.gramme.protocol.backup.restore.Retention;
 import dev.gramme.tools.RepeatingTask;
 import dev.gramme.tools.location.Archive;
 import dev.gramme.tools.location.Directory;
@@ -11,9 +12,9 @@ import dev.gramme.tools.location.Location;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -28,11 +29,11 @@ class PruningTest {
 
     private Path backUp(String folder) throws IOException {
         Path to = directory.resolve(folder);
-        try (FakeBackupNode node = new FakeBackupNode(2, 100)) {
+        try (FakeBackupNode node = new FakeBackupNode(1, 100)) {
             IntStream.range(0, 20).forEach(i -> node.put("key-" + i));
             for (int i = 0; i < BACKUPS; i++) {
                 node.put("key-0");
-                assertThat(Terminal.run("backup", "--to", to.toString(), "--url", node.url())
+                assertThat(Terminal.run("backup", "--full", "--to", to.toString(), "--url", node.url())
                                 .status())
                         .isZero();
             }
@@ -51,7 +52,8 @@ class PruningTest {
                     return method.invoke(real, arguments);
                 });
         try (Location.Lock lock = real.tryLock()) {
-            new Pruning(new Archive(watched, null), lock).run(Instant.MAX);
+            new Pruning(new Archive(watched, null), lock)
+                    .run(Archives.last(Archives.in(path)).manifest(), new Retention(Duration.ZERO, 1, false));
         }
     }
 
@@ -70,17 +72,18 @@ class PruningTest {
                     .hasMessage("killed");
 
             for (String name : Manifest.names(Archives.in(path))) {
-                StoredBackup.open(Archives.in(path), name).verify();
+                assertThat(Archives.isSound(Archives.open(Archives.in(path), name)))
+                        .isTrue();
             }
             prune(path, () -> {});
-            StoredBackup.open(Archives.in(path), null).verify();
+            assertThat(Archives.isSound(Archives.last(Archives.in(path)))).isTrue();
             assertThat(Manifest.names(Archives.in(path))).hasSize(1);
-            assertThat(path.resolve("data").toFile().list()).hasSize(3).contains("notes.txt");
+            assertThat(path.resolve("data").toFile().list()).hasSize(2).contains("notes.txt");
         }
     }
 
     private static StoredBackup oldest(Path path) throws IOException {
-        return StoredBackup.open(
+        return Archives.open(
                 Archives.in(path), Manifest.names(Archives.in(path)).getFirst());
     }
 
@@ -90,7 +93,7 @@ class PruningTest {
         StoredBackup oldest = oldest(path);
         try (ReaderMark mark = oldest.markAsRead()) {
             prune(path, () -> {});
-            oldest.verify();
+            assertThat(Archives.isSound(oldest)).isTrue();
             assertThat(Manifest.names(Archives.in(path))).hasSize(2);
         }
         prune(path, () -> {});
@@ -104,22 +107,22 @@ class PruningTest {
         Path mark = path.resolve("reading-" + oldest.manifest().name() + "-0123456789abcdef");
 
         prune(path, () -> Files.writeString(mark, ""));
-        oldest.verify();
+        assertThat(Archives.isSound(oldest)).isTrue();
 
         Files.setLastModifiedTime(mark, FileTime.from(Instant.now().minus(ReaderMark.LIFETIME.multipliedBy(2))));
         prune(path, () -> {});
-        assertThatThrownBy(oldest::verify).isInstanceOf(NoSuchFileException.class);
+        assertThat(Archives.isSound(oldest)).isFalse();
     }
 
     @Test
-    void a_damaged_manifest_prevents_all_deletions() throws Exception {
+    void a_damaged_manifest_keeps_its_files_while_other_backups_go() throws Exception {
         Path path = backUp("b");
-        Files.writeString(
-                path.resolve(Manifest.file(Manifest.names(Archives.in(path)).getLast())), "{");
-
-        assertThatThrownBy(() -> prune(path, () -> {
-                    throw new IOException("deleted");
-                }))
-                .hasMessageContaining("is damaged");
+        StoredBackup oldest = oldest(path);
+        Files.writeString(path.resolve(Manifest.file(oldest.manifest().name())), "{");
+        prune(path, () -> {});
+        assertThat(Manifest.names(Archives.in(path)))
+                .hasSize(2)
+                .contains(oldest.manifest().name());
+        assertThat(Archives.isSound(oldest)).isTrue();
     }
 }

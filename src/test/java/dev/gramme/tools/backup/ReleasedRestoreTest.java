@@ -17,10 +17,14 @@ import dev.gramme.protocol.backup.restore.KnownBuckets;
 import dev.gramme.protocol.backup.restore.RestoreOptions;
 import dev.gramme.protocol.backup.restore.RestoreOutcome;
 import dev.gramme.protocol.backup.restore.RestorePlan;
+import dev.gramme.protocol.backup.restore.Retention;
 import dev.gramme.protocol.dataplane.MiniCluster;
 import dev.gramme.protocol.message.Message;
+import dev.gramme.tools.location.Archive;
+import dev.gramme.tools.location.Location;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,8 +36,8 @@ class ReleasedRestoreTest {
     @ParameterizedTest
     @EnumSource
     void a_released_backup_is_restored_whole(Release release, @TempDir Path directory) throws IOException {
-        Manifest manifest = StoredBackup.open(Archives.in(release.unpack("backup", directory)), null)
-                .manifest();
+        Manifest manifest =
+                Archives.last(Archives.in(release.unpack("backup", directory))).manifest();
         List<Message.KeyState> records = new ArrayList<>();
         for (BackupManifest.File file : manifest.files()) {
             new StoredBackup(Archives.in(directory), manifest)
@@ -74,6 +78,23 @@ class ReleasedRestoreTest {
                             .map(ReleasedRestoreTest::shown)
                             .toList());
         });
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void a_released_location_is_continued_and_pruned(Release release, @TempDir Path directory) throws Exception {
+        Archive archive = Archives.in(release.unpack("backup", directory));
+        StoredBackup old = Archives.last(archive);
+        try (FakeBackupNode node = new FakeBackupNode(old.manifest().partitions(), 10)) {
+            node.cluster = old.manifest().cluster();
+            node.clock = () -> old.manifest().ended().plusSeconds(60);
+            Archives.states(old).forEach(node::put);
+            Manifest made = Archives.backUp(node, archive).manifest();
+            try (Location.Lock lock = archive.location().tryLock()) {
+                new Pruning(archive, lock).run(made, new Retention(Duration.ofDays(1), 2, false));
+            }
+            assertThat(Archives.states(new BackupChoice(archive).named(null))).isEqualTo(Archives.states(old));
+        }
     }
 
     private static List<Object> shown(Version value) {

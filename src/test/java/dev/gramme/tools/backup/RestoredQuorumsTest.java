@@ -69,4 +69,18 @@ class RestoredQuorumsTest {
                 .asString()
                 .contains(warning);
     }
+
+    @Test
+    void a_configured_bucket_gets_the_chosen_quorums_or_a_warning() {
+        BucketProperties present =
+                BucketProperties.builder("b").policy(ConflictPolicy.MERGE).build();
+        BucketProperties chosen = present.toBuilder().quorums(1, 3).build();
+        BackupContents contents = new BackupContents(List.of(chosen));
+        assertThat(new RestorePlan(contents, new KnownBuckets(List.of(present), bucket -> false), List.of(), false)
+                        .changes())
+                .containsExactly(chosen);
+        assertThat(new RestorePlan(contents, new KnownBuckets(List.of(present), bucket -> true), List.of(), false)
+                        .notes())
+                .containsExactly("bucket b keeps the default r and the default w; in the backup it has r 1 and w 3");
+    }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.net.httpserver.HttpServer;
 import dev.gramme.model.version.Bytes;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -36,6 +38,7 @@ class S3ProtocolTest {
     private final Queue<Answer> answers = new ConcurrentLinkedQueue<>();
     private final List<String> requests = new CopyOnWriteArrayList<>();
     private final Map<String, String> environment = new HashMap<>();
+    private final Semaphore mayBreak = new Semaphore(0);
     private HttpServer server;
     private String url;
 
@@ -55,6 +58,9 @@ class S3ProtocolTest {
             exchange.sendResponseHeaders(answer.status, answer.body.length() + answer.missingBytes);
             exchange.getResponseBody().write(Bytes.utf8(answer.body).array());
             exchange.getResponseBody().flush();
+            if (answer.missingBytes > 0) {
+                mayBreak.acquireUninterruptibly();
+            }
             exchange.getResponseBody().close();
         });
         server.start();
@@ -70,6 +76,7 @@ class S3ProtocolTest {
 
     @AfterEach
     void stop() {
+        mayBreak.release();
         server.stop(0);
     }
 
@@ -104,7 +111,10 @@ class S3ProtocolTest {
         answers.add(new Answer(200, "first ", 6));
         answer(206, "second");
 
-        assertThat(location().open("f")).hasContent("first second");
+        InputStream in = location().open("f");
+        assertThat(in.readNBytes(6)).asString().isEqualTo("first ");
+        mayBreak.release();
+        assertThat(in).hasContent("second");
         assertThat(requests.getLast()).contains("bytes=6-", "If-match=[\"tag\"]");
     }
 
@@ -135,9 +145,15 @@ class S3ProtocolTest {
     }
 
     @Test
-    void a_store_that_ignores_conditions_is_refused() {
-        answer(200, "", "");
-        assertThatThrownBy(() -> location().tryLock()).hasMessageContaining("ignores conditional writes");
+    void a_range_is_read_also_from_a_store_that_ignores_ranges() throws IOException {
+        answer(206, "cde");
+        answer(200, "abcdefg");
+        answer(416, "<Error/>");
+        Location location = location();
+        assertThat(location.read("f", 2, 3)).asString().isEqualTo("cde");
+        assertThat(location.read("f", 2, 3)).asString().isEqualTo("cde");
+        assertThat(location.read("f", 2, 3)).isEmpty();
+        assertThat(requests).allMatch(request -> request.contains("bytes=2-4"));
     }
 
     @Test

@@ -14,10 +14,10 @@ import dev.gramme.protocol.antientropy.MerkleTree;
 import dev.gramme.protocol.backup.BackupReply;
 import dev.gramme.protocol.backup.BackupRequest;
 import dev.gramme.protocol.backup.BackupSection;
+import dev.gramme.protocol.backup.KeyFilter;
 import dev.gramme.protocol.codec.FieldCodec;
 import dev.gramme.protocol.message.BundledAnswer;
 import dev.gramme.protocol.message.LeafRanges;
-import dev.gramme.protocol.message.Message;
 import dev.gramme.runtime.beans.Backups;
 import dev.gramme.runtime.beans.LocalNode;
 import dev.gramme.runtime.beans.RingAdmin;
@@ -68,21 +68,42 @@ final class BackupPages {
      * @param part null for the states
      * @param leaves null for all
      * @param after null for the first page
+     * @param only null for all keys
      */
-    BackupRequest parse(String partition, @Nullable String part, @Nullable String leaves, @Nullable String after) {
-        return new BackupRequest(partition(partition), part(part), leaves(leaves), after(after));
+    BackupRequest parse(
+            String partition,
+            @Nullable String part,
+            @Nullable String leaves,
+            @Nullable String after,
+            @Nullable String only) {
+        BackupSection section = part(part);
+        if (only != null
+                && (leaves != null || (section != BackupSection.STATES && section != BackupSection.SNAPSHOT))) {
+            throw ProblemKind.BAD_PARAMETER.exception("only needs part=states or part=snapshot, and no leaves");
+        }
+        try {
+            return new BackupRequest(
+                    partition(partition),
+                    section,
+                    leaves == null ? List.of() : LeafRanges.parse(leaves, MerkleTree.LEAVES),
+                    only == null ? KeyFilter.Kind.ALL : KeyFilter.parse(only),
+                    after(after));
+        } catch (MalformedException e) {
+            throw ProblemKind.BAD_PARAMETER.exception(String.valueOf(e.getMessage()));
+        }
     }
 
     /**
-     * Parses one of several pages in a request. Its form is {@code PARTITION/PART/LEAVES/AFTER} with optional later
-     * fields, such as {@code 3/leaves} or {@code 3/states/17-20/AWIBaw}.
+     * Parses one of several pages in a request. Its form is {@code PARTITION/PART/LEAVES/AFTER/ONLY} with optional
+     * later fields, such as {@code 3/leaves} or {@code 3/states/17-20/AWIBaw}.
      */
     private BackupRequest parse(String page) {
         String[] fields = page.split("/", -1);
-        if (fields.length > 4) {
-            throw ProblemKind.BAD_PARAMETER.exception("page must be PARTITION/PART/LEAVES/AFTER, not '" + page + "'");
+        if (fields.length > 5) {
+            throw ProblemKind.BAD_PARAMETER.exception(
+                    "page must be PARTITION/PART/LEAVES/AFTER/ONLY, not '" + page + "'");
         }
-        return parse(fields[0], field(fields, 1), field(fields, 2), field(fields, 3));
+        return parse(fields[0], field(fields, 1), field(fields, 2), field(fields, 3), field(fields, 4));
     }
 
     private static @Nullable String field(String[] fields, int index) {
@@ -170,7 +191,7 @@ final class BackupPages {
                         BackupResource.OCTETS,
                         part == BackupSection.LEAVES
                                 ? encode(answer.leaves())
-                                : answer.page().encode())
+                                : answer.page().sorted().encode())
                 .header(BackupResource.FENCE, answer.fence().toString())
                 .header(BackupResource.PURGED_FENCE, answer.purgedFence().toString())
                 .header(BackupResource.CLUSTER_FENCE, answer.dated().toString());
@@ -211,14 +232,6 @@ final class BackupPages {
         ByteBuffer bytes = ByteBuffer.allocate(leaves.size() * Long.BYTES);
         leaves.forEach(bytes::putLong);
         return bytes.array();
-    }
-
-    private static List<Message.LeafRange> leaves(@Nullable String text) {
-        try {
-            return text == null ? List.of() : LeafRanges.parse(text, MerkleTree.LEAVES);
-        } catch (MalformedException e) {
-            throw ProblemKind.BAD_PARAMETER.exception(String.valueOf(e.getMessage()));
-        }
     }
 
     private static @Nullable Key after(@Nullable String cursor) {

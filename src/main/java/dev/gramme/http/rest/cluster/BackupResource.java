@@ -7,6 +7,7 @@ import dev.gramme.http.MeasuredOperation;
 import dev.gramme.http.ProblemKind;
 import dev.gramme.http.Reply;
 import dev.gramme.http.RequestRunner;
+import dev.gramme.http.RestLimits;
 import dev.gramme.http.rest.bucket.BucketJson;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.ring.Ring;
@@ -69,7 +70,7 @@ public class BackupResource {
     static final String ROOT = "Gramme-Root";
 
     static final String OCTETS = "application/octet-stream";
-    private static final List<String> PARAMETERS = List.of("part", "leaves", "after");
+    private static final List<String> PARAMETERS = List.of("part", "leaves", "after", "only");
     /** As many Merkle trees as the storage caches. */
     private static final int MOST_ROOTS = 512;
     /** The most roots that are read at the same time, so that clients' requests need not wait for all of them. */
@@ -80,14 +81,21 @@ public class BackupResource {
     private final Buckets buckets;
     private final Backups backups;
     private final BackupPages pages;
+    private final RestLimits limits;
     private final RequestRunner requestRunner;
 
     public BackupResource(
-            LocalNode node, RingAdmin ring, Buckets buckets, Backups backups, RequestRunner requestRunner) {
+            LocalNode node,
+            RingAdmin ring,
+            Buckets buckets,
+            Backups backups,
+            RequestRunner requestRunner,
+            RestLimits limits) {
         this.node = node;
         this.ring = ring;
         this.buckets = buckets;
         this.backups = backups;
+        this.limits = limits;
         this.pages = new BackupPages(node, ring, backups);
         this.requestRunner = requestRunner;
     }
@@ -159,7 +167,11 @@ public class BackupResource {
                         .map(each -> BucketJson.forBackup(each, buckets.view().ring()))
                         .toList(),
                 roots,
-                backups.millisSinceTransaction());
+                backups.millisSinceTransaction(),
+                /* filters= */ true,
+                buckets.now().wallMillis(),
+                limits.keyBytes(),
+                limits.valueBytes());
     }
 
     @GET
@@ -168,8 +180,12 @@ public class BackupResource {
         return requestRunner.run(MeasuredOperation.BACKUP, http, () -> {
             MultiMap parameters = http.queryParams();
             refuseUnknown(parameters, PARAMETERS);
-            return pages.read(
-                    pages.parse(number, parameters.get("part"), parameters.get("leaves"), parameters.get("after")));
+            return pages.read(pages.parse(
+                    number,
+                    parameters.get("part"),
+                    parameters.get("leaves"),
+                    parameters.get("after"),
+                    parameters.get("only")));
         });
     }
 

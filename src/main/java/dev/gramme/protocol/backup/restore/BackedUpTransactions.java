@@ -24,6 +24,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -121,6 +123,11 @@ public final class BackedUpTransactions {
     /** Whether the backup has decided records. Then {@link #compare} must see all its states, in a second pass. */
     public boolean hasUnfinished() {
         return !writes.isEmpty();
+    }
+
+    /** Returns the buckets whose states {@link #compare} needs. */
+    public Set<String> unfinishedBuckets() {
+        return writes.keySet().stream().map(Key::bucket).collect(Collectors.toCollection(TreeSet::new));
     }
 
     /**

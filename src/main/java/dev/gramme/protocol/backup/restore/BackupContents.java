@@ -13,6 +13,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A summary of the buckets in a backup, from which a {@link RestorePlan} is made. It begins with the properties in the
@@ -45,19 +46,29 @@ public final class BackupContents {
     }
 
     public void add(Message.KeyState keyState) {
-        String bucket = keyState.key().bucket();
-        if (!isOfClient(keyState.key())) {
-            transactions.add(keyState);
+        transactions.add(keyState);
+        add(StateKind.of(keyState));
+    }
+
+    /** Notes that the backup has states of this kind. Only transaction records must be added one by one. */
+    public void add(StateKind kind) {
+        if (kind.holds() == StateKind.Holds.INTERNAL) {
             return;
         }
-        names.add(bucket);
-        if (keyState.key().isRecord()) {
-            withRecords.add(bucket);
+        names.add(kind.bucket());
+        if (kind.isRecord()) {
+            withRecords.add(kind.bucket());
         }
-        if (!keyState.state().values().isEmpty()) {
-            // Only the keys of strong buckets have a register.
-            (keyState.state().register() == null ? withPlainValues : withStrongValues).add(bucket);
+        if (kind.hasValue()) {
+            (kind.holds() == StateKind.Holds.STRONG_VALUE ? withStrongValues : withPlainValues).add(kind.bucket());
         }
+    }
+
+    /** Returns the bucket that stores this table; null if the backup has no such table. */
+    public @Nullable String bucketOfTable(String table) {
+        return StoredTable.byName(declared).get(table) instanceof StoredTable found
+                ? found.bucket().bucket()
+                : null;
     }
 
     public BackedUpTransactions transactions() {
@@ -83,7 +94,8 @@ public final class BackupContents {
 
     /** Returns the properties that the bucket needs in a cluster with this N. */
     BucketProperties needs(String name, int replicas) {
-        BucketProperties bucket = declared.getOrDefault(name, BucketProperties.defaults(name, replicas));
+        BucketProperties bucket =
+                declared.getOrDefault(name, BucketProperties.builder(name).build());
         boolean isStrong = withStrongValues.contains(name) && !withPlainValues.contains(name);
         return bucket.restoredAs(name)
                 .policy(isStrong ? ConflictPolicy.STRONG : bucket.policy())

@@ -44,7 +44,7 @@ final class BucketComparison {
 
     private void compareProperties(BucketProperties wanted) {
         String name = wanted.bucket();
-        BucketProperties defaults = BucketProperties.defaults(name, target.replicas());
+        BucketProperties defaults = BucketProperties.builder(name).build();
         BucketProperties present = target.buckets().getOrDefault(name, defaults);
         boolean isSet = target.buckets().containsKey(name);
         BucketProperties next = isSet ? filled(present, wanted) : wanted;
@@ -96,9 +96,14 @@ final class BucketComparison {
     }
 
     private static String describe(List<BucketProperty<?>> rules, BucketProperties bucket) {
-        return rules.stream()
-                .map(rule -> rule.name() + " " + rule.toJson(bucket).get(rule.name()))
-                .collect(Collectors.joining(" and "));
+        return rules.stream().map(rule -> describe(rule, bucket)).collect(Collectors.joining(" and "));
+    }
+
+    private static String describe(BucketProperty<?> rule, BucketProperties bucket) {
+        boolean isQuorum = rule.equals(BucketProperty.R) || rule.equals(BucketProperty.W);
+        return isQuorum && rule.isDefaultIn(bucket)
+                ? "the default " + rule.name()
+                : rule.name() + " " + rule.toJson(bucket).get(rule.name());
     }
 
     private void refuse(BucketProperties wanted, BucketProperties present) {
@@ -144,12 +149,9 @@ final class BucketComparison {
         BucketProperties present = target.buckets().get(name);
         if (backedUp != null
                 && backedUp.stream() instanceof ChangeStream stream
-                && (present == null || present.stream() == null)) {
-            findings.notes.add("the change stream of bucket " + name
-                    + " is off, and its events are not restored. After the restore,"
-                    + " run 'gramme bucket set " + name + " --changes " + stream.kind()
-                    + (stream.shards() > 1 ? " --shards " + stream.shards() : "")
-                    + "', and let its readers copy the bucket again");
+                && (present == null || present.stream() == null)
+                && !findings.detours.containsKey(name)) {
+            findings.streams.put(name, stream);
         }
     }
 }

@@ -1,6 +1,7 @@
 package dev.gramme.protocol.backup.restore;
 
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.ChangeStream;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -27,6 +28,9 @@ final class Findings {
 
     /** The buckets of the backup whose states go into a strong bucket. */
     final Set<String> strong = new HashSet<>();
+
+    /** By bucket, the streams that are on in the backup and off in the cluster. */
+    final SortedMap<String, ChangeStream> streams = new TreeMap<>();
 
     void leaveOut(String bucket) {
         detours.put(bucket, LEFT_OUT);

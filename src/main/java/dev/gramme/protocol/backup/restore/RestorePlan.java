@@ -2,6 +2,7 @@ package dev.gramme.protocol.backup.restore;
 
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Catalogue;
+import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.version.ConflictPolicy;
@@ -133,6 +134,10 @@ public final class RestorePlan {
                 StoredTable.byName(target.buckets()).get(Objects.requireNonNullElse(only.newName(), only.name()));
         if (only.newName() == null) {
             new TableComparison(target, returnsDeleted, findings).compare(original, present);
+            if (Findings.LEFT_OUT.equals(findings.detours.get(original.bucket().bucket()))) {
+                findings.differences.add(findings.notes.removeLast() + ". Or restore it with --as"
+                        + (present == null ? " " + only.name() : " under a new name"));
+            }
         } else {
             isNameTaken = present != null;
             copy(
@@ -187,6 +192,11 @@ public final class RestorePlan {
     /** The buckets whose states go into another bucket, with its name; with an empty name if they are left out. */
     public SortedMap<String, String> detours() {
         return new TreeMap<>(findings.detours);
+    }
+
+    /** By bucket, the change streams that are on in the backup and off in the cluster. */
+    public SortedMap<String, ChangeStream> streams() {
+        return new TreeMap<>(findings.streams);
     }
 
     /** Whether the outcomes of transactions are restored. */

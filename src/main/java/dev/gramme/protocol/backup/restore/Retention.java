@@ -1,62 +1,114 @@
 package dev.gramme.protocol.backup.restore;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which old backups may be removed from a backup location. A backup goes only if a later one is at least as
- * good, so that a series of flawed backups never displaces the last good one.
+ * Decides which old backups may be removed from a location. A backup goes only if a later one is at least as good, so
+ * that a series of flawed backups never displaces the last good one.
+ *
+ * @param age how long backups stay
+ * @param minimum how many good backups stay, however old they are
+ * @param acceptsLoss whether backups from {@linkplain Backup#isBeforeLossIn before a loss} expire too
  */
-public final class Retention {
+public record Retention(Duration age, int minimum, boolean acceptsLoss) {
+    /** With fewer keys, only the loss of all of them is a collapse. */
+    private static final int LEAST_KEYS_TO_HALVE = 10;
+
     /**
-     * @param scope the cluster, or one of its nodes
-     * @param isComplete whether nothing is known to be missing from it
-     * @param isOfAllMembers whether every member contributed
-     * @param isConsistent whether it holds every transaction either whole or not at all
-     * @param isEmpty whether it has no states, which may mean that the cluster has lost everything
+     * @param states the number of all keys, including deleted and internal ones
+     * @param values the number of clients' keys with a value; null in backups of older versions
      */
-    public record Backup(
-            String name,
-            Instant ended,
-            String scope,
-            boolean isComplete,
-            boolean isOfAllMembers,
-            boolean isConsistent,
-            boolean isEmpty) {
-        /**
-         * Whether this backup is complete, covers the other's scope, and is not worse: if the other is of all members,
-         * consistent or not empty, so is this one.
-         */
-        boolean isAsGoodAs(Backup other) {
-            return (scope.equals(other.scope) || isOfAllMembers)
-                    && isComplete
-                    && (isOfAllMembers || !other.isOfAllMembers)
-                    && (isConsistent || !other.isConsistent)
-                    && (!isEmpty || other.isEmpty);
+    public record Size(long states, @Nullable Long values) {
+        /** Returns the number to compare with that of the other backup. */
+        public long comparedWith(Size other) {
+            return values == null || other.values == null ? states : values;
+        }
+
+        public boolean hasCollapsedTo(Size later) {
+            long before = comparedWith(later);
+            long after = later.comparedWith(this);
+            return 2 * after < before && (after == 0 || before >= LEAST_KEYS_TO_HALVE);
         }
     }
 
-    private Retention() {}
+    /**
+     * @param clusterId null if the cluster had none yet
+     * @param ended by the cluster's clock
+     * @param endedLocally by the clock of the machine that made the backup
+     * @param scope the cluster, or one of its nodes
+     * @param isGood whether nothing of it is known to be missing or damaged
+     * @param isOfAllMembers whether every member contributed
+     * @param isConsistent whether it holds every transaction either whole or not at all
+     */
+    public record Backup(
+            String name,
+            @Nullable String clusterId,
+            Instant ended,
+            Instant endedLocally,
+            String scope,
+            boolean isGood,
+            boolean isOfAllMembers,
+            boolean isConsistent,
+            Size size) {
+        /** A cluster gets an id when it is upgraded, but never loses it. */
+        public boolean isOfOtherClusterThan(Backup later) {
+            return clusterId != null && !clusterId.equals(later.clusterId);
+        }
+
+        /** Whether the later backup is of another cluster, or has less than half as many values. */
+        public boolean isBeforeLossIn(Backup later) {
+            return isOfOtherClusterThan(later) || size.hasCollapsedTo(later.size);
+        }
+
+        private boolean isAsGoodAs(Backup other) {
+            return (scope.equals(other.scope) || isOfAllMembers)
+                    && isGood
+                    && (isOfAllMembers || !other.isOfAllMembers)
+                    && (isConsistent || !other.isConsistent);
+        }
+    }
+
+    /** @param beforeLoss the backups that are old enough, but stay because they may have data that was lost */
+    public record Verdict(List<String> expired, List<String> beforeLoss) {}
 
     /**
-     * Returns the names of the backups that ended before the cutoff, are not being read, and have a successor that is
-     * at least as good. So the last complete backup stays, and so do the last consistent one and the last of all
-     * members.
+     * A backup expires if both clocks find it too old, enough good ones follow it, and one of these is at least as
+     * good. So the last consistent backup stays, and so does the last of all members.
      *
-     * @param all the oldest first
+     * @param all the oldest first. The last has just been made, and tells the time
      */
-    public static List<String> expired(List<Backup> all, Instant cutoff, Set<String> beingRead) {
+    public Verdict judge(List<Backup> all, Set<String> beingRead) {
         List<String> expired = new ArrayList<>();
+        List<String> beforeLoss = new ArrayList<>();
+        Backup newest = all.getLast();
         for (int i = 0; i < all.size(); i++) {
             Backup backup = all.get(i);
-            if (backup.ended.isBefore(cutoff)
-                    && !beingRead.contains(backup.name)
-                    && all.subList(i + 1, all.size()).stream().anyMatch(later -> later.isAsGoodAs(backup))) {
+            if (!isOld(backup, newest) || beingRead.contains(backup.name)) {
+                continue;
+            }
+            List<Backup> successors = all.subList(i + 1, all.size()).stream()
+                    .filter(later -> later.isGood && (later.scope.equals(backup.scope) || later.isOfAllMembers))
+                    .toList();
+            if (successors.isEmpty()) {
+                continue;
+            }
+            if (!acceptsLoss && (backup.isOfOtherClusterThan(newest) || backup.isBeforeLossIn(successors.getLast()))) {
+                beforeLoss.add(backup.name);
+            } else if (successors.size() >= minimum
+                    && successors.stream().anyMatch(later -> later.isAsGoodAs(backup))) {
                 expired.add(backup.name);
             }
         }
-        return expired;
+        return new Verdict(expired, beforeLoss);
+    }
+
+    private boolean isOld(Backup backup, Backup newest) {
+        return backup.ended.plus(age).isBefore(newest.ended)
+                && backup.endedLocally.plus(age).isBefore(newest.endedLocally);
     }
 }

@@ -85,6 +85,19 @@ class BackupResourceTest {
     }
 
     @Test
+    void a_filter_is_checked() {
+        given().get("/v1/backup/" + owned() + "?only=records").then().statusCode(200);
+        for (String query : List.of("only=xyz", "only=1,", "only=plain&leaves=3", "only=plain&part=root")) {
+            assertThat(given().get("/v1/backup/" + owned() + "?" + query)
+                            .then()
+                            .statusCode(400)
+                            .extract()
+                            .asString())
+                    .contains("only ");
+        }
+    }
+
+    @Test
     void several_pages_come_in_one_answer_each_as_it_would_come_alone() {
         write();
         int own = 0;

@@ -26,6 +26,7 @@ import dev.gramme.protocol.codec.BackupPage;
 import dev.gramme.protocol.message.Message;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** A restore finds the place for each record, or names what does not fit. */
@@ -85,15 +86,13 @@ class RestorePlanTest {
     }
 
     @Test
-    void a_stream_that_stays_off_is_reported() {
-        backUp(bucket("accounts", STRONG).withStream(new ChangeStream(true, 2, 0)));
-        assertThat(plan().notes())
-                .singleElement()
-                .asString()
-                .contains("is off", "accounts --changes history --shards 2");
+    void a_stream_that_is_off_is_to_be_started() {
+        ChangeStream stream = new ChangeStream(true, 2, 0);
+        backUp(bucket("accounts", STRONG).withStream(stream));
+        assertThat(plan().streams()).containsExactly(Map.entry("accounts", stream));
 
         cluster.addAll(manifest);
-        assertThat(plan().notes()).isEmpty();
+        assertThat(plan().streams()).isEmpty();
     }
 
     @Test
@@ -221,7 +220,8 @@ class RestorePlanTest {
     void a_bucket_that_became_strong_during_the_backup_is_made_strong() {
         backUp(Key.of("b", "k"), AGREED);
 
-        assertThat(plan().changes()).containsExactly(bucket("b", STRONG));
+        assertThat(plan().changes())
+                .containsExactly(BucketProperties.builder("b").policy(STRONG).build());
     }
 
     @Test

@@ -2,6 +2,7 @@ package dev.gramme.protocol.backup.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,21 +10,47 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class RetentionTest {
-    private final List<Retention.Backup> all = new ArrayList<>();
+    private int minimum = 1;
+    private boolean acceptsLoss;
 
-    /** The letters say that a backup is complete, of all members, a snapshot, empty, or of one node. */
+    /**
+     * The letters say that a backup is complete, of all members, a snapshot, empty, tiny, of one node, or of another
+     * cluster. With C the cluster's clock was ahead, and with L the local one.
+     */
     private List<String> expired(Set<String> beingRead, long cutoff, String... kinds) {
+        List<Retention.Backup> all = new ArrayList<>();
         for (String kind : kinds) {
+            Instant time = Instant.ofEpochSecond(all.size());
             all.add(new Retention.Backup(
                     "b" + all.size(),
-                    Instant.ofEpochSecond(all.size()),
+                    kind.contains("o") ? "other" : "own",
+                    time.plusSeconds(kind.contains("C") ? 999 : 0),
+                    time.plusSeconds(kind.contains("L") ? 999 : 0),
                     kind.contains("n") ? "node n1" : "cluster",
                     kind.contains("c"),
                     kind.contains("a"),
                     kind.contains("s"),
-                    kind.contains("e")));
+                    new Retention.Size(100, kind.contains("e") ? 0L : kind.contains("t") ? 49L : 100L)));
         }
-        return Retention.expired(all, Instant.ofEpochSecond(cutoff), beingRead);
+        return new Retention(Duration.ofSeconds(kinds.length - 1 - cutoff), minimum, acceptsLoss)
+                .judge(all, beingRead)
+                .expired();
+    }
+
+    @Test
+    void backups_from_before_a_loss_stay_until_it_is_accepted() {
+        assertThat(expired(Set.of(), 99, "cao", "cao", "ca", "ca")).containsExactly("b2");
+        assertThat(expired(Set.of(), 99, "ca", "ca", "cat", "cat")).containsExactly("b2");
+        acceptsLoss = true;
+        assertThat(expired(Set.of(), 99, "cao", "ca", "cat")).containsExactly("b0", "b1");
+    }
+
+    @Test
+    void one_wrong_clock_removes_nothing_and_two_leave_the_minimum() {
+        assertThat(expired(Set.of(), 0, "ca", "ca", "caC")).isEmpty();
+        assertThat(expired(Set.of(), 0, "ca", "ca", "caL")).isEmpty();
+        minimum = 3;
+        assertThat(expired(Set.of(), 0, "ca", "ca", "a", "ca", "caCL")).containsExactly("b0");
     }
 
     @Test

@@ -1,0 +1,16 @@
+/**
+ * Decides what an incremental backup stores, and which of the stored states a restore uses.
+ *
+ * <p>A partition's backup is a <em>chain</em> of files: a full copy, and then <em>increments</em>. A state is known by
+ * its {@linkplain dev.gramme.protocol.antientropy.MerkleTree#entryHash entry hash}. Each file lists the hashes of the
+ * states that it adds, and of the earlier states that it removes because they were overwritten or purged. Together
+ * these lists give the {@link StateIndex}, and with it the same Merkle tree as the owners had.
+ *
+ * <p>An {@link Increment} is thus the difference between two sets. It depends on no clock and on no memory of the
+ * nodes, and it can follow any beginning of a chain. Merging increments, replacing a damaged file and making a full
+ * copy are all the same step: the backup continues from an earlier point, which {@link ChainPolicy} chooses.
+ */
+@NullMarked
+package dev.gramme.protocol.backup.chain;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,130 @@
+package dev.gramme.tools.backup.chain;
+
+import dev.gramme.model.encoding.MalformedException;
+import dev.gramme.model.version.Hashes;
+import dev.gramme.tools.ErrorText;
+import dev.gramme.tools.backup.chain.TableOfContents.Block;
+import dev.gramme.tools.location.Archive;
+import dev.gramme.tools.location.DamageException;
+import dev.gramme.tools.location.Location;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Reads blocks, and verifies their checksums. It marks each file that it finds damaged. Thread-safe. */
+public final class BlockReader implements Closeable {
+    /** Adjacent blocks are fetched together, up to this size. */
+    private static final int REQUEST_BYTES = 2 << 20;
+
+    /** Receives the stored bytes of an intact block. */
+    interface Receiver {
+        void block(Block block, byte[] stored) throws IOException;
+    }
+
+    private final Archive archive;
+    private final DamageMarks marks;
+    private final DownloadCache cache = new DownloadCache();
+
+    public BlockReader(Archive archive) throws IOException {
+        this.archive = archive;
+        this.marks = new DamageMarks(archive.location());
+    }
+
+    public DamageMarks marks() {
+        return marks;
+    }
+
+    /** Avoids repeated downloads, until this reader is closed. */
+    public void cacheDownloads() {
+        if (archive.location().isRemote()) {
+            cache.open();
+        }
+    }
+
+    /**
+     * Reads some blocks of one file, in their order. Returns the errors of the damaged ones.
+     *
+     * @throws IOException if the storage fails
+     */
+    List<DamageException> read(List<Block> blocks, Receiver receiver) throws IOException {
+        List<DamageException> damage = new ArrayList<>();
+        ByteBuffer fetched = ByteBuffer.allocate(0);
+        for (int i = 0; i < blocks.size(); i++) {
+            Block block = blocks.get(i);
+            try {
+                byte[] stored = fetched.hasRemaining() ? null : cache.get(block);
+                if (stored == null) {
+                    fetched = fetched.hasRemaining() ? fetched : ByteBuffer.wrap(fetch(blocks, i));
+                    stored = new byte[Math.min(block.size(), fetched.remaining())];
+                    fetched.get(stored);
+                }
+                if (stored.length < block.size() || Hashes.crc32c(stored, stored.length) != block.crc()) {
+                    throw damaged(
+                            block,
+                            stored.length < block.size() ? "its end is missing" : "a checksum does not match",
+                            null);
+                }
+                cache.put(block, stored);
+                receiver.block(block, stored);
+            } catch (DamageException e) {
+                marks.add(block.file());
+                damage.add(e);
+            } catch (MalformedException e) {
+                marks.add(block.file());
+                damage.add(damaged(block, String.valueOf(e.getMessage()), e));
+            }
+        }
+        return damage;
+    }
+
+    /** Fetches a block, and in a download also those that follow it without a gap. */
+    private byte[] fetch(List<Block> blocks, int first) throws IOException {
+        Block block = blocks.get(first);
+        Location location = archive.location();
+        long end = block.end();
+        for (Block next : blocks.subList(first + 1, blocks.size())) {
+            if (!location.isRemote() || next.offset() != end || next.end() - block.offset() > REQUEST_BYTES) {
+                break;
+            }
+            end = next.end();
+        }
+        try {
+            return location.read(DataFiles.FOLDER + block.file(), block.offset(), (int) (end - block.offset()));
+        } catch (IOException e) {
+            if (isDamage(e)) {
+                throw damaged(
+                        block,
+                        e instanceof NoSuchFileException
+                                ? "the file is missing"
+                                : "it can't be read: " + ErrorText.describe(e),
+                        e);
+            }
+            throw e;
+        }
+    }
+
+    /** Whether the failure of a read concerns only that file, as a bad sector does, and not the way to the storage. */
+    public boolean isDamage(IOException failure) {
+        return failure instanceof DamageException
+                || failure instanceof NoSuchFileException
+                || (!archive.location().isRemote() && !(failure instanceof FileSystemException));
+    }
+
+    byte[] unpack(Block block, byte[] stored) throws DamageException {
+        return archive.unpack(stored, block.place());
+    }
+
+    DamageException damaged(Block block, String finding, @Nullable Throwable cause) {
+        return new DamageException(archive.location().describe(DataFiles.FOLDER + block.file()), finding, cause);
+    }
+
+    @Override
+    public void close() throws IOException {
+        cache.close();
+    }
+}
