@@ -42,7 +42,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One search for DynamoDB items whose time to live has passed, in all tables. It covers the partitions of which this
- * node is the first writable owner. A table's time to live is an attribute of its items that holds their expiry time.
+ * node is the first owner that takes deletes.
+ * A table's time to live is an attribute of its items that holds their expiry time.
  * The search lists candidates from this node's own copy, which may be outdated. So for each page, it reads the items
  * from their owners, confirms with a majority that the table still has expiry enabled, and deletes the items on the
  * condition that they are still expired.
@@ -104,7 +105,7 @@ final class ExpiryScan {
         this.done = done;
         ClusterView atStart = view.get();
         this.partitions = IntStream.range(0, atStart.ring().partitions())
-                .filter(partition -> self.equals(atStart.firstWritableOwner(partition)))
+                .filter(partition -> self.equals(atStart.firstDeletingOwner(partition)))
                 .boxed()
                 .toList();
         this.buckets = node.catalogue()

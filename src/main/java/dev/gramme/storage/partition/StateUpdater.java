@@ -2,6 +2,8 @@ package dev.gramme.storage.partition;
 
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.PurgeFence;
+import dev.gramme.model.version.Stub;
+import dev.gramme.model.version.Visibility;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.message.KeyDigest;
@@ -86,6 +88,7 @@ public final class StateUpdater {
         memtables[partition].set(key, entry, top, revision, () -> {
             Decoded cached = caches.of(partition).get(partition, key);
             if (cached == null) {
+                shrunkBytes.add(bytesOfStubbedValues(entry));
                 return null;
             }
             int replacedBytes = cached.digest() == 0 ? 0 : StateCodec.sizeHint(cached.state());
@@ -94,6 +97,15 @@ public final class StateUpdater {
             }
             return StateHeader.ofSmall(cached.state(), cached.digest());
         });
+    }
+
+    /** A large value becomes a stub without ever being cached, but the stub tells its size. */
+    private static long bytesOfStubbedValues(MemtableEntry entry) {
+        return entry.visibility() != Visibility.HIDDEN
+                ? 0
+                : entry.state().values().stream()
+                        .mapToLong(stub -> Stub.valueBytes(stub.content()))
+                        .sum();
     }
 
     /**

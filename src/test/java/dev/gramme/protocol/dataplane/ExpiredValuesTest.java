@@ -100,6 +100,16 @@ class ExpiredValuesTest {
     }
 
     @Test
+    void a_full_node_makes_stubs() {
+        nodes.put(first, put);
+        nodes.disks.get(first).writable = false;
+        nodes.disks.get(first).hasReserve = true;
+        nodes.pass(UNTIL_RECLAIMED_MILLIS);
+
+        assertThat(nodes.held(first, KEY).hasStubs()).isTrue();
+    }
+
+    @Test
     void a_write_during_the_search_stays() {
         nodes.put(first, put);
         nodes.pass(3_500);

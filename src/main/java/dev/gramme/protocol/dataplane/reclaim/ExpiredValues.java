@@ -125,7 +125,7 @@ public final class ExpiredValues {
                 && view.nodesNotUnderstanding(Formats.STUBS).isEmpty()
                 && !incompletePartitions.isIncomplete(partition)
                 && store.holds(partition)
-                && store.isWritable();
+                && store.takesDeletes();
     }
 
     /** Handles one page at a time, and leaves failures to the next pass. */
@@ -200,7 +200,7 @@ public final class ExpiredValues {
 
         private void reclaim(Found found, EventContext event) {
             found.candidates.keep().run();
-            boolean readsStrongKeys = self.equals(event.cluster().view().firstWritableOwner(partition));
+            boolean readsStrongKeys = self.equals(event.cluster().view().firstDeletingOwner(partition));
             List<Mutation> stubs = new ArrayList<>();
             for (ReplicaStore.Entry entry : found.candidates.entries()) {
                 if (event.cluster().policy(entry.key()) == ConflictPolicy.STRONG) {
