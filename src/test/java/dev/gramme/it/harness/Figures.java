@@ -14,8 +14,12 @@ public final class Figures {
 
     public static void show(String name, String markdown) {
         System.out.println("--- " + name + " ---\n" + markdown);
+        write(name + ".md", markdown);
+    }
+
+    public static void write(String file, String text) {
         try {
-            Files.writeString(Files.createDirectories(DIRECTORY).resolve(name + ".md"), markdown);
+            Files.writeString(Files.createDirectories(DIRECTORY).resolve(file), text);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -45,7 +45,7 @@ public final class TestNode implements AutoCloseable {
     private List<String> clock = List.of();
     private volatile Place place;
     private boolean moved;
-    private @Nullable Process process;
+    private volatile @Nullable Process process;
 
     /** Creates a node on loopback. The flags must include {@code --bridge} and {@code --data}. */
     public TestNode(String id, int httpPort, Path directory, List<String> flags) {
@@ -191,6 +191,11 @@ public final class TestNode implements AutoCloseable {
     /** Returns the processor time that the process has used. */
     public Duration processorTime() {
         return startedProcess().info().totalCpuDuration().orElseThrow();
+    }
+
+    /** Returns the process of the latest start. */
+    public ProcessHandle handle() {
+        return startedProcess().toHandle();
     }
 
     public boolean runs() {

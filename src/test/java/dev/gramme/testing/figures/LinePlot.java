@@ -42,6 +42,8 @@ public final class LinePlot {
 
     private record Line(String name, List<Point> points) {}
 
+    private record Band(String name, double from, double to) {}
+
     private static final int WIDTH = 560;
     private static final int HEIGHT = 260;
     private static final int LEFT = 64;
@@ -55,6 +57,7 @@ public final class LinePlot {
     private final Axis x;
     private final Axis y;
     private final List<Line> lines = new ArrayList<>();
+    private final List<Band> bands = new ArrayList<>();
     private final StringBuilder out = new StringBuilder();
 
     public LinePlot(String title, Axis x, Axis y) {
@@ -68,14 +71,45 @@ public final class LinePlot {
         return this;
     }
 
+    /** Marks a range of the x axis. */
+    public LinePlot shade(String name, double from, double to) {
+        bands.add(new Band(name, from, to));
+        return this;
+    }
+
     public String svg() {
+        return document(1, draw());
+    }
+
+    /** Returns one picture with the plots below each other. */
+    public static String stacked(List<LinePlot> plots) {
+        StringBuilder groups = new StringBuilder();
+        for (int i = 0; i < plots.size(); i++) {
+            groups.append("<g transform=\"translate(0 " + i * (TOP + HEIGHT + BELOW) + ")\">\n")
+                    .append(plots.get(i).draw())
+                    .append("</g>\n");
+        }
+        return document(plots.size(), groups.toString());
+    }
+
+    private static String document(int plots, String elements) {
+        return String.format(
+                Locale.ROOT,
+                "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 %1$d %2$d\" font-family=\"sans-serif\""
+                        + " font-size=\"12\">\n<rect width=\"%1$d\" height=\"%2$d\" fill=\"white\"/>\n%3$s</svg>\n",
+                LEFT + WIDTH + RIGHT,
+                plots * (TOP + HEIGHT + BELOW),
+                elements);
+    }
+
+    private String draw() {
         out.setLength(0);
-        int width = LEFT + WIDTH + RIGHT;
-        int height = TOP + HEIGHT + BELOW;
-        add(
-                "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 %d %d\" font-family=\"sans-serif\""
-                        + " font-size=\"12\">\n<rect width=\"%d\" height=\"%d\" fill=\"white\"/>\n",
-                width, height, width, height);
+        for (Band band : bands) {
+            add(
+                    "<path d=\"M%.1f %dv%dH%.1fV%dz\" fill=\"#f0f0f0\"/>\n",
+                    atX(band.from), TOP, HEIGHT, atX(band.to), TOP);
+            text(atX((band.from + band.to) / 2), TOP - 4, "middle", "#666666", band.name);
+        }
         text(LEFT, 18, "start", "#222222", title);
         for (double tick : y.ticks()) {
             double at = atY(tick);
@@ -90,7 +124,7 @@ public final class LinePlot {
                 "<text transform=\"translate(14 %d) rotate(-90)\" text-anchor=\"middle\" fill=\"#222222\">%s</text>\n",
                 TOP + HEIGHT / 2, escaped(y.label));
         drawLines();
-        return out.append("</svg>\n").toString();
+        return out.toString();
     }
 
     private void drawLines() {

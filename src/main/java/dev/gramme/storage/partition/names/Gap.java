@@ -22,7 +22,7 @@ record Gap(Scope scope, byte[] from, byte[] to, long sinceMillis) {
     /** The objects of a gap, and its entries in the collections of {@link Gaps}. */
     private static final int OVERHEAD_BYTES = 176;
 
-    /** Which names a listing looks at. A gap says nothing about the others. */
+    /** The names that a listing looks at. A gap says nothing about the others. */
     enum Scope {
         KEYS,
         RECORDS,

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /** The sorted names of a memtable or a run, as one page walks over them. Calls never go back in its direction. */
 public interface NameSource {
     /**
-     * What a source has stored under a name.
+     * The entry of a name.
      *
      * @param visibility without regard to the current time
      * @param digest of the state; only used for records

@@ -1,0 +1,114 @@
+package dev.gramme.it.torture.soak;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.gramme.it.harness.TestNode;
+import dev.gramme.it.harness.Values;
+import java.io.UncheckedIOException;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/** Sends requests to the running nodes in turn, and retries each one until it is served. Thread-safe. */
+final class PatientClient {
+    static final Duration PATIENCE = Duration.ofMinutes(5);
+
+    private static final int MAX_IN_FLIGHT = 16;
+    private static final Duration BACKOFF = Duration.ofMillis(100);
+    private static final int MAX_BACKOFFS = 20;
+
+    private final List<TestNode> nodes;
+    private final Semaphore inFlight = new Semaphore(MAX_IN_FLIGHT, true);
+    private final AtomicInteger turn = new AtomicInteger();
+    private final LongAdder served = new LongAdder();
+    private final LongAdder retries = new LongAdder();
+
+    PatientClient(List<TestNode> nodes) {
+        this.nodes = nodes;
+    }
+
+    long served() {
+        return served.sum();
+    }
+
+    long retries() {
+        return retries.sum();
+    }
+
+    HttpResponse<String> send(String path, UnaryOperator<HttpRequest.Builder> request) {
+        long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
+        String problem = "other requests were ahead of it";
+        inFlight.acquireUninterruptibly();
+        try {
+            for (int attempt = 1; System.nanoTime() - deadlineNanos < 0; attempt++) {
+                try {
+                    HttpResponse<String> answer =
+                            nextNode().send(path, http -> request.apply(http.version(HttpClient.Version.HTTP_1_1)));
+                    if (!isTemporaryFailure(answer)) {
+                        served.increment();
+                        return answer;
+                    }
+                    problem = answer.body();
+                } catch (UncheckedIOException unanswered) {
+                    problem = unanswered.toString();
+                }
+                retries.increment();
+                LockSupport.parkNanos(BACKOFF.toNanos() * Math.min(attempt, MAX_BACKOFFS));
+            }
+        } finally {
+            inFlight.release();
+        }
+        throw new AssertionError(path + " was not served within " + PATIENCE + ": " + problem);
+    }
+
+    private TestNode nextNode() {
+        List<TestNode> running = nodes.stream().filter(TestNode::runs).toList();
+        if (running.isEmpty()) {
+            throw new AssertionError("no node is running");
+        }
+        return running.get(Math.floorMod(turn.incrementAndGet(), running.size()));
+    }
+
+    private static boolean isTemporaryFailure(HttpResponse<String> answer) {
+        String body = answer.body();
+        return switch (answer.statusCode()) {
+            case 408, 429, 503, 504 -> true;
+            // A node may not have heard of a new table yet.
+            case 400 -> body.contains("ThrottlingException") || body.contains("ResourceNotFoundException");
+            // DynamoDB's API reports an unknown outcome in this way.
+            case 500 -> body.contains("InternalServerError") && !body.contains("unexpectedly");
+            default -> false;
+        };
+    }
+
+    /** Calls DynamoDB's API. Any refusal is an error. */
+    JsonNode call(String operation, String json) {
+        return call(operation, json, null);
+    }
+
+    /** @param ifDone part of the refusal that a retry gets if an earlier attempt has succeeded */
+    JsonNode call(String operation, String json, @Nullable String ifDone) {
+        String invocation = UUID.randomUUID().toString();
+        AtomicInteger attempts = new AtomicInteger();
+        HttpResponse<String> answer = send(
+                "/",
+                http -> http.POST(HttpRequest.BodyPublishers.ofString(json))
+                        .header("Content-Type", "application/x-amz-json-1.0")
+                        .header("X-Amz-Target", "DynamoDB_20120810." + operation)
+                        .header("amz-sdk-invocation-id", invocation)
+                        .header("amz-sdk-request", "attempt=" + attempts.incrementAndGet()));
+        boolean wasDone = attempts.get() > 1 && ifDone != null && answer.body().contains(ifDone);
+        if (answer.statusCode() != 200 && !wasDone) {
+            throw new AssertionError("%s %.100s was refused: %s".formatted(operation, json, answer.body()));
+        }
+        return Values.json(answer.body());
+    }
+}
