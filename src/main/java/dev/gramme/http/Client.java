@@ -178,6 +178,12 @@ public final class Client {
         }
     }
 
+    /** See {@link Grant#showsTrafficOf}. */
+    public boolean maySeeTrafficOf(@Nullable String bucket) {
+        String named = bucket == null ? null : nameInGrants(bucket);
+        return grants.stream().anyMatch(grant -> grant.showsTrafficOf(named));
+    }
+
     public boolean mayForSome(Permission permission, String bucket) {
         return may(permission, bucket)
                 || !prefixes(needed(permission, bucket), bucket).isEmpty();

@@ -3,6 +3,7 @@ package dev.gramme.api.cluster;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.quarkus.runtime.annotations.RegisterForReflection;
 import java.util.List;
+import java.util.function.Predicate;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +53,24 @@ public record Top(
                 slowRequests.stream().map(SlowRequest::withoutKey).toList(),
                 silentNodes,
                 true);
+    }
+
+    /** Returns the rows and the totals of some buckets only. */
+    public Top limitedTo(Predicate<String> isShown) {
+        List<BusyBucket> shown =
+                buckets.stream().filter(row -> isShown.test(row.name.bucket)).toList();
+        return new Top(
+                shown.stream().mapToDouble(BusyBucket::readsPerSecond).sum(),
+                shown.stream().mapToDouble(BusyBucket::writesPerSecond).sum(),
+                shown,
+                hotKeys.stream().filter(row -> isShown.test(row.name.bucket)).toList(),
+                largeKeys.stream().filter(row -> isShown.test(row.name.bucket)).toList(),
+                siblings.stream().filter(row -> isShown.test(row.name.bucket)).toList(),
+                slowRequests.stream()
+                        .filter(row -> isShown.test(row.name.bucket))
+                        .toList(),
+                silentNodes,
+                keysHidden);
     }
 
     @Schema(name = "TopName", description = "A bucket, and perhaps one of its keys or records.")

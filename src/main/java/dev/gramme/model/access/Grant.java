@@ -89,6 +89,13 @@ public record Grant(
         return false;
     }
 
+    /** Whether the holder may see the traffic of a bucket, or with null, that of all buckets. */
+    public boolean showsTrafficOf(@Nullable String bucket) {
+        String name = bucket == null ? "" : bucket;
+        return allows(Permission.METRICS, null)
+                && buckets.stream().anyMatch(scope -> Scope.covers(scope, name, Bytes.EMPTY));
+    }
+
     /** Returns the prefixes to whose keys {@code permission} is limited in a bucket, percent-encoded. */
     public List<String> prefixes(Permission permission, String bucket) {
         return rights.contains(permission)

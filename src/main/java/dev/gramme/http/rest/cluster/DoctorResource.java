@@ -7,7 +7,6 @@ import dev.gramme.http.Client;
 import dev.gramme.http.MeasuredOperation;
 import dev.gramme.http.Reply;
 import dev.gramme.http.RequestRunner;
-import dev.gramme.model.access.Permission;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.runtime.beans.AntiEntropy;
 import dev.gramme.runtime.beans.ClusterLoad;
@@ -33,6 +32,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 
 /**
  * Serves {@code gramme doctor}, which diagnoses the cluster. It gathers {@link Evidence}, the status of the cluster and
@@ -76,11 +76,12 @@ public class DoctorResource {
     @GET
     public Uni<Reply> diagnosis(@Context RoutingContext http) {
         Client client = Client.of(http);
-        boolean maySeeKeys = client == null || client.may(Permission.ADMIN, null);
+
         return requestRunner.run(
                 MeasuredOperation.CLUSTER,
                 http,
-                () -> gather(maySeeKeys).map(evidence -> Reply.json(200, Rule.diagnose(evidence))));
+                () -> gather(top -> TopResource.asSeenBy(client, top))
+                        .map(evidence -> Reply.json(200, Rule.diagnose(evidence))));
     }
 
     @GET
@@ -89,7 +90,7 @@ public class DoctorResource {
         return requestRunner.run(
                 MeasuredOperation.CLUSTER,
                 http,
-                () -> gather(false).flatMap(this::bundleOf).map(bundle -> Reply.json(200, bundle)));
+                () -> gather(Top::withoutKeys).flatMap(this::bundleOf).map(bundle -> Reply.json(200, bundle)));
     }
 
     private Uni<SupportBundle> bundleOf(Evidence evidence) {
@@ -101,13 +102,13 @@ public class DoctorResource {
         });
     }
 
-    /** @param withKeys whether to name the hot and large keys, which only administrators may see */
-    private Uni<Evidence> gather(boolean withKeys) {
+    /** @param filter removes the keys and buckets that the client may not see */
+    private Uni<Evidence> gather(UnaryOperator<Top> filter) {
         long beganNanos = System.nanoTime();
         Uni<TimedLoads> loads = load.ask()
                 .map(all -> new TimedLoads(
                         ClusterResource.json(all), TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNanos)));
-        Uni<Top> top = traffic.top().map(all -> withKeys ? all : all.withoutKeys());
+        Uni<Top> top = traffic.top().map(filter);
         return Uni.combine()
                 .all()
                 .unis(loads, reports.ask(NodeFacts.TOPIC), top)

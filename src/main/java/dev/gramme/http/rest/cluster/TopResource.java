@@ -1,5 +1,6 @@
 package dev.gramme.http.rest.cluster;
 
+import dev.gramme.api.cluster.Top;
 import dev.gramme.http.Client;
 import dev.gramme.http.MeasuredOperation;
 import dev.gramme.http.Reply;
@@ -13,6 +14,7 @@ import jakarta.ws.rs.Path;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.MediaType;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Shows the hottest and largest keys, the busiest buckets and the slow requests of the whole cluster.
@@ -34,10 +36,17 @@ public class TopResource {
     @GET
     public Uni<Reply> top(@Context RoutingContext http) {
         Client client = Client.of(http);
-        boolean maySeeKeys = client == null || client.may(Permission.ADMIN, null);
+
         return requestRunner.run(
                 MeasuredOperation.CLUSTER,
                 http,
-                () -> traffic.top().map(top -> Reply.json(200, maySeeKeys ? top : top.withoutKeys())));
+                () -> traffic.top().map(top -> Reply.json(200, asSeenBy(client, top))));
+    }
+
+    static Top asSeenBy(@Nullable Client client, Top top) {
+        if (client == null || client.may(Permission.ADMIN, null)) {
+            return top;
+        }
+        return (client.maySeeTrafficOf(null) ? top : top.limitedTo(client::maySeeTrafficOf)).withoutKeys();
     }
 }
