@@ -16,7 +16,8 @@ spec:
     matchLabels: {app.kubernetes.io/name: gramme}
   template:
     metadata:
-      labels: {app.kubernetes.io/name: gramme}
+      labels:
+        app.kubernetes.io/name: gramme
     spec:
       serviceAccountName: gramme
       automountServiceAccountToken: true
@@ -99,11 +100,14 @@ spec:
             periodSeconds: 2
             timeoutSeconds: 2
             failureThreshold: 150
+            terminationGracePeriodSeconds: 30
           livenessProbe:
             httpGet: {path: /q/health/live, port: http, scheme: HTTPS}
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
+            # A hung node can hand nothing off, so it does not get the time for leaving.
+            terminationGracePeriodSeconds: 30
           readinessProbe:
             httpGet: {path: /q/health/ready, port: http, scheme: HTTPS}
             periodSeconds: 2

@@ -29,7 +29,7 @@ ports:
   http: 8080
   bridge: 7800
 
-# Kubernetes does not let an upgrade change these.
+# Kubernetes does not let an upgrade change these. To enlarge the volumes, see deploy/kubernetes.md.
 storage:
   size: 10Gi
   # Empty for the default class.
@@ -55,6 +55,19 @@ tls:
 keys:
   # A secret with cluster.key and first.key to use instead.
   existingSecret: ""
+  # The entries of that secret that hold cluster keys. Nodes sign with the first, and accept all.
+  clusterKeys: [cluster.key]
+  # The entry with the access key for backups, "helm test" and commands inside a pod.
+  clientKey: first.key
+
+# Lets "helm template" generate secrets. It can't see those in use, so never apply its output a second time.
+generateSecretsOffline: false
+
+service:
+  # NodePort or LoadBalancer; empty for ClusterIP. Add the outside name to tls.extraNames.
+  type: ""
+  annotations: {}
+  loadBalancerSourceRanges: []
 
 # How long a pod may take to hand off its data when the cluster shrinks. An ordinary restart takes seconds.
 terminationGracePeriodSeconds: 21600
@@ -64,9 +77,25 @@ distinctHosts: false
 nodeSelector: {}
 tolerations: []
 podAnnotations: {}
+podLabels: {}
+priorityClassName: ""
+serviceAccount:
+  annotations: {}
+# Rules for hosts and other pods. A podAntiAffinity here replaces the chart's own.
+affinity: {}
+
+# Added to the nodes' pods, in the syntax of Kubernetes.
+extraEnv: []
+extraEnvFrom: []
+extraVolumes: []
+extraVolumeMounts: []
+extraContainers: []
+extraInitContainers: []
 
 # Lets only the pods of this cluster reach the bridge port.
 networkPolicy: true
+# Others that may reach it, such as the nodes of a second site: [{ipBlock: {cidr: 10.2.0.0/16}}].
+networkPolicyPeers: []
 
 # Scheduled backups: docs/scheduled-backups.md.
 backup:

@@ -16,6 +16,19 @@
 {{- .Values.keys.existingSecret | default (printf "%s-keys" (include "gramme.name" .)) -}}
 {{- end -}}
 
+{{- define "gramme.clientKey" -}}
+{{- .Values.keys.clientKey | default "first.key" -}}
+{{- end -}}
+
+{{/* Without an API server, every lookup is empty, even that of a list. Secrets in use would then seem to be missing. */}}
+{{- define "gramme.requireLookups" -}}
+{{- if not (or .Values.generateSecretsOffline (lookup "v1" "Secret" .Release.Namespace "")) -}}
+{{- $problem := "helm template and Argo CD can't see the secrets in use, and would replace them with each rendering" -}}
+{{- $remedy := "set keys.existingSecret and tls.existingSecret (see deploy/kubernetes.md), or use --dry-run=server" -}}
+{{- fail (printf "%s: %s. For a single rendering, set generateSecretsOffline=true" $problem $remedy) -}}
+{{- end -}}
+{{- end -}}
+
 {{/* The DNS names of the service and the pods, from this namespace and from others, separated by commas. */}}
 {{- define "gramme.dnsNames" -}}
 {{- $name := include "gramme.name" . -}}
@@ -45,6 +58,9 @@ imagePullSecrets:
   - name: {{ quote . }}
   {{- end }}
 {{- end }}
+{{- with .Values.priorityClassName }}
+priorityClassName: {{ quote . }}
+{{- end }}
 {{- with .Values.nodeSelector }}
 nodeSelector: {{- toYaml . | nindent 2 }}
 {{- end }}
@@ -67,7 +83,11 @@ volumes:
             items: [{key: tls.crt, path: tls.crt}, {key: tls.key, path: tls.key}, {key: ca.crt, path: ca.crt}]
         - secret:
             name: {{ include "gramme.keysSecret" . }}
-            items: [{key: cluster.key, path: cluster.key}, {key: first.key, path: first.key}]
+            items:
+              {{- $clusterKeys := .Values.keys.clusterKeys | default (list "cluster.key") }}
+              {{- range concat $clusterKeys (list "first.key" (include "gramme.clientKey" .)) | uniq }}
+              - {key: {{ quote . }}, path: {{ quote . }}}
+              {{- end }}
     {{- end }}
       defaultMode: 0440
 {{- end -}}

@@ -50,7 +50,7 @@ spec:
               env:
                 - {name: GRAMME_URL, value: "https://{{ include "gramme.name" . }}:{{ .Values.ports.http }}"}
                 - {name: GRAMME_CA, value: /etc/gramme/tls/ca.crt}
-                - {name: GRAMME_KEY, value: /etc/gramme/tls/first.key}
+                - {name: GRAMME_KEY, value: /etc/gramme/tls/{{ include "gramme.clientKey" . }}}
                 {{- if $backup.caSecret }}
                 - {name: AWS_CA_BUNDLE, value: /etc/gramme/store-ca/ca.crt}
                 {{- end }}

@@ -1,4 +1,5 @@
 {{- if not .Values.keys.existingSecret -}}
+{{- include "gramme.requireLookups" . -}}
 {{- $kept := lookup "v1" "Secret" .Release.Namespace (include "gramme.keysSecret" .) -}}
 apiVersion: v1
 kind: Secret

@@ -15,6 +15,9 @@ spec:
     - from:
         - podSelector:
             matchLabels: {{ include "gramme.labels" . }}
+        {{- with .Values.networkPolicyPeers }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
       ports:
         - {protocol: TCP, port: {{ .Values.ports.bridge }}}
 {{- end }}

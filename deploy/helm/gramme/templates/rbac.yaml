@@ -3,6 +3,9 @@ kind: ServiceAccount
 metadata:
   name: {{ include "gramme.name" . }}
   labels: {{ include "gramme.labels" . }}
+  {{- with (.Values.serviceAccount).annotations }}
+  annotations: {{- toYaml . | nindent 4 }}
+  {{- end }}
 ---
 # The nodes may read the size of their own StatefulSet, and nothing else.
 apiVersion: rbac.authorization.k8s.io/v1

@@ -4,7 +4,16 @@ kind: Service
 metadata:
   name: {{ include "gramme.name" . }}
   labels: {{ include "gramme.labels" . }}
+  {{- with (.Values.service).annotations }}
+  annotations: {{- toYaml . | nindent 4 }}
+  {{- end }}
 spec:
+  {{- with (.Values.service).type }}
+  type: {{ . }}
+  {{- end }}
+  {{- with (.Values.service).loadBalancerSourceRanges }}
+  loadBalancerSourceRanges: {{- toYaml . | nindent 4 }}
+  {{- end }}
   selector: {{ include "gramme.labels" . }}
   ports:
     - name: http

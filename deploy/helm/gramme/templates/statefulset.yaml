@@ -18,7 +18,7 @@ spec:
     matchLabels: {{ include "gramme.labels" . }}
   template:
     metadata:
-      labels: {{ include "gramme.labels" . }}
+      labels: {{- merge (include "gramme.labels" . | fromYaml) (.Values.podLabels | default dict) | toYaml | nindent 8 }}
       {{- with .Values.podAnnotations }}
       annotations: {{- toYaml . | nindent 8 }}
       {{- end }}
@@ -28,6 +28,9 @@ spec:
       # A pod that is no longer wanted hands off its data within this time. An ordinary restart takes seconds.
       terminationGracePeriodSeconds: {{ int64 .Values.terminationGracePeriodSeconds }}
       {{- include "gramme.pod" . | nindent 6 }}
+        {{- with .Values.extraVolumes }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: topology.kubernetes.io/zone
@@ -36,6 +39,10 @@ spec:
             matchLabels: {{ include "gramme.labels" . }}
       # Two replicas of a key on one host could be lost together.
       affinity:
+        {{- with .Values.affinity }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
+        {{- if not (.Values.affinity).podAntiAffinity }}
         podAntiAffinity:
           {{- if .Values.distinctHosts }}
           requiredDuringSchedulingIgnoredDuringExecution:
@@ -50,6 +57,10 @@ spec:
                 labelSelector:
                   matchLabels: {{ include "gramme.labels" . }}
           {{- end }}
+        {{- end }}
+      {{- with .Values.extraInitContainers }}
+      initContainers: {{- toYaml . | nindent 8 }}
+      {{- end }}
       containers:
         - name: gramme
           {{- include "gramme.container" . | nindent 10 }}
@@ -91,13 +102,23 @@ spec:
             {{- end }}
             - {name: GRAMME_TLS, value: /etc/gramme/tls}
             - {name: GRAMME_FIRST_KEY_FILE, value: /etc/gramme/tls/first.key}
+            {{- $clusterKeys := join ",/etc/gramme/tls/" .Values.keys.clusterKeys }}
+            {{- if and $clusterKeys (ne $clusterKeys "cluster.key") }}
+            - {name: GRAMME_CLUSTER_KEY_FILE, value: "/etc/gramme/tls/{{ $clusterKeys }}"}
+            {{- end }}
             # For commands that you run with kubectl exec.
             - {name: GRAMME_URL, value: "https://localhost:{{ .Values.ports.http }}"}
             - {name: GRAMME_CA, value: /etc/gramme/tls/ca.crt}
-            - {name: GRAMME_KEY, value: /etc/gramme/tls/first.key}
+            - {name: GRAMME_KEY, value: /etc/gramme/tls/{{ include "gramme.clientKey" . }}}
             {{- range $name, $value := .Values.env }}
             - {name: {{ $name }}, value: {{ kindIs "string" $value | ternary $value (toJson $value) | quote }}}
             {{- end }}
+            {{- with .Values.extraEnv }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
+          {{- with .Values.extraEnvFrom }}
+          envFrom: {{- toYaml . | nindent 12 }}
+          {{- end }}
           ports:
             - {name: http, containerPort: {{ .Values.ports.http }}}
             - {name: bridge, containerPort: {{ .Values.ports.bridge }}}
@@ -107,11 +128,14 @@ spec:
             periodSeconds: 2
             timeoutSeconds: 2
             failureThreshold: 150
+            terminationGracePeriodSeconds: 30
           livenessProbe:
             httpGet: {path: /q/health/live, port: http, scheme: HTTPS}
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
+            # A hung node can hand nothing off, so it does not get the time for leaving.
+            terminationGracePeriodSeconds: 30
           readinessProbe:
             httpGet: {path: /q/health/ready, port: http, scheme: HTTPS}
             periodSeconds: 2
@@ -122,6 +146,12 @@ spec:
             - {name: data, mountPath: /var/lib/gramme}
             - {name: tmp, mountPath: /tmp}
             - {name: tls, mountPath: /etc/gramme/tls, readOnly: true}
+            {{- with .Values.extraVolumeMounts }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
+        {{- with .Values.extraContainers }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
   volumeClaimTemplates:
     - metadata:
         name: data

@@ -20,6 +20,7 @@ spec:
   privateKey: {algorithm: ECDSA, size: 256, encoding: PKCS8}
 
 {{- else if not .Values.tls.existingSecret -}}
+{{- include "gramme.requireLookups" . -}}
 {{- /* Helm can't put a URI into a certificate, so a DNS name marks it as that of a node. */ -}}
 {{- $names = printf "%s,%s.node.gramme.invalid" $names .Values.cluster.name -}}
 {{- $days := 3650 -}}

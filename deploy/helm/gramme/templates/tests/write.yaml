@@ -17,7 +17,7 @@ spec:
       env:
         - {name: GRAMME_URL, value: "https://{{ include "gramme.name" . }}:{{ .Values.ports.http }}"}
         - {name: GRAMME_CA, value: /etc/gramme/tls/ca.crt}
-        - {name: GRAMME_KEY, value: /etc/gramme/tls/first.key}
+        - {name: GRAMME_KEY, value: /etc/gramme/tls/{{ include "gramme.clientKey" . }}}
       resources:
         requests: {cpu: 100m, memory: 256Mi}
         limits: {memory: 256Mi}

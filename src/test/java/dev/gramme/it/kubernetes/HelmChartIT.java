@@ -62,6 +62,7 @@ class HelmChartIT {
     @Test
     void a_release_is_scaled_rolled_and_drained_without_losing_a_write() throws Exception {
         install();
+        addRotatedKeys();
         List<Map<String, String>> secrets = secrets();
         await(
                 "a strong bucket",
@@ -79,6 +80,7 @@ class HelmChartIT {
         assertThat(strong.successRate())
                 .as("strong writes while scaling, without retries")
                 .isGreaterThan(0.8);
+        enlargeVolumes();
         rollOutWhileOnePodIsDown(strong);
         drainWithEmptyVolumes();
 
@@ -87,6 +89,8 @@ class HelmChartIT {
         plain.verify();
         assertThat(secrets()).isEqualTo(secrets);
         tools.run("helm test gramme");
+        assertThat(tools.run("kubectl get cronjob gramme-backup -o yaml")).contains("/etc/gramme/tls/client.key");
+        renderAsArgoDoes();
         addNameToCertificate();
         refuseHarmfulUpgrades();
         tools.run("helm uninstall gramme");
@@ -97,9 +101,11 @@ class HelmChartIT {
 
     private void install() throws Exception {
         List<Integer> ports = FreePorts.next(2);
+        tools.run("kubectl create priorityclass stores --value 1000");
         String notes = tools.run("helm install gramme " + KubernetesTools.CHART
                 // The API server validates the CronJob. No job is run.
                 + " --set backup.to=s3://backups/shop,backup.encryptionKeySecret=key,backup.schedule=@yearly"
+                + " --values src/test/resources/kubernetes/common-values.yaml"
                 + " --set backup.caSecret=store,backup.httpsProxy=http://proxy.test:3128"
                 + " --set cluster.partitions=8,ports.http=" + ports.get(0) + ",ports.bridge=" + ports.get(1));
         assertThat(notes).contains("https://gramme.shop.svc:" + ports.get(0));
@@ -107,6 +113,14 @@ class HelmChartIT {
         kubelet = closedLater(new Kubelet(api, new PodLauncher(directory, api), client));
         awaitPods(3);
         assertThat(get("gramme-0", "/v1/cluster/status").body()).contains("zone-a", "zone-b", "zone-c");
+        JsonNode pod = api.must("GET", ApiServer.CORE + "/pods/gramme-0", "");
+        assertThat(pod.at("/metadata/labels/team").asText()).isEqualTo("shop");
+        assertThat(pod.at("/spec/priority").asInt()).isEqualTo(1_000);
+        assertThat(pod.at("/spec/containers/0/livenessProbe/terminationGracePeriodSeconds")
+                        .asInt())
+                .isEqualTo(30);
+        assertThat(tools.run("kubectl get service,networkpolicy,statefulset gramme -o yaml"))
+                .contains("type: NodePort", "cidr: 10.2.0.0/16", "name: scratch");
     }
 
     /** The API server refuses changes of most fields of a StatefulSet. No kubelet serves this namespace. */
@@ -118,7 +132,7 @@ class HelmChartIT {
     private void rollOutWhileOnePodIsDown(ServiceLoad strong) throws Exception {
         kubelet.crash("gramme-0");
         await("gramme-0 to crash", () -> kubelet.endpoints().size() == 2);
-        upgrade("podAnnotations.revision=second");
+        upgrade("keys.clusterKeys={cluster.key,next.key},keys.clientKey=client.key");
         String waiting = "gramme-0, another owner of its partitions, is down";
         await(
                 "gramme-2 to wait",
@@ -152,6 +166,30 @@ class HelmChartIT {
         }
         await("the last pod to go", () -> kubelet.endpoints().stream().noneMatch(before::contains));
         awaitPods(3);
+    }
+
+    private void addRotatedKeys() throws Exception {
+        HttpResponse<String> rotated = client.send(kubelet.address("gramme-0"), "POST", "/v1/keys/first/rotate", "{}");
+        String secret = Values.json(rotated.body()).path("secret").asText();
+        assertThat(secret).as(rotated.body()).isNotEmpty();
+        tools.run("kubectl patch secret gramme-keys -p "
+                + "{\"stringData\":{\"client.key\":\"%s\",\"next.key\":\"%s\"}}".formatted(secret, "k".repeat(32)));
+    }
+
+    /** No storage driver runs here, so the claims themselves can't grow. */
+    private void enlargeVolumes() throws Exception {
+        List<String> before = kubelet.endpoints();
+        tools.run("kubectl delete statefulset gramme --cascade=orphan");
+        upgrade("storage.size=20Gi");
+        awaitPods(3);
+        assertThat(kubelet.endpoints()).as("the same pods").hasSameElementsAs(before);
+    }
+
+    private void renderAsArgoDoes() throws Exception {
+        String render = "helm template gramme " + KubernetesTools.CHART;
+        assertThatThrownBy(() -> tools.run(render)).hasMessageContaining("set keys.existingSecret");
+        String withSecrets = render + " --set keys.existingSecret=gramme-keys,tls.existingSecret=gramme-tls";
+        assertThat(tools.run(withSecrets)).isEqualTo(tools.run(withSecrets)).doesNotContain("kind: Secret");
     }
 
     private void addNameToCertificate() throws Exception {

@@ -127,18 +127,21 @@ class HelmChartTest {
             value = {
                 "replicaCount=5 | replicaCount",
                 "pods=2 | raise pods",
+                "generateSecretsOffline=false,keys.existingSecret=mine | see the secrets in use",
+                "generateSecretsOffline=false,tls.existingSecret=mine | see the secrets in use",
                 "tls.existingSecret=mine,tls.certManager.issuerRef.name=ours | choose one"
             })
     void wrong_values_are_refused(String values, String message) {
         KubernetesTools tools = new KubernetesTools(home, "helm");
-        assertThatThrownBy(() -> tools.run("helm template gramme " + KubernetesTools.CHART + " --set " + values))
+        assertThatThrownBy(() -> tools.run("helm template gramme " + KubernetesTools.CHART
+                        + " --set generateSecretsOffline=true --set " + values))
                 .hasMessageContaining(message);
     }
 
     /** Returns the rendered objects by kind and name. */
     private Map<String, Node> objects(String flags) throws Exception {
         Map<String, Node> objects = new TreeMap<>();
-        for (Object document : new Yaml().loadAll(render(flags))) {
+        for (Object document : new Yaml().loadAll(render("--set generateSecretsOffline=true " + flags))) {
             Node object = new Node(document);
             objects.put(
                     object.at("kind").text() + "/"

@@ -98,7 +98,10 @@ class ReleaseScriptsTest {
 
     @Test
     void the_chart_installs_the_image_of_its_release() throws Exception {
-        assertThat(run(".ci/release/chart.sh . Owner/gramme; helm template gramme-98.7.6-chart.tgz", "helm"))
+        assertThat(run(
+                        ".ci/release/chart.sh . Owner/gramme; helm template gramme-98.7.6-chart.tgz"
+                                + " --set generateSecretsOffline=true",
+                        "helm"))
                 .contains("image: \"owner/gramme:98.7.6-native\"");
     }
 
