@@ -1,8 +1,8 @@
 package dev.gramme.protocol.coordinator;
 
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.protocol.coordinator.hedge.Hedging;
 import dev.gramme.protocol.core.LocalReplica;
+import dev.gramme.protocol.core.hedge.Hedging;
 
 /**
  * The collaborators and the state that all requests of one data loop share. {@code Coordinator} creates it once, and

@@ -1,7 +1,7 @@
 package dev.gramme.protocol.coordinator;
 
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.protocol.coordinator.hedge.UsualLatency;
+import dev.gramme.protocol.core.hedge.UsualLatency;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

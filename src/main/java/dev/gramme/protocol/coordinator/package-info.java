@@ -20,7 +20,7 @@
  * </ul>
  *
  * <p>This package has what the operations share. {@link Admission} decides whether a request may begin,
- * {@link QuorumRules} how many replies it needs, {@link ReplicaSelector} which nodes it asks, and {@code hedge} when it
+ * {@link QuorumRules} how many replies it needs, {@link ReplicaSelector} which nodes it asks, and {@code core.hedge} when it
  * asks more.
  * {@link OperationTable} holds the operations in progress. Requests for strong buckets leave through the
  * {@link Proposer} port.

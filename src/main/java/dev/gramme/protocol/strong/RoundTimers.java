@@ -3,11 +3,11 @@ package dev.gramme.protocol.strong;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.coordinator.Operation;
-import dev.gramme.protocol.coordinator.hedge.Hedging;
-import dev.gramme.protocol.coordinator.hedge.UsualLatency;
 import dev.gramme.protocol.core.Backoff;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.RetryTimeout;
+import dev.gramme.protocol.core.hedge.Hedging;
+import dev.gramme.protocol.core.hedge.UsualLatency;
 
 /**
  * The timers of a {@link Round}. They affect only progress, never safety.

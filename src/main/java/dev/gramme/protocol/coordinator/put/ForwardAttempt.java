@@ -7,9 +7,9 @@ import dev.gramme.model.ring.Sites;
 import dev.gramme.protocol.coordinator.CoordinatorContext;
 import dev.gramme.protocol.coordinator.CoordinatorLimits;
 import dev.gramme.protocol.coordinator.PutRequest;
-import dev.gramme.protocol.coordinator.hedge.RequestKind;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.RetryTimeout;
+import dev.gramme.protocol.core.hedge.RequestKind;
 
 /** One copy of a {@link ForwardedPut} that a candidate has not answered yet, with the times for which it is waited for. */
 final class ForwardAttempt {

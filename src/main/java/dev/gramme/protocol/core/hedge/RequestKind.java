@@ -1,4 +1,4 @@
-package dev.gramme.protocol.coordinator.hedge;
+package dev.gramme.protocol.core.hedge;
 
 /** Requests to other nodes that take about equally long in a healthy cluster. */
 public enum RequestKind {

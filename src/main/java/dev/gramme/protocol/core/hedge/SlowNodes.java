@@ -1,4 +1,4 @@
-package dev.gramme.protocol.coordinator.hedge;
+package dev.gramme.protocol.core.hedge;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.core.EventContext;

@@ -14,6 +14,6 @@
  * only speed. {@code coordinator.put.Offers} explains why a hedged write is safe.
  */
 @NullMarked
-package dev.gramme.protocol.coordinator.hedge;
+package dev.gramme.protocol.core.hedge;
 
 import org.jspecify.annotations.NullMarked;

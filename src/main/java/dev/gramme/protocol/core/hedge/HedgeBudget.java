@@ -1,4 +1,4 @@
-package dev.gramme.protocol.coordinator.hedge;
+package dev.gramme.protocol.core.hedge;
 
 /** A token bucket that limits hedges to about one request in ten, so that they do not deepen an overload. */
 final class HedgeBudget {
