@@ -44,5 +44,8 @@ public record ClientRing(
     @Schema(name = "NodeRun")
     public record Run(
             @Schema(description = "A random number that is new at each start of the node.")
-            String run) {}
+            String run,
+
+            @Schema(description = "The id of its cluster; empty until the members have agreed on one.")
+            String cluster) {}
 }

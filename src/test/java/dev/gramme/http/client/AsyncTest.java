@@ -30,12 +30,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Flow;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Stages, publishers and the end of a client, against a node that answers when the test wants. */
 @Timeout(60)
@@ -117,6 +122,38 @@ class AsyncTest {
                     .cancel(true);
 
             assertThat(reported.join()).isInstanceOf(CancellationException.class);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Tag("slow")
+    void calls_end_although_more_callbacks_wait_for_other_calls_than_there_are_threads(boolean hasOwnExecutor) {
+        node.batches = request -> late.thenApply(any -> Reply.json(
+                        Collections.nCopies(new JsonArray(request.body()).size(), "{\"status\":200,\"text\":\"v\"}")
+                                .toString()))
+                .join();
+        Gramme.Builder builder = Gramme.builder(node.url()).timeout(PATIENCE);
+        ExecutorService twoThreads =
+                Executors.newFixedThreadPool(2, Thread.ofVirtual().factory());
+        if (hasOwnExecutor) {
+            builder.executor(twoThreads).timeout(Duration.ofMillis(500));
+        }
+        try (Gramme client = builder.connect()) {
+            AsyncBucket<String> texts = client.async().bucket("b", String.class);
+            CompletableFuture<?>[] nested = IntStream.range(0, 300)
+                    .mapToObj(i -> texts.get("k" + i)
+                            .thenApply(first ->
+                                    texts.get("other").toCompletableFuture().join())
+                            .toCompletableFuture())
+                    .toArray(CompletableFuture<?>[]::new);
+            late.complete(Reply.of(200, "v"));
+
+            assertThat(CompletableFuture.allOf(nested).handle((all, failure) -> hasOwnExecutor || failure == null))
+                    .succeedsWithin(PATIENCE.dividedBy(2))
+                    .isEqualTo(true);
+        } finally {
+            twoThreads.shutdownNow();
         }
     }
 

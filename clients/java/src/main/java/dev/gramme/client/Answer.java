@@ -40,6 +40,8 @@ record Answer(
             "retryAfter",
             "gramme-stream-ended",
             "streamEnded",
+            "gramme-ring",
+            "ring",
             "gramme-shards",
             "shards");
 
@@ -117,6 +119,11 @@ record Answer(
     /** Whether the key has no value. A 404 of a proxy, or for a wrong path, does not say that. */
     boolean isAbsent() {
         return status == 404 && problem("type").equals("urn:gramme:problem:key-not-found");
+    }
+
+    /** Whether a node has refused this copy of a write because of its {@link WriteDates}. */
+    boolean isLate() {
+        return problem("type").equals("urn:gramme:problem:late-attempt");
     }
 
     String problem(String member) {

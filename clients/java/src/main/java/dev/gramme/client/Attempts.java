@@ -64,8 +64,12 @@ public final class Attempts {
      * attempt gets at most 30% of the timeout, so that there is time for a third node if two do not answer.
      */
     public long patienceNanos(long nowNanos) {
-        long leftNanos = deadlineNanos - nowNanos;
+        long leftNanos = leftNanos(nowNanos);
         return leftNanos < timeoutNanos / 10 ? 0 : Math.min(leftNanos, timeoutNanos / 10 * 3);
+    }
+
+    long leftNanos(long nowNanos) {
+        return deadlineNanos - nowNanos;
     }
 
     /** Returns the first of these nodes that has not been asked in this round. */
@@ -79,7 +83,16 @@ public final class Attempts {
         this.retryAfterNanos = Math.max(this.retryAfterNanos, retryAfterNanos);
         askedInRound.add(node);
         mayHaveActed |= isWrite && isIndeterminate(status, outcome);
+        return isWorthRetrying(status);
+    }
+
+    static boolean isWorthRetrying(int status) {
         return status >= 500 || status == 408 || status == 429;
+    }
+
+    /** Whether an attempt so far may have been applied, or may still be. */
+    public boolean mayHaveActed() {
+        return mayHaveActed;
     }
 
     /** Returns the pause before the next attempt: none until all nodes were asked. {@code random} is in [0, 1). */

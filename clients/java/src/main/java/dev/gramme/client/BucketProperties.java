@@ -27,15 +27,15 @@ final class BucketProperties {
     private record CachedIndexes(JsonNode indexes, long readNanos) {}
 
     private final Requests requests;
-    private final Nodes nodes;
+    private final Router router;
     /** A bucket that is strong stays so. */
     private final Set<String> strongBuckets = ConcurrentHashMap.newKeySet();
 
     private final Map<String, CachedIndexes> indexes = new ConcurrentHashMap<>();
 
-    BucketProperties(Requests requests, Nodes nodes) {
+    BucketProperties(Requests requests, Router router) {
         this.requests = requests;
-        this.nodes = nodes;
+        this.router = router;
     }
 
     private static String path(String bucket) {
@@ -146,12 +146,13 @@ final class BucketProperties {
 
     /** Returns the new properties once each node that answers has them, or has had two seconds for that. */
     private CompletableFuture<JsonNode> set(Call call, String bucket, JsonNode wanted) {
-        CompletableFuture<JsonNode> known = put(call, bucket, wanted);
-        for (String node : nodes.urls()) {
-            known = known.thenCompose(set -> awaitNode(call, node, bucket, seen -> agree(wanted, set, seen), 1)
-                    .thenApply(any -> set));
-        }
-        return known.whenComplete((set, failure) -> indexes.remove(bucket));
+        return put(call, bucket, wanted)
+                .thenCompose(set -> router.all(call)
+                        .thenCompose(nodes -> CompletableFuture.allOf(nodes.stream()
+                                .map(node -> awaitNode(call, node, bucket, seen -> agree(wanted, set, seen), 1))
+                                .toArray(CompletableFuture<?>[]::new)))
+                        .thenApply(all -> set))
+                .whenComplete((set, failure) -> indexes.remove(bucket));
     }
 
     /** A change may need a majority of the members, but a service whose bucket is set up must start without one. */
@@ -160,7 +161,7 @@ final class BucketProperties {
                 requests.write(call, Request.write("PUT", path(bucket)).withJson(wanted), false);
         return Call.recover(
                         written,
-                        e -> requests.probe(call, nodes.order(0).get(0), path(bucket), PROBE_NANOS)
+                        e -> requests.probe(call, router.order().get(0), path(bucket), PROBE_NANOS)
                                 .thenCompose(present -> present.status() == 200 && agree(wanted, wanted, present.json())
                                         ? completedFuture(present)
                                         : written))

@@ -23,11 +23,18 @@ final class Call {
     private final boolean isBlocking;
     private final Supplier<String> authorization;
     private final Map<String, String> headers;
+    private final CallListener.Observation observation;
     private final Set<Runnable> waits = ConcurrentHashMap.newKeySet();
     private volatile String abortReason = "";
 
     /** The supplier may depend on the caller's thread, so a call that leaves that thread asks it now. */
-    Call(Executor executor, boolean isBlocking, Supplier<String> authorization, Map<String, String> headers) {
+    Call(
+            Executor executor,
+            boolean isBlocking,
+            Supplier<String> authorization,
+            Map<String, String> headers,
+            CallListener.Observation observation) {
+        this.observation = observation;
         this.executor = executor;
         this.isBlocking = isBlocking;
         this.authorization = isBlocking ? authorization : captured(authorization);
@@ -47,7 +54,15 @@ final class Call {
 
     /** Returns a call with the same credentials that goes on after this one. It must run no code of the application. */
     Call detached() {
-        return new Call(Runnable::run, false, authorization, headers);
+        return new Call(Runnable::run, false, authorization, headers, failure -> {});
+    }
+
+    void hedged() {
+        try {
+            observation.hedged();
+        } catch (RuntimeException e) {
+            Calls.warn("The CallListener failed after a hedge: " + e);
+        }
     }
 
     boolean isBlocking() {

@@ -39,6 +39,9 @@ public interface CallListener {
          */
         void ended(@Nullable Throwable failure);
 
+        /** Called whenever a request of the call goes to a further node, because the first takes unusually long. */
+        default void hedged() {}
+
         /** Returns request headers, such as {@code traceparent}. Only calls with equal headers share a batch. */
         default Map<String, String> headers() {
             return Map.of();

@@ -12,16 +12,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the {@link Task}s of a client. A blocking caller runs the steps of its task on its own thread, so the
@@ -30,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class Calls {
     private static final String CLOSED = "the client is closed";
     private static final String INTERRUPTED = "interrupted";
-    private static final int MIN_THREADS = 16;
+
     private static final List<String> EVENT_LOOPS = List.of(
             "vert.x-eventloop-",
             "reactor-http-",
@@ -38,7 +33,7 @@ final class Calls {
             "epollEventLoopGroup-",
             "multiThreadIoEventLoopGroup-");
 
-    private final Executor executor;
+    private final Steps steps;
     private final Supplier<String> authorization;
     private final Supplier<Map<String, String>> headers;
     private final CallListener listener;
@@ -47,46 +42,22 @@ final class Calls {
     private final Set<String> warned = ConcurrentHashMap.newKeySet();
     private volatile boolean isClosed;
 
-    Calls(
-            @Nullable Executor executor,
-            Supplier<String> authorization,
-            Supplier<Map<String, String>> headers,
-            CallListener listener) {
-        this.executor = executor == null ? newPool() : executor;
+    Calls(Steps steps, Supplier<String> authorization, Supplier<Map<String, String>> headers, CallListener listener) {
+        this.steps = steps;
         this.authorization = authorization;
         this.headers = headers;
         this.listener = listener;
     }
 
-    /** Idle threads end, so the pool needs no shutdown. */
-    private static Executor newPool() {
-        int size = Math.max(MIN_THREADS, 2 * Runtime.getRuntime().availableProcessors());
-        AtomicInteger started = new AtomicInteger();
-        ClassLoader application = Thread.currentThread().getContextClassLoader();
-        ThreadPoolExecutor pool =
-                new ThreadPoolExecutor(size, size, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), work -> {
-                    Thread thread = new Thread(null, work, "gramme-client-" + started.incrementAndGet(), 0, false);
-                    thread.setDaemon(true);
-                    thread.setContextClassLoader(application);
-                    return thread;
-                });
-        pool.allowCoreThreadTimeOut(true);
-        return pool;
-    }
-
-    /** Runs a step on the executor. If that refuses, the step runs here, because its call would otherwise never end. */
+    /** Runs a step that belongs to no call. */
     void execute(Runnable step) {
-        try {
-            executor.execute(step);
-        } catch (RejectedExecutionException refused) {
-            step.run();
-        }
+        steps.ofNewCall().execute(step);
     }
 
     /** Starts a task. Cancelling the result aborts it. */
     <R> CompletableFuture<R> start(Task<R> task) {
         CallListener.Observation observation = observe(task);
-        Call call = new Call(this::execute, false, authorization, headersOf(observation));
+        Call call = new Call(steps.ofNewCall(), false, authorization, headersOf(observation), observation);
         CompletableFuture<R> result = run(task, call, observation);
         result.whenComplete((value, failure) -> call.abort("cancelled"));
         return result;
@@ -104,9 +75,9 @@ final class Calls {
 
     private <R> R block(Task<R> task, Consumer<Call> ifInterrupted) {
         warnOnEventLoop(task);
-        BlockingQueue<Runnable> steps = new LinkedBlockingQueue<>();
+        BlockingQueue<Runnable> own = new LinkedBlockingQueue<>();
         CallListener.Observation observation = observe(task);
-        Call call = new Call(steps::add, true, authorization, headersOf(observation));
+        Call call = new Call(own::add, true, authorization, headersOf(observation), observation);
         if (Thread.currentThread().isInterrupted()) {
             ifInterrupted.accept(call);
         }
@@ -114,7 +85,7 @@ final class Calls {
         boolean wasInterrupted = false;
         while (!result.isDone()) {
             try {
-                steps.take().run();
+                own.take().run();
             } catch (InterruptedException e) {
                 wasInterrupted = true;
                 ifInterrupted.accept(call);

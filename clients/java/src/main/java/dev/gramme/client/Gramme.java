@@ -48,17 +48,23 @@ public class Gramme implements AutoCloseable {
         HttpClient client = builder.http.build();
         Nodes nodes = new Nodes(builder.urls, builder.remoteUrls, () -> client, builder.authorization);
         http = client;
-        calls = new Calls(builder.executor, builder.authorization, builder.headers, builder.listener);
-        requests = new Requests(nodes, builder.timeout, builder.isLocal ? "local" : builder.isStrict ? "strict" : "");
-        buckets = new BucketProperties(requests, nodes);
-        readiness = Readiness.probe(requests, nodes);
+        calls = new Calls(
+                new Steps(builder.executor, builder.timeout), builder.authorization, builder.headers, builder.listener);
+        Router router = new Router(nodes, builder.discovers, builder.hedges);
+        requests = new Requests(
+                router,
+                new Hedging(builder.hedges),
+                builder.timeout,
+                builder.isLocal ? "local" : builder.isStrict ? "strict" : "");
+        buckets = new BucketProperties(requests, router);
+        readiness = Readiness.probe(requests, router);
         mapper = builder.mapper != null ? builder.mapper : Jackson2Mapper.withDefaults();
         exemptions = new Exemptions(mapper);
         leases = new Leases(calls, requests);
     }
 
     /**
-     * Returns a client with the default settings. Name several nodes, so that it can fail over. One string may have
+     * Returns a client with the default settings. It finds the other nodes once one has answered. One string may have
      * several URLs, separated by commas.
      */
     public static Gramme connect(String... urls) {
@@ -163,6 +169,8 @@ public class Gramme implements AutoCloseable {
         private Duration timeout = Duration.ofSeconds(10);
         private boolean isStrict;
         private boolean isLocal;
+        private boolean discovers = true;
+        private boolean hedges = true;
         private List<String> remoteUrls = List.of();
         private @Nullable ValueMapper mapper;
         private @Nullable Executor executor;
@@ -237,6 +245,18 @@ public class Gramme implements AutoCloseable {
             return this;
         }
 
+        /** Whether to find the other nodes, and send each call to an owner of its key. On by default. */
+        public Builder discovery(boolean enabled) {
+            discovers = enabled;
+            return this;
+        }
+
+        /** Whether to ask a second node if the first takes unusually long. On by default. */
+        public Builder hedging(boolean enabled) {
+            hedges = enabled;
+            return this;
+        }
+
         /** Names nodes in other data centres. They are asked only while those of the own site fail. */
         public Builder remote(String... urls) {
             remoteUrls = List.of(urls);
@@ -267,6 +287,7 @@ public class Gramme implements AutoCloseable {
 
         /**
          * Sets where asynchronous calls run your functions and complete. By default the client has a pool of its own.
+         * It also uses that pool for a call that your executor keeps waiting beyond the timeout.
          */
         public Builder executor(Executor callbacks) {
             executor = callbacks;

@@ -24,6 +24,8 @@ class GrammeProducer {
         config.getOptionalValue("gramme.client.ca", String.class).map(Path::of).ifPresent(builder::ca);
         config.getOptionalValue("gramme.client.timeout", Duration.class).ifPresent(builder::timeout);
         config.getOptionalValue("gramme.client.strict", Boolean.class).ifPresent(builder::strict);
+        config.getOptionalValue("gramme.client.discovery", Boolean.class).ifPresent(builder::discovery);
+        config.getOptionalValue("gramme.client.hedging", Boolean.class).ifPresent(builder::hedging);
         config.getOptionalValue("gramme.client.local", Boolean.class).ifPresent(builder::local);
         config.getOptionalValue("gramme.client.remote-urls", String[].class).ifPresent(builder::remote);
         return (mapper.isResolvable() ? builder.mapper(mapper.get()) : builder).connect();

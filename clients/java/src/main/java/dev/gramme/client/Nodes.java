@@ -33,7 +33,7 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 
 /**
- * The nodes that a client may ask, and the order in which to ask them. Thread-safe. The command line uses this class
+ * The URLs that a client was given, and the order in which to ask them. Thread-safe. The command line uses this class
  * too; applications do not need it.
  */
 public final class Nodes {
@@ -145,8 +145,7 @@ public final class Nodes {
         List<String> shunned = new ArrayList<>();
         for (int i = 0; i < urls.size(); i++) {
             String url = urls.get(i);
-            Long silentSince = silentSinceNanos.get(url);
-            if (silentSince != null && now - silentSince < SHUNNED_NANOS) {
+            if (isShunned(url, now)) {
                 shunned.add(url);
             } else if (i < nearCount) {
                 order.add(url);
@@ -160,6 +159,19 @@ public final class Nodes {
         order.addAll(far);
         order.addAll(shunned);
         return order;
+    }
+
+    boolean isShunned(String url, long nowNanos) {
+        Long silentSince = silentSinceNanos.get(url);
+        return silentSince != null && nowNanos - silentSince < SHUNNED_NANOS;
+    }
+
+    boolean isRemote(String url) {
+        return urls.indexOf(url) >= nearCount;
+    }
+
+    Nodes withoutCredentials() {
+        return new Nodes(urls, http, () -> "");
     }
 
     List<String> nextOrder() {
@@ -195,6 +207,10 @@ public final class Nodes {
                         silentSinceNanos.remove(url);
                         return reader.apply(received);
                     }
+                    // Discovered nodes come and go.
+                    silentSinceNanos
+                            .keySet()
+                            .removeIf(other -> !urls.contains(other) && !isShunned(other, System.nanoTime()));
                     silentSinceNanos.put(url, System.nanoTime());
                     exchange.cancel(true);
                     return reader.apply(

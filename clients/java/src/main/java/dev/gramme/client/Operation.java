@@ -28,6 +28,8 @@ record Operation(String path, ObjectNode fields) {
             "If-None-Match",
             "idempotencyKey",
             "Idempotency-Key",
+            "attempt",
+            "Gramme-Attempt",
             "prefer",
             "Prefer");
 
@@ -49,6 +51,11 @@ record Operation(String path, ObjectNode fields) {
     Operation withMetadata(Map<String, String> metadata) {
         metadata.forEach((name, value) -> fields.withObjectProperty("metadata").put(name, value));
         return this;
+    }
+
+    /** Returns a copy with the {@link WriteDates} of one attempt, or this operation if there are none. */
+    Operation dated(String attempt) {
+        return attempt.isEmpty() ? this : new Operation(path, fields.deepCopy().put("attempt", attempt));
     }
 
     /** Asks for the patched document, which a batch can't return. */

@@ -15,8 +15,8 @@ final class Readiness {
 
     private Readiness() {}
 
-    static Task<Boolean> probe(Requests requests, Nodes nodes) {
-        return new Task<>("isReady", "", call -> isAnyReady(call, requests, nodes.order(0)));
+    static Task<Boolean> probe(Requests requests, Router router) {
+        return new Task<>("isReady", "", call -> isAnyReady(call, requests, router.order()));
     }
 
     private static CompletableFuture<Boolean> isAnyReady(Call call, Requests requests, List<String> nodes) {

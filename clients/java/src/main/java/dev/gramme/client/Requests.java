@@ -10,7 +10,11 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * Sends the requests of a {@link Call}, with failover by {@link Retries}. It decides whether an {@link Operation}
@@ -28,7 +32,8 @@ final class Requests {
     /** The cluster remembers a transaction for a day. */
     private static final long MAX_TRANSACTION_NANOS = TimeUnit.HOURS.toNanos(1);
 
-    private final Nodes nodes;
+    private final Router router;
+    private final Hedging hedging;
     private final long timeoutNanos;
     private final String quorum;
     private final Map<Lane, SharedBatches> lanes = new ConcurrentHashMap<>();
@@ -36,12 +41,13 @@ final class Requests {
 
     /**
      * Only calls of one lane share a batch. So a get never waits for an fsync, a local bucket never waits for a strong
-     * one across sites, and no call is sent with another user's token.
+     * one across sites, no key waits for another's slow node, and no call is sent with another user's token.
      */
-    private record Lane(boolean isWrite, String bucket, Map<String, String> headers) {}
+    private record Lane(String node, boolean isWrite, String bucket, Map<String, String> headers) {}
 
-    Requests(Nodes nodes, Duration timeout, String quorum) {
-        this.nodes = nodes;
+    Requests(Router router, Hedging hedging, Duration timeout, String quorum) {
+        this.router = router;
+        this.hedging = hedging;
         this.timeoutNanos = timeout.toNanos();
         this.quorum = quorum.isEmpty() ? "" : "&quorum=" + quorum;
     }
@@ -56,13 +62,14 @@ final class Requests {
     }
 
     CompletableFuture<Answer> read(Call call, String path) {
-        return send(call, Request.get(path), () -> attempts(false), false);
+        return send(call, Request.get(path), Routing.Copies.READ, false);
     }
 
     /** Sends a GET that one node may hold for some seconds. If that fails, it reads {@code fallback} with failover. */
     CompletableFuture<Answer> poll(Call call, String path, int waitSeconds, String fallback) {
-        long patienceNanos = attempts(false).patienceNanos(System.nanoTime()) + TimeUnit.SECONDS.toNanos(waitSeconds);
-        return probe(call, nodes.nextOrder().get(0), path, patienceNanos)
+        long patienceNanos = attempts(Routing.Copies.READ, timeoutNanos).patienceNanos(System.nanoTime())
+                + TimeUnit.SECONDS.toNanos(waitSeconds);
+        return probe(call, router.order().get(0), path, patienceNanos)
                 .thenCompose(answer -> answer.status() == 200 ? completedFuture(answer) : read(call, fallback));
     }
 
@@ -73,7 +80,7 @@ final class Requests {
         }
         try {
             CompletableFuture<Answer> sent =
-                    nodes.send(node, Request.get(path), call.headers(), patienceNanos, answer -> answer);
+                    router.send(node, Request.get(path), call.headers(), patienceNanos, answer -> answer);
             return call.await(sent, () -> {
                 sent.cancel(true);
                 return Answer.none(node, false, call.abortReason());
@@ -85,17 +92,20 @@ final class Requests {
 
     /** See {@link Attempts#outcome} for the last parameter. */
     CompletableFuture<Answer> write(Call call, Request request, boolean remembersRefusals) {
-        return send(call, request, () -> attempts(true), remembersRefusals);
+        return send(call, request, Routing.Copies.NONE, remembersRefusals);
     }
 
     CompletableFuture<Answer> commit(Call call, ArrayNode operations) {
-        Supplier<Attempts> attempts = () -> new Attempts(true, timeoutNanos, MAX_TRANSACTION_NANOS, System.nanoTime());
-        String path = "/v1/transactions" + timeout(attempts.get().patienceNanos(System.nanoTime()));
-        return send(call, Request.write("POST", path).withJson(operations), attempts, true);
+
+        String path = "/v1/transactions"
+                + timeout(attempts(Routing.Copies.REMEMBERED, timeoutNanos).patienceNanos(System.nanoTime()));
+        return send(call, Request.write("POST", path).withJson(operations), Routing.Copies.REMEMBERED, true);
     }
 
-    private Attempts attempts(boolean isWrite) {
-        return new Attempts(isWrite, timeoutNanos, System.nanoTime());
+    private static Attempts attempts(Routing.Copies copies, long leftNanos) {
+        return copies == Routing.Copies.REMEMBERED
+                ? new Attempts(true, leftNanos, MAX_TRANSACTION_NANOS, System.nanoTime())
+                : new Attempts(copies != Routing.Copies.READ, leftNanos, System.nanoTime());
     }
 
     /** The node gives up first. It then says what it has done, and answers the operations that were quick. */
@@ -104,10 +114,10 @@ final class Requests {
     }
 
     private CompletableFuture<Answer> send(
-            Call call, Request request, Supplier<Attempts> attempts, boolean remembersRefusals) {
+            Call call, Request request, Routing.Copies copies, boolean remembersRefusals) {
         Retries.Sender sender =
-                (open, node, headers, patience) -> nodes.send(node.get(), request, headers, patience, List::of);
-        return retry(call, 1, attempts, sender)
+                (open, node, dates, headers, patience) -> router.send(node, request, headers, patience, List::of);
+        return retry(call, Routing.of(request, copies, remembersRefusals), 1, sender)
                 .thenApply(parts -> parts.get(0).result(request.path(), remembersRefusals));
     }
 
@@ -117,12 +127,14 @@ final class Requests {
      * @param isStrong is asked only if the outcome depends on it
      */
     CompletableFuture<Answer> run(Call call, Operation operation, Supplier<CompletableFuture<Boolean>> isStrong) {
-        Retries.Sender sender = (open, node, headers, patience) -> open.get(0).wasSent() || operation.returnsValue()
-                ? ask(node.get(), List.of(operation), headers, patience)
-                : batchesOf(operation, headers)
-                        .send(operation, batch -> ask(node.get(), batch, headers, patience))
-                        .thenApply(List::of);
-        return retry(call, 1, () -> attempts(operation.isWrite()), sender).thenCompose(parts -> {
+        AtomicBoolean mayShare = new AtomicBoolean(!operation.returnsValue());
+        Retries.Sender sender = (open, node, dates, headers, patience) -> mayShare.getAndSet(false)
+                ? batchesOf(node, operation, headers)
+                        .send(operation.dated(dates), batch -> ask(node, batch, headers, patience))
+                        .thenApply(List::of)
+                : ask(node, List.of(operation.dated(dates)), headers, patience);
+        Routing routing = Routing.of(List.of(operation), isStrong);
+        return retry(call, routing, 1, sender).thenCompose(parts -> {
             Retries.Part only = parts.get(0);
             return only.outcome(true) == only.outcome(false)
                     ? completedFuture(only.result(operation.path(), false))
@@ -132,12 +144,14 @@ final class Requests {
         });
     }
 
-    private SharedBatches batchesOf(Operation operation, Map<String, String> headers) {
+    private SharedBatches batchesOf(String node, Operation operation, Map<String, String> headers) {
         if (lanes.size() >= MAX_LANES) {
             lanes.clear();
         }
         String bucket = operation.fields().path("bucket").asText();
-        return lanes.computeIfAbsent(new Lane(operation.isWrite(), bucket, headers), first -> new SharedBatches());
+        return lanes.computeIfAbsent(
+                new Lane(node, operation.isWrite(), bucket, headers),
+                first -> new SharedBatches(router.order().size()));
     }
 
     /** Runs operations in batches of their own, and stops after the first batch in which one does not succeed. */
@@ -151,12 +165,11 @@ final class Requests {
             return completedFuture(answers);
         }
         boolean isWrite = batch.get(0).isWrite();
-        Retries.Sender sender = (open, node, headers, patience) -> ask(
-                node.get(), open.stream().map(part -> batch.get(part.index())).toList(), headers, patience);
-        return retry(call, batch.size(), () -> attempts(isWrite), sender).thenCompose(parts -> {
+        return runAtOwners(call, batch).thenCompose(parts -> {
             try {
-                parts.forEach(
-                        part -> answers.add(part.result(batch.get(part.index()).path(), false)));
+                for (int i = 0; i < parts.size(); i++) {
+                    answers.add(parts.get(i).result(batch.get(i).path(), false));
+                }
             } catch (RequestFailedException e) {
                 boolean isPartlyDone = !answers.isEmpty()
                         || parts.stream().anyMatch(part -> part.outcome(false) != Attempts.Outcome.FAILED);
@@ -167,6 +180,31 @@ final class Requests {
             }
             return runRest(call, operations, answers);
         });
+    }
+
+    /** Sends each node the operations on its own keys, all at once, and returns their parts in the given order. */
+    private CompletableFuture<List<Retries.Part>> runAtOwners(Call call, List<Operation> operations) {
+        Map<String, List<Integer>> byOwner = IntStream.range(0, operations.size())
+                .boxed()
+                .collect(Collectors.groupingBy(i -> operations.get(i).fields().has("sort")
+                        ? ""
+                        : router.ownerFor(operations.get(i).path())));
+        Retries.Part[] all = new Retries.Part[operations.size()];
+        List<CompletableFuture<Void>> batches = new ArrayList<>();
+        for (List<Integer> indexes : byOwner.values()) {
+            List<Operation> batch = indexes.stream().map(operations::get).toList();
+            Retries.Sender sender = (open, node, dates, headers, patience) -> ask(
+                    node,
+                    open.stream()
+                            .map(part -> batch.get(part.index()).dated(dates))
+                            .toList(),
+                    headers,
+                    patience);
+            batches.add(retry(call, Routing.of(batch, () -> completedFuture(false)), batch.size(), sender)
+                    .thenAccept(parts -> parts.forEach(part -> all[indexes.get(part.index())] = part)));
+        }
+        return CompletableFuture.allOf(batches.toArray(CompletableFuture<?>[]::new))
+                .thenApply(done -> List.of(all));
     }
 
     private static List<Operation> firstBatch(List<Operation> operations) {
@@ -182,20 +220,25 @@ final class Requests {
         return batch;
     }
 
-    private CompletableFuture<List<Retries.Part>> retry(
-            Call call, int parts, Supplier<Attempts> attempts, Retries.Sender sender) {
+    private CompletableFuture<List<Retries.Part>> retry(Call call, Routing routing, int parts, Retries.Sender sender) {
+        long endNanos = System.nanoTime() + timeoutNanos;
+        LongFunction<Retries> retries = leftNanos ->
+                new Retries(call, router, hedging, routing, parts, () -> attempts(routing.copies(), leftNanos), sender);
         if (call.isBlocking()) {
-            return new Retries(call, nodes, parts, attempts, sender).run();
+            return retries.apply(timeoutNanos).run();
         }
-        CompletableFuture<Boolean> hasSlot = asyncSlots.acquire(timeoutNanos);
-        return (hasSlot.isDone() ? hasSlot : call.await(hasSlot, () -> false))
-                .thenCompose(isAdmitted -> {
-                    Retries retries = new Retries(call, nodes, parts, attempts, sender);
-                    return isAdmitted || call.isAborted()
-                            ? retries.run()
-                            : retries.refuse("not sent, because " + MAX_ASYNC_IN_FLIGHT
-                                    + " earlier calls were in flight until the timeout. Start fewer calls at a time");
-                })
+        // The wait counts towards the timeout, and must leave time for an attempt.
+        CompletableFuture<Boolean> hasSlot = asyncSlots.acquire(timeoutNanos / 10 * 8);
+        boolean hasWaited = !hasSlot.isDone();
+        return (hasWaited ? call.await(hasSlot, () -> false) : hasSlot)
+                .thenCompose(
+                        isAdmitted -> isAdmitted || call.isAborted()
+                                ? retries.apply(hasWaited ? endNanos - System.nanoTime() : timeoutNanos)
+                                        .run()
+                                : retries.apply(0)
+                                        .refuse(
+                                                "not sent, because " + MAX_ASYNC_IN_FLIGHT
+                                                        + " earlier calls were in flight until the timeout. Start fewer calls at a time"))
                 .whenComplete((ended, failure) -> {
                     hasSlot.complete(false);
                     if (hasSlot.join()) {
@@ -209,8 +252,8 @@ final class Requests {
         String query = timeout(patienceNanos) + quorum;
         Operation first = operations.get(0);
         return operations.size() == 1 && first.prefersOwnRequest()
-                ? nodes.send(node, first.asRequest(query), headers, patienceNanos, List::of)
-                : nodes.send(
+                ? router.send(node, first.asRequest(query), headers, patienceNanos, List::of)
+                : router.send(
                         node,
                         Request.batch(query, operations),
                         headers,

@@ -4,17 +4,23 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The retry loop of one HTTP request: it sends, records the answers, pauses and sends again, as {@link Attempts}
- * decides. Each operation of a batch is a {@link Part} with its own attempts, and only the parts that are still
+ * decides. Each attempt is a {@link Race}.
+ *
+ * <p>Each operation of a batch is a {@link Part} with its own attempts, and only the parts that are still
  * <em>open</em>, without a final answer, are sent again. One step runs at a time, so it needs no locks.
  */
 final class Retries {
@@ -22,18 +28,17 @@ final class Retries {
         /**
          * Sends these parts in one request, and returns an answer for each. Cancelling the result ends the request.
          *
-         * @param node chooses the node when the request is sent
+         * @param dates see {@link WriteDates#next}; empty unless this is a write that may be hedged
          */
         CompletableFuture<List<Answer>> send(
-                List<Part> open, Supplier<String> node, Map<String, String> headers, long patienceNanos);
+                List<Part> open, String node, String dates, Map<String, String> headers, long patienceNanos);
     }
 
     /** A request or operation, and its attempts so far. */
     static final class Part {
         private final int index;
         private final Attempts attempts;
-        private Answer last = Answer.none("", false, "not sent");
-        private boolean wasSent;
+        private Answer last = Answer.none("", false, "not sent before the timeout");
 
         private Part(int index, Attempts attempts) {
             this.index = index;
@@ -44,14 +49,29 @@ final class Retries {
             return index;
         }
 
-        boolean wasSent() {
-            return wasSent;
+        /** Records the answers to all copies, the most telling one last, and returns whether to try again. */
+        private boolean ended(Stream<Answer> copies) {
+            boolean isOpen = true;
+            for (Answer answer :
+                    copies.sorted(Comparator.comparingInt(Part::weight)).toList()) {
+                isOpen = ended(answer);
+            }
+            return isOpen;
         }
 
-        /** Returns whether to try again. */
+        private static int weight(Answer answer) {
+            if (answer.isLate() || Attempts.isWorthRetrying(answer.status())) {
+                return 0;
+            }
+            return answer.status() == 200 ? 3 : answer.status() <= 300 ? 2 : 1;
+        }
+
         private boolean ended(Answer answer) {
             last = answer;
-            wasSent = true;
+            if (answer.isLate()) {
+                // A write that can start over does so at once, and may ask the same node.
+                return !attempts.mayHaveActed() || attempts.ended(answer.node(), 503, "failed", 0);
+            }
             long retryAfterNanos =
                     TimeUnit.SECONDS.toNanos(answer.fields().path("retryAfter").asInt());
             return attempts.ended(answer.node(), answer.status(), answer.problem("outcome"), retryAfterNanos);
@@ -79,14 +99,35 @@ final class Retries {
         }
     }
 
+    /** For a kind of request that has not been measured yet. */
+    private static final long FIRST_DELAY_NANOS = 250_000_000;
+
+    private static final int MAX_RESTARTS = 2;
+
     private final Call call;
-    private final Nodes nodes;
+    private final Router router;
+    private final Hedging hedging;
+    private final Routing routing;
     private final Sender sender;
     private final List<Part> parts;
+    private @Nullable WriteDates dates;
+    /** How often nodes have refused the dates. */
+    private int restarts;
 
-    Retries(Call call, Nodes nodes, int count, Supplier<Attempts> attempts, Sender sender) {
+    private int nodeCount = 1;
+
+    Retries(
+            Call call,
+            Router router,
+            Hedging hedging,
+            Routing routing,
+            int count,
+            Supplier<Attempts> attempts,
+            Sender sender) {
         this.call = call;
-        this.nodes = nodes;
+        this.router = router;
+        this.hedging = hedging;
+        this.routing = routing;
         this.sender = sender;
         this.parts = IntStream.range(0, count)
                 .mapToObj(i -> new Part(i, attempts.get()))
@@ -95,6 +136,7 @@ final class Retries {
 
     /** Returns all parts once none is worth another attempt. */
     CompletableFuture<List<Part>> run() {
+        hedging.began();
         return attempt(parts);
     }
 
@@ -116,36 +158,74 @@ final class Retries {
         try {
             headers = call.headers();
         } catch (RuntimeException noToken) {
-            return ended(open, Collections.nCopies(open.size(), Answer.of("", false, noToken)));
+            return ended(open, List.of(Collections.nCopies(open.size(), Answer.of("", false, noToken))));
         }
         Part first = open.get(0);
         long patienceNanos = first.attempts.patienceNanos(System.nanoTime());
-        if (patienceNanos == 0) {
+        if (patienceNanos <= 0) {
             return completedFuture(parts);
         }
-        // A shared batch, which is always a first attempt, chooses its node later and on another thread.
-        Supplier<String> node = first.wasSent
-                ? () -> first.attempts.node(nodes.nextOrder())
-                : () -> nodes.nextOrder().get(0);
-        CompletableFuture<List<Answer>> sent = sender.send(open, node, headers, patienceNanos);
-        return call.await(sent, () -> {
-                    sent.cancel(true);
-                    return Collections.nCopies(open.size(), Answer.none("", true, call.abortReason()));
-                })
-                .thenCompose(answers -> ended(open, answers));
+        List<String> order = router.order(routing.path(), routing.copies() != Routing.Copies.READ || parts.size() > 1);
+        nodeCount = order.size();
+        long delayNanos = hedgeDelayNanos(patienceNanos);
+        if (routing.copies().needDates()) {
+            if (!mayHaveActed(open)) {
+                dates = newDates(delayNanos);
+            }
+            delayNanos = dates == null ? 0 : delayNanos;
+        }
+        Function<String, CompletableFuture<List<Answer>>> toNode = node -> {
+            long nowNanos = System.nanoTime();
+            long leftNanos = Math.max(1, Math.min(patienceNanos, first.attempts.leftNanos(nowNanos)));
+            return sender.send(open, node, dates == null ? "" : dates.next(nowNanos), headers, leftNanos);
+        };
+        return new Race(call, router, hedging, routing, open.size(), toNode)
+                .run(first.attempts.node(order), delayNanos, patienceNanos)
+                .thenCompose(copies -> ended(open, copies));
     }
 
-    private CompletableFuture<List<Part>> ended(List<Part> open, List<Answer> answers) {
+    private static boolean mayHaveActed(List<Part> open) {
+        return open.stream().anyMatch(part -> part.attempts.mayHaveActed());
+    }
+
+    /** Returns 0 if the attempt is not hedged. */
+    private long hedgeDelayNanos(long patienceNanos) {
+        KnownRing ring = router.ring();
+        boolean isSafe = routing.copies() == Routing.Copies.READ
+                || (routing.copies() != Routing.Copies.NONE && ring.allowsHedgedWrites());
+        if (!hedging.isEnabled || !isSafe || ring.size() == 1 || restarts >= MAX_RESTARTS) {
+            return 0;
+        }
+        long usualNanos = hedging.delayNanos(routing.kind());
+        long delayNanos = (usualNanos == 0 && ring.size() > 0 ? FIRST_DELAY_NANOS : usualNanos) << restarts;
+        return delayNanos < patienceNanos / 2 ? delayNanos : 0;
+    }
+
+    /** Returns null if the write can't be hedged. A node then has no reason to refuse it as late. */
+    private @Nullable WriteDates newDates(long delayNanos) {
+        long nowNanos = System.nanoTime();
+        long clusterMillis = router.clusterMillis(nowNanos);
+        return delayNanos == 0 || clusterMillis == 0 || hedging.restarts.isEmpty()
+                ? null
+                : new WriteDates(clusterMillis, delayNanos, nowNanos);
+    }
+
+    private CompletableFuture<List<Part>> ended(List<Part> open, List<List<Answer>> copies) {
         List<Part> again = new ArrayList<>();
         long pauseNanos = 0;
         for (int i = 0; i < open.size(); i++) {
             Part part = open.get(i);
-            if (part.ended(answers.get(i))) {
+            int index = i;
+            if (part.ended(copies.stream().map(answers -> answers.get(index)))) {
                 again.add(part);
                 double random = ThreadLocalRandom.current().nextDouble();
-                pauseNanos = Math.max(
-                        pauseNanos, part.attempts.pauseNanos(nodes.urls().size(), random));
+                pauseNanos = Math.max(pauseNanos, part.attempts.pauseNanos(nodeCount, random));
             }
+        }
+        if (dates != null && mayHaveActed(again)) {
+            pauseNanos = Math.max(pauseNanos, dates.waitNanos(System.nanoTime()));
+        } else if (again.stream().anyMatch(part -> part.last.isLate())) {
+            restarts += hedging.restarts.trySpend() ? 1 : MAX_RESTARTS;
         }
         if (again.isEmpty() || again.get(0).attempts.patienceNanos(System.nanoTime() + pauseNanos) == 0) {
             return completedFuture(parts);

@@ -9,13 +9,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Lets concurrent calls share batches. The first call opens a batch, which is sent as soon as fewer than {@link
- * #MAX_IN_FLIGHT} are in flight. Other calls join it while it waits, so a lone call never waits.
+ * Lets concurrent calls share batches. The first call opens a batch, which is sent as soon as it gets a slot.
+ * Other calls join it while it waits, so a lone call never waits.
  */
 final class SharedBatches {
     static final int MAX_OPERATIONS = 100;
     static final int MAX_BYTES = 256 << 10;
-    static final int MAX_IN_FLIGHT = 4;
+    /** The slots of all nodes together, except that each node has at least one. */
+    private static final int MAX_IN_FLIGHT = 4;
+
     /**
      * After this wait a batch is sent without a slot, so that a node that does not answer delays only its own batches.
      */
@@ -29,8 +31,13 @@ final class SharedBatches {
         boolean isOpen;
     }
 
-    private final Slots slots = new Slots(MAX_IN_FLIGHT);
+    private final Slots slots;
     private Batch latest = new Batch();
+
+    /** @param nodes how many nodes the calls are spread over, each with batches of its own */
+    SharedBatches(int nodes) {
+        slots = new Slots((MAX_IN_FLIGHT + nodes - 1) / nodes);
+    }
 
     /** Makes one attempt. {@code sender} runs only if this call opens the batch. */
     CompletableFuture<Answer> send(

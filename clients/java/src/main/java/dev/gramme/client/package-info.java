@@ -7,6 +7,9 @@
  * same idempotency key, and end while the cluster still remembers it. {@link Attempts} decides this without a clock or
  * a socket, so that the simulator can run it.
  *
+ * <p>The client knows the ring, and asks a key's owners directly (section 6.4). If one is slow, it asks another too. The
+ * copy that loses that race can't be called back, so {@link WriteDates} keep it from undoing later writes.
+ *
  * <p>Siblings are merged by the application (section 4.4), and {@link Bucket#update} carries the causal context from
  * the read to the write. Concurrent calls share batches, much as writes share an fsync in a group commit.
  *
@@ -21,7 +24,9 @@
  *   <li>{@code Calls} runs the task; a running task is a {@code Call}.
  *   <li>{@code Requests} turns its {@code Operation}s into HTTP requests, often by way of {@code SharedBatches}.
  *   <li>{@code Retries} repeats a request for as long as {@link Attempts} says.
- *   <li>{@link Nodes} sends each attempt, and returns an {@code Answer}.
+ *   <li>{@code Race} hedges an attempt when {@code Hedging} says, at the nodes that {@code Router} names. The router
+ *       knows the ring from {@code Discovery}, and slow nodes from {@code NodeHealth}.
+ *   <li>{@link Nodes} sends each copy, and returns an {@code Answer}.
  * </ol>
  *
  * <p>{@code Codec} converts values to and from JSON. For an update, {@code Edit} and {@code Rewrite} preserve what the

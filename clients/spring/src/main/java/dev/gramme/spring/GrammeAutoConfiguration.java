@@ -62,6 +62,8 @@ public final class GrammeAutoConfiguration {
                 .remote(properties.remoteUrls().toArray(String[]::new))
                 .timeout(properties.timeout())
                 .strict(properties.strict())
+                .discovery(properties.discovery())
+                .hedging(properties.hedging())
                 .local(properties.local());
         if (!properties.key().isEmpty()) {
             builder.key(Secrets.resolve("gramme.key", properties.key()));

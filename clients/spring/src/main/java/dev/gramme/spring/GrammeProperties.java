@@ -20,6 +20,8 @@ import org.springframework.boot.convert.DurationUnit;
  * @param timeout The total time for all attempts of a request.
  * @param strict Whether to use strict quorums.
  * @param local Whether to use quorums within the local site.
+ * @param discovery Whether to find the other nodes, and send each call to an owner of its key.
+ * @param hedging Whether to ask a second node if the first takes unusually long.
  * @param buckets The properties that each bucket gets when the application starts, as a JSON object.
  * @param caches The settings of single caches, by their names.
  */
@@ -36,6 +38,8 @@ public record GrammeProperties(
 
         boolean strict,
         boolean local,
+        @DefaultValue("true") boolean discovery,
+        @DefaultValue("true") boolean hedging,
         @DefaultValue Map<String, String> buckets,
         @DefaultValue AllCaches cache,
         @DefaultValue Map<String, OneCache> caches,

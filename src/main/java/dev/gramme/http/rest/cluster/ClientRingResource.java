@@ -92,7 +92,10 @@ public class ClientRingResource {
     @Path("node")
     public Uni<Reply> nodeRun(@Context RoutingContext http) {
         return requestRunner.show(
-                MeasuredOperation.CLUSTER, http, () -> new ClientRing.Run(runOf(node.id(), ring.view())));
+                MeasuredOperation.CLUSTER,
+                http,
+                () -> new ClientRing.Run(
+                        runOf(node.id(), ring.view()), ring.cluster().clusterId()));
     }
 
     private Known known() {

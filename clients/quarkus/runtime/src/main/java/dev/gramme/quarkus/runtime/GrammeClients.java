@@ -112,6 +112,8 @@ public class GrammeClients {
         own.tlsConfigurationName().map(tlsName -> sslContext(name, tlsName)).ifPresent(builder::sslContext);
         own.timeout().or(() -> ofProducer(name, "timeout", Duration.class)).ifPresent(builder::timeout);
         own.strict().or(() -> ofProducer(name, "strict", Boolean.class)).ifPresent(builder::strict);
+        own.discovery().or(() -> ofProducer(name, "discovery", Boolean.class)).ifPresent(builder::discovery);
+        own.hedging().or(() -> ofProducer(name, "hedging", Boolean.class)).ifPresent(builder::hedging);
         own.local().or(() -> ofProducer(name, "local", Boolean.class)).ifPresent(builder::local);
         warnIfUnencrypted(name, own);
         builder.mapper(mapper);

@@ -57,6 +57,12 @@ public interface GrammeConfig {
         /** Whether to use quorums within the local site. */
         Optional<Boolean> local();
 
+        /** Whether to find the other nodes, and send each call to an owner of its key: true by default. */
+        Optional<Boolean> discovery();
+
+        /** Whether to ask a second node if the first takes unusually long: true by default. */
+        Optional<Boolean> hedging();
+
         /** The properties that a bucket gets when the application starts, as a JSON object. */
         @ConfigDocMapKey("bucket-name")
         Map<String, String> buckets();

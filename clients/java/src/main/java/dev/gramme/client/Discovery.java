@@ -1,0 +1,152 @@
+package dev.gramme.client;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import java.net.InetAddress;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.net.UnknownHostException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the members of the cluster, and follows the ring (Dynamo, section 6.4). It does not poll: each response names
+ * its node's ring, which is fetched if it is new. Nodes before 0.6 name none. No call waits for any of this, because a
+ * missing or stale ring only costs a hop. Thread-safe.
+ */
+final class Discovery {
+    private static final long SECOND = 1_000_000_000L;
+    /** A call starts checks for no more addresses than it is likely to use. */
+    private static final int MAX_CHECKS = 3;
+
+    private final Nodes nodes;
+    private final Nodes anonymous;
+    private final boolean needsTls;
+    private final boolean usesAddresses;
+    private final AtomicInteger turn =
+            new AtomicInteger(ThreadLocalRandom.current().nextInt());
+    /** The IP addresses of given host names that have failed. They serve until members are known. */
+    private final Map<String, Address> resolved = new ConcurrentHashMap<>();
+
+    private final Map<String, Long> resolvedNanos = new HashMap<>();
+    private volatile KnownRing ring = KnownRing.NONE;
+    private volatile CompletableFuture<KnownRing> fetch = completedFuture(ring);
+    private long nextFetchNanos = System.nanoTime();
+
+    Discovery(Nodes nodes, boolean isEnabled) {
+        this.nodes = nodes;
+        this.anonymous = nodes.withoutCredentials();
+        this.needsTls = nodes.urls().stream().anyMatch(url -> url.startsWith("https:"));
+        // A URL with a path is a proxy's, and the links in its responses work nowhere else.
+        this.usesAddresses = isEnabled
+                && nodes.urls().stream()
+                        .allMatch(url -> URI.create(url).getPath().isEmpty());
+    }
+
+    KnownRing ring() {
+        return ring;
+    }
+
+    @Nullable
+    Address find(String url) {
+        Address member = ring.members().get(url);
+        return member != null ? member : resolved.get(url);
+    }
+
+    /** Returns the usable URLs: the owners of the key in {@code path}, and then the other members in turn. */
+    List<String> urls(String path, boolean prefersFirstOwner) {
+        KnownRing known = ring;
+        List<Address> owners = new ArrayList<>(known.ownersOf(path));
+        List<Address> all = new ArrayList<>((known.members().isEmpty() ? resolved : known.members()).values());
+        int distance = turn.getAndIncrement();
+        Collections.rotate(owners, prefersFirstOwner ? 0 : distance);
+        all.removeAll(owners);
+        Collections.rotate(all, distance);
+        all.addAll(0, owners);
+        long nowNanos = System.nanoTime();
+        List<String> usable = new ArrayList<>();
+        int checks = 0;
+        for (Address address : all) {
+            if (address.isUsable(nowNanos)) {
+                usable.add(address.url);
+            } else if (address.needsCheck(nowNanos) && checks++ < MAX_CHECKS) {
+                address.check(anonymous);
+            }
+        }
+        return usable;
+    }
+
+    /** Completes when all members have been checked, or after a second. */
+    CompletableFuture<Boolean> checkAll() {
+        return fetch.thenCompose(known -> CompletableFuture.allOf(known.members().values().stream()
+                        .map(address -> address.check(anonymous))
+                        .toArray(CompletableFuture<?>[]::new)))
+                .handle((all, failure) -> true)
+                .completeOnTimeout(false, SECOND, TimeUnit.NANOSECONDS);
+    }
+
+    /** A node in the client's site has named its ring, in response to a request with these headers. */
+    void heard(String url, String tag, Map<String, String> headers) {
+        if (!tag.equals(ring.tag())) {
+            fetchFrom(url, headers);
+        }
+    }
+
+    private synchronized void fetchFrom(String url, Map<String, String> headers) {
+        if (System.nanoTime() - nextFetchNanos >= 0) {
+            nextFetchNanos = System.nanoTime() + SECOND;
+            Map<String, String> untraced = new HashMap<>(headers);
+            untraced.remove("traceparent");
+            fetch = nodes.send(url, Request.get("/v1/ring"), untraced, 3 * SECOND, this::fetched);
+        }
+    }
+
+    private synchronized KnownRing fetched(Answer answer) {
+        long nowNanos = System.nanoTime();
+        if (answer.status() == 200) {
+            KnownRing next = ring.followedBy(answer.json(), needsTls);
+            // An older ring is that of a node that lags, unless the whole cluster has been replaced.
+            if (next.version() >= ring.version()
+                    || ring.members().values().stream().noneMatch(each -> each.isUsable(nowNanos))) {
+                ring = usesAddresses && next.size() > 1 ? next : next.withoutAddresses();
+            }
+        } else if (answer.status() < 500) {
+            nextFetchNanos = nowNanos + 30 * SECOND;
+        }
+        return ring;
+    }
+
+    /** A given URL has failed. Java connects only to the first address of a host name, so this looks for others. */
+    synchronized void failed(String url) {
+        Long lastNanos = resolvedNanos.get(url);
+        boolean isDue = lastNanos == null || System.nanoTime() - lastNanos > 5 * SECOND;
+        if (isDue && usesAddresses && !needsTls && ring.size() == 0) {
+            resolvedNanos.put(url, System.nanoTime());
+            Thread lookup = new Thread(() -> resolve(URI.create(url)), "gramme-client-dns");
+            lookup.setDaemon(true);
+            lookup.start();
+        }
+    }
+
+    private void resolve(URI given) {
+        try {
+            InetAddress[] all = InetAddress.getAllByName(given.getHost());
+            for (int i = 1; i < all.length; i++) {
+                String url =
+                        new URI("http", null, all[i].getHostAddress(), given.getPort(), null, null, null).toString();
+                resolved.computeIfAbsent(url, first -> new Address(url, "")).check(anonymous);
+            }
+        } catch (UnknownHostException | URISyntaxException noOthers) {
+            // The call that has failed reports an unknown name.
+        }
+    }
+}

@@ -1,0 +1,37 @@
+package dev.gramme.client;
+
+/** Tells whether one node is slow, from what became of this client's requests to it. Thread-safe. */
+final class NodeHealth {
+    private static final long FIRST_AVOIDED_NANOS = 1_000_000_000L;
+    private static final long MAX_AVOIDED_NANOS = 16 * FIRST_AVOIDED_NANOS;
+
+    private long heardNanos = System.nanoTime();
+    private boolean isSilent;
+    private long avoidedNanos;
+    private long avoidedUntilNanos = heardNanos;
+
+    /** A request has ended, in whatever way. */
+    synchronized void ended(long nowNanos) {
+        heardNanos = nowNanos;
+        isSilent = false;
+    }
+
+    /** A request takes unusually long. Unless the node has answered others meanwhile, it may be frozen. */
+    synchronized void overdue(long sentNanos) {
+        isSilent |= heardNanos - sentNanos < 0;
+    }
+
+    /** The node has lost a race by far, or has not answered at all. If that recurs soon, it is avoided twice as long. */
+    synchronized void fellBehind(long nowNanos) {
+        long wellNanos = nowNanos - avoidedUntilNanos;
+        if (wellNanos >= 0) {
+            long doubled = wellNanos > MAX_AVOIDED_NANOS / 2 ? 0 : 2 * avoidedNanos;
+            avoidedNanos = Math.max(FIRST_AVOIDED_NANOS, Math.min(MAX_AVOIDED_NANOS, doubled));
+            avoidedUntilNanos = nowNanos + avoidedNanos;
+        }
+    }
+
+    synchronized boolean isSlow(long nowNanos) {
+        return isSilent || nowNanos - avoidedUntilNanos < 0;
+    }
+}

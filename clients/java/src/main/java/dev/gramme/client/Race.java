@@ -1,0 +1,141 @@
+package dev.gramme.client;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/**
+ * One attempt with its {@linkplain Hedging hedges}. It ends when a copy has a decisive answer, or when all have ended.
+ * Copies that lose are left to finish, which keeps their connections and shows how slow their nodes are. One step runs
+ * at a time, so it needs no locks.
+ */
+final class Race {
+    private static final int MAX_COPIES = 4;
+
+    private record Copy(String node, long sentNanos, CompletableFuture<List<Answer>> answers) {}
+
+    private final Call call;
+    private final Router router;
+    private final Hedging hedging;
+    private final Routing routing;
+    private final int parts;
+    private final Function<String, CompletableFuture<List<Answer>>> sender;
+    private final List<String> asked = new ArrayList<>();
+    private final List<Copy> inFlight = new ArrayList<>();
+    private final List<List<Answer>> ended = new ArrayList<>();
+    private long delayNanos;
+    private long lastHedgeNanos;
+
+    /** @param sender sends a copy to a node, and returns an answer for each of the request's parts */
+    Race(
+            Call call,
+            Router router,
+            Hedging hedging,
+            Routing routing,
+            int parts,
+            Function<String, CompletableFuture<List<Answer>>> sender) {
+        this.call = call;
+        this.router = router;
+        this.hedging = hedging;
+        this.routing = routing;
+        this.parts = parts;
+        this.sender = sender;
+    }
+
+    /**
+     * Returns the answers to all copies. One that is still in flight counts as lost.
+     *
+     * @param hedgeDelayNanos 0 for no hedges
+     */
+    CompletableFuture<List<List<Answer>>> run(String node, long hedgeDelayNanos, long patienceNanos) {
+        delayNanos = hedgeDelayNanos;
+        lastHedgeNanos = System.nanoTime() + patienceNanos / 2;
+        send(node);
+        return await(delayNanos);
+    }
+
+    private void send(String node) {
+        asked.add(node);
+        Copy copy = new Copy(node, System.nanoTime(), sender.apply(node));
+        copy.answers.whenComplete((answers, cancelled) -> router.healthOf(node).ended(System.nanoTime()));
+        inFlight.add(copy);
+    }
+
+    private CompletableFuture<List<List<Answer>>> await(long waitNanos) {
+        CompletableFuture<Long> woken = new CompletableFuture<>();
+        inFlight.forEach(copy -> copy.answers.thenRun(() -> woken.complete(System.nanoTime())));
+        if (waitNanos > 0 && asked.size() < MAX_COPIES) {
+            woken.completeOnTimeout(System.nanoTime() + waitNanos, waitNanos, TimeUnit.NANOSECONDS);
+        }
+        return call.await(woken, System::nanoTime).thenCompose(wokenNanos -> step(wokenNanos, waitNanos));
+    }
+
+    private CompletableFuture<List<List<Answer>>> step(long wokenNanos, long waitNanos) {
+        Copy done = inFlight.stream()
+                .filter(copy -> copy.answers.isDone())
+                .findFirst()
+                .orElse(null);
+        if (done != null) {
+            inFlight.remove(done);
+            List<Answer> answers = done.answers.join();
+            ended.add(answers);
+            if (answers.get(0).status() < 500) {
+                hedging.measured(routing.kind(), wokenNanos - done.sentNanos);
+            }
+            return inFlight.isEmpty()
+                    ? completedFuture(ended)
+                    : isDecisive(answers).thenCompose(wins -> wins ? wonBy(done) : await(waitNanos));
+        }
+        if (call.isAborted()) {
+            inFlight.forEach(copy -> copy.answers.cancel(true));
+            return end(call.abortReason());
+        }
+        inFlight.forEach(copy -> router.healthOf(copy.node).overdue(copy.sentNanos));
+        if (System.nanoTime() - lastHedgeNanos > 0) {
+            return await(0);
+        }
+        Optional<String> next = router.hedgeFor(routing.path(), asked);
+        if (next.isPresent() && hedging.hedges.trySpend()) {
+            send(next.get());
+            call.hedged();
+        }
+        return await(2 * waitNanos);
+    }
+
+    private CompletableFuture<Boolean> isDecisive(List<Answer> answers) {
+        if (answers.stream().allMatch(routing::isDecidedBy)) {
+            return completedFuture(true);
+        }
+        return answers.stream().allMatch(answer -> answer.status() == 409 || answer.status() == 412)
+                ? routing.isStrong().get().exceptionally(unknown -> false)
+                : completedFuture(false);
+    }
+
+    /** If the request itself is slow, as when it waits for a lock, all copies end together, and no node is to blame. */
+    private CompletableFuture<List<List<Answer>>> wonBy(Copy winner) {
+        for (Copy loser : inFlight) {
+            if (loser.sentNanos - winner.sentNanos < 0) {
+                loser.answers
+                        .thenApply(answers -> false)
+                        .completeOnTimeout(true, 2 * delayNanos, TimeUnit.NANOSECONDS)
+                        .thenAccept(isFarBehind -> {
+                            if (isFarBehind) {
+                                router.healthOf(loser.node).fellBehind(System.nanoTime());
+                            }
+                        });
+            }
+        }
+        return end("another node has answered first");
+    }
+
+    private CompletableFuture<List<List<Answer>>> end(String reason) {
+        inFlight.forEach(copy -> ended.add(Collections.nCopies(parts, Answer.none(copy.node, true, reason))));
+        return completedFuture(ended);
+    }
+}

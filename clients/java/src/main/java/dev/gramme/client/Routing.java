@@ -1,0 +1,87 @@
+package dev.gramme.client;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * What the client must know about a request to choose its nodes and to hedge it.
+ *
+ * @param path may name a key, whose owners are asked first
+ * @param kind the same for requests that should take equally long
+ * @param isStrong tells whether the cluster remembers a refusal, so that no other copy can succeed after it
+ */
+record Routing(String path, String kind, Copies copies, Supplier<CompletableFuture<Boolean>> isStrong) {
+    /** What a second copy of the request needs to be harmless. */
+    enum Copies {
+        READ,
+        /** A transaction, which the cluster remembers for a day. */
+        REMEMBERED,
+        /** A write with {@link WriteDates}. */
+        DATED,
+        /** Such a write that returns its result, which only the copy that has acted is sure to have. */
+        DATED_WITH_RESULT,
+        /** Any other write. It is not hedged. */
+        NONE;
+
+        boolean needDates() {
+            return this == DATED || this == DATED_WITH_RESULT;
+        }
+    }
+
+    /** The resource, its bucket, and the slash before a key. */
+    private static final Pattern RESOURCE = Pattern.compile("(/[^/?]*){1,3}/?");
+
+    static Routing of(Request request, Copies copies, boolean isStrong) {
+        Matcher resource = RESOURCE.matcher(request.path());
+        String kind = request.method()
+                + (resource.lookingAt() ? resource.group() : "")
+                + ' '
+                + sizeClass(request.body().contentLength());
+        return new Routing(request.path(), kind, copies, () -> completedFuture(isStrong));
+    }
+
+    /** @param operations of one kind and bucket */
+    static Routing of(List<Operation> operations, Supplier<CompletableFuture<Boolean>> isStrong) {
+        Operation first = operations.get(0);
+        long bytes = operations.stream()
+                .mapToLong(operation -> operation.size() + 1_024)
+                .sum();
+        String kind = first.fields().path("op").asText()
+                + ' '
+                + first.fields().path("bucket").asText()
+                + ' '
+                + sizeClass(bytes);
+        return new Routing(first.path(), kind, copiesOf(operations), isStrong);
+    }
+
+    private static Copies copiesOf(List<Operation> operations) {
+        Operation first = operations.get(0);
+        if (!first.isWrite()) {
+            return Copies.READ;
+        }
+        // The records of a key are stored together, but a node may refuse the dates of some of them.
+        if (operations.size() > 1 && first.fields().has("sort")) {
+            return Copies.NONE;
+        }
+        return first.returnsValue() ? Copies.DATED_WITH_RESULT : Copies.DATED;
+    }
+
+    /** Rises by one whenever the size doubles beyond 8 KiB. */
+    private static int sizeClass(long bytes) {
+        return Long.SIZE - Long.numberOfLeadingZeros(bytes >> 13);
+    }
+
+    /** Whether this answer stands, whatever becomes of the other copies. */
+    boolean isDecidedBy(Answer answer) {
+        return switch (copies) {
+            case READ -> !Attempts.isWorthRetrying(answer.status());
+            case DATED_WITH_RESULT -> answer.status() == 200;
+            case REMEMBERED, DATED, NONE -> answer.status() < 300;
+        };
+    }
+}
