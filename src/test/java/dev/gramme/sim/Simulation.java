@@ -27,6 +27,7 @@ import dev.gramme.sim.clients.Client;
 import dev.gramme.sim.clients.DocumentClient;
 import dev.gramme.sim.clients.ExpiryClient;
 import dev.gramme.sim.clients.FinalReads;
+import dev.gramme.sim.clients.HedgingClient;
 import dev.gramme.sim.clients.IndexedBucket;
 import dev.gramme.sim.clients.ItemClient;
 import dev.gramme.sim.clients.Lister;
@@ -166,6 +167,7 @@ public final class Simulation {
         List<DocumentClient> documentClients = DocumentClient.of(cluster);
         documentClients.forEach(DocumentClient::begin);
         ExpiryClient.begin(cluster);
+        HedgingClient.begin(cluster);
         List<StrongClient> strongClients = StrongClient.of(cluster);
         strongClients.forEach(StrongClient::begin);
         List<ItemClient> itemClients = ItemClient.of(cluster);

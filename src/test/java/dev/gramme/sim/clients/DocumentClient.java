@@ -39,6 +39,7 @@ import org.jspecify.annotations.Nullable;
  * acknowledged, or the answer gets lost, it sends the same request to another node.
  */
 public final class DocumentClient {
+    private static final String HEDGING_CLIENT = "doc1";
     private static final int MAX_ATTEMPTS = 4;
     private static final double LOST_ANSWER_SHARE = 0.2;
     private static final List<String> ELEMENTS = List.of("tea", "milk", "rice");
@@ -207,7 +208,19 @@ public final class DocumentClient {
                 Actions.withIdempotencyKey(asked, Bytes.utf8(change.write().name()));
         // Without a context, each attempt reads anew.
         Request request = new Request(change, action, change.write().seen());
-        attempt(request, 1, timeline.nowNanos() + cluster.maxRetryNanos());
+        if (name.equals(HEDGING_CLIENT)
+                && HedgedWrite.isUsedIn(cluster)
+                && !change.write().key().equals(BRIEF)) {
+            new HedgedWrite(
+                            cluster,
+                            random,
+                            change.write(),
+                            options,
+                            (process, dated, reply) -> carryOut(process, request, dated, reply))
+                    .run(isWritten -> begin());
+        } else {
+            attempt(request, 1, timeline.nowNanos() + cluster.maxRetryNanos());
+        }
     }
 
     /** @param untilNanos when the last attempt must have ended, as for {@link Client} */
@@ -217,28 +230,34 @@ public final class DocumentClient {
             begin();
             return;
         }
-        requests.send(process, request.change.write(), options, reply -> carryOut(process, request, reply), outcome -> {
-            boolean isDone = outcome instanceof PutOutcome.Written && !random.chance(LOST_ANSWER_SHARE);
-            if (!isDone
-                    && number < MAX_ATTEMPTS
-                    && !finished
-                    && timeline.nowNanos() < untilNanos - MAX_ATTEMPT_NANOS
-                    && random.chance(0.9)) {
-                timeline.after(
-                        random.between(10, 500) * Timeline.MILLI, () -> attempt(request, number + 1, untilNanos));
-            } else {
-                begin();
-            }
-        });
+        requests.send(
+                process,
+                request.change.write(),
+                options,
+                reply -> carryOut(process, request, options, reply),
+                outcome -> {
+                    boolean isDone = outcome instanceof PutOutcome.Written && !random.chance(LOST_ANSWER_SHARE);
+                    if (!isDone
+                            && number < MAX_ATTEMPTS
+                            && !finished
+                            && timeline.nowNanos() < untilNanos - MAX_ATTEMPT_NANOS
+                            && random.chance(0.9)) {
+                        timeline.after(
+                                random.between(10, 500) * Timeline.MILLI,
+                                () -> attempt(request, number + 1, untilNanos));
+                    } else {
+                        begin();
+                    }
+                });
     }
 
     /** Does what the REST API does: it reads first, unless the change is right whatever the document holds. */
-    private void carryOut(NodeProcess process, Request request, Consumer<PutOutcome> reply) {
+    private void carryOut(NodeProcess process, Request request, RequestOptions ofAttempt, Consumer<PutOutcome> reply) {
         DocumentChange change = request.change;
         Action action = request.action;
         CausalPast seen = request.seen;
         Key key = change.write().key();
-        RequestOptions withTtl = options.withTtlSeconds(change.write().ttlSeconds());
+        RequestOptions withTtl = ofAttempt.withTtlSeconds(change.write().ttlSeconds());
         if (change.kind() == DocumentChange.Kind.ADD) {
             process.put(new PutCommand(key, seen.context(), seen.time(), action, withTtl), reply);
             return;

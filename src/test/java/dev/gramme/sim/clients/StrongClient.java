@@ -1,6 +1,7 @@
 package dev.gramme.sim.clients;
 
 import dev.gramme.client.Attempts;
+import dev.gramme.client.WriteDates;
 import dev.gramme.model.document.Change;
 import dev.gramme.model.request.Action;
 import dev.gramme.model.request.Actions;
@@ -34,6 +35,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -247,11 +249,25 @@ public final class StrongClient {
         }
     }
 
+    /** Sends a first copy that is held up and never answered, and returns the command of the further ones. */
+    private PutCommand hedged(PutCommand command, Attempts attempts) {
+        WriteDates dates = HedgedWrite.datesIn(cluster);
+        Supplier<PutCommand> copies = () ->
+                command.withOptions(command.options().withAttempt(HedgedWrite.parse(dates.next(timeline.nowNanos()))));
+        PutCommand first = copies.get();
+        timeline.after(
+                HedgedWrite.heldNanos(random),
+                () -> serving().stream().findFirst().ifPresent(process -> process.put(first, outcome -> {})));
+        attempts.ended("", Attempts.LOST, "", 0);
+        return copies.get();
+    }
+
     private void writeAsJavaClient(StrongOperation write, PutCommand command) {
         long timeoutNanos = Math.min(JAVA_CLIENT_TIMEOUT_NANOS, cluster.maxRetryNanos() - MAX_ATTEMPT_NANOS);
         Attempts attempts = new Attempts(true, timeoutNanos, timeline.nowNanos());
         write.sent();
-        new JavaClientWrite(timeline, random, this::serving, command, attempts).run(result -> {
+        PutCommand sent = HedgedWrite.isUsedIn(cluster) && random.chance(0.5) ? hedged(command, attempts) : command;
+        new JavaClientWrite(timeline, random, this::serving, sent, attempts).run(result -> {
             write.answered(result, null, timeline.nowNanos());
             begin();
         });

@@ -40,6 +40,7 @@ import dev.gramme.sim.checks.history.DocumentsConverge;
 import dev.gramme.sim.checks.history.DocumentsExpireWhole;
 import dev.gramme.sim.checks.history.DotsAreUnique;
 import dev.gramme.sim.checks.history.FailedWritesNeverAppear;
+import dev.gramme.sim.checks.history.HedgesKeepLaterWrites;
 import dev.gramme.sim.checks.history.LaterWritesWin;
 import dev.gramme.sim.checks.history.ListingsAreComplete;
 import dev.gramme.sim.checks.history.ListsKeepAppends;
@@ -266,6 +267,7 @@ enum Mutant {
             ListingMutants.CutsListingsShort::new),
     IGNORES_RENEWALS(
             "requests without contexts beside crashes", ValuesExpireOnTime.class, ExpiryMutants.IgnoresRenewals::new),
+    IGNORES_DATES_OF_HEDGES("crashes", HedgesKeepLaterWrites.class, RepeatMutants.IgnoresDatesOfHedges::new),
     FORGETS_DELETES_OF_MISSING_KEYS(
             "requests without contexts beside crashes",
             RepeatsChangeNothing.class,

@@ -34,4 +34,14 @@ final class RepeatMutants {
                             put.options()));
         }
     }
+
+    /** Nodes ignore the dates of hedged writes, as those before 0.6 do. */
+    static final class IgnoresDatesOfHedges implements Tampering {
+        @Override
+        public Event event(NodeId self, Event event) {
+            return event instanceof DataEvent.Put(long request, PutCommand put)
+                    ? new DataEvent.Put(request, put.withOptions(put.options().withAttempt(null)))
+                    : event;
+        }
+    }
 }

@@ -17,6 +17,7 @@ public interface Checker {
             new LaterWritesWin(),
             new ValuesExpireOnTime(),
             new RetriesKeepLaterWrites(),
+            new HedgesKeepLaterWrites(),
             new StrictReadsSeeWrites(),
             new FailedWritesNeverAppear(),
             new ReachableQuorumsSucceed(),

@@ -1,0 +1,58 @@
+package dev.gramme.sim.checks.history;
+
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.version.ReplacedWrites;
+import dev.gramme.sim.history.Bucket;
+import dev.gramme.sim.history.FinalState;
+import dev.gramme.sim.history.History;
+import dev.gramme.sim.history.VersionLedger;
+import dev.gramme.sim.history.Write;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Checks that no copy of a hedged write replaces or outranks a write that began after it was acknowledged, and that none
+ * makes a version once its key has forgotten it. Unlike {@link RetriesKeepLaterWrites}, this holds at every node and
+ * however busy the key is.
+ */
+public final class HedgesKeepLaterWrites implements Checker {
+    public static final String CLIENT = "hedger";
+
+    @Override
+    public List<String> violations(History history, List<FinalState> finalStates) {
+        List<String> found = new ArrayList<>();
+        if (!history.clocksAgree()) {
+            return found;
+        }
+        List<Write> hedged = history.writes().stream()
+                .filter(write -> write.client().equals(CLIENT) && write.acknowledged())
+                .toList();
+        for (VersionLedger.KnownVersion version : history.ledger().all()) {
+            Write write = history.writes().get(version.write());
+            if (hedged.contains(write)) {
+                // The client makes one write at a time.
+                List<Write> later = hedged.stream()
+                        .filter(other -> other.key().equals(write.key()) && other.number() > write.number())
+                        .toList();
+                later.stream()
+                        .filter(other -> write.hasSeen(other) || outranks(version, other))
+                        .limit(1)
+                        .forEach(other -> found.add(version + " has undone the later " + other + " of " + write.key()));
+                if (later.stream()
+                                .filter(other -> other.beganNanos() < version.atNanos())
+                                .count()
+                        > ReplacedWrites.MAX_REPLACED) {
+                    found.add(version + " has acted again, after " + write.key() + " had forgotten it");
+                }
+            }
+        }
+        return found;
+    }
+
+    private static boolean outranks(VersionLedger.KnownVersion version, Write later) {
+        return Bucket.isLastWriteWins(later.key())
+                && later.attempts().stream()
+                        .anyMatch(attempt -> attempt.outcome() instanceof PutOutcome.Written written
+                                && written.time() <= version.version().time());
+    }
+}

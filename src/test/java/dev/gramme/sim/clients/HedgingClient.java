@@ -1,0 +1,116 @@
+package dev.gramme.sim.clients;
+
+import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.Quorum;
+import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.request.RetriedWrite;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.model.version.ReplacedWrites;
+import dev.gramme.sim.NodeProcess;
+import dev.gramme.sim.SimCluster;
+import dev.gramme.sim.checks.history.HedgesKeepLaterWrites;
+import dev.gramme.sim.engine.Randomness;
+import dev.gramme.sim.engine.Timeline;
+import dev.gramme.sim.history.Bucket;
+import dev.gramme.sim.history.CausalPast;
+import dev.gramme.sim.history.Write;
+import java.util.function.Consumer;
+
+/**
+ * The only writer of one key, which hedges all its writes. They come in bursts, so that delayed copies meet later writes.
+ * The first burst is long enough for the key to forget its beginning.
+ */
+public final class HedgingClient {
+    private static final int LONG_BURST = ReplacedWrites.MAX_REPLACED + 8;
+    private static final int SHORT_BURST = 3;
+    private static final long GAP_NANOS = 3 * Timeline.MILLI;
+
+    private final SimCluster cluster;
+    private final Timeline timeline;
+    private final Randomness random;
+    private final Key key;
+    private final RequestOptions options;
+    private final long endNanos;
+
+    private HedgingClient(SimCluster cluster, String bucket) {
+        this.cluster = cluster;
+        this.timeline = cluster.timeline();
+        this.random = cluster.random().fork("hedging in " + bucket);
+        this.key = Key.of(bucket, "raced");
+        this.options = cluster.sites()
+                .adapted(
+                        RequestOptions.DEFAULT
+                                .withQuorum(random.chance(0.5) ? Quorum.STRICT : Quorum.SLOPPY)
+                                .withTimeoutMillis(700),
+                        false);
+        this.endNanos = timeline.nowNanos() + cluster.scenario().faultSeconds() * Timeline.SECOND;
+    }
+
+    /** Starts the clients of a simulation. They stop when its faults do. */
+    public static void begin(SimCluster cluster) {
+        if (HedgedWrite.isUsedIn(cluster)) {
+            new HedgingClient(cluster, Bucket.SIBLINGS).rest(LONG_BURST);
+            new HedgingClient(cluster, Bucket.LAST_WRITE_WINS).rest(LONG_BURST);
+        }
+    }
+
+    private void rest(int nextBurst) {
+        timeline.after(random.between(1_000, 4_000) * Timeline.MILLI, () -> write(nextBurst));
+    }
+
+    private void write(int left) {
+        if (timeline.nowNanos() >= endNanos) {
+            return;
+        }
+        Write write =
+                cluster.history().write(HedgesKeepLaterWrites.CLIENT, key, random.chance(0.15), CausalPast.NOTHING, 0);
+        boolean isBlind = left == LONG_BURST || random.chance(0.3);
+        HedgedWrite.Handler handler = (process, dated, reply) -> {
+            PutCommand command = RecordedRequests.command(write, dated);
+            if (isBlind) {
+                process.put(command, reply);
+            } else {
+                replace(process, write, new PutCommand(key, CausalContext.EMPTY, 0, command.action(), dated), reply);
+            }
+        };
+        Consumer<Boolean> next = isWritten -> {
+            if (left > 1) {
+                timeline.after(GAP_NANOS, () -> write(left - 1));
+            } else {
+                rest(SHORT_BURST);
+            }
+        };
+        HedgedWrite hedged = new HedgedWrite(cluster, random, write, options, handler);
+        if (left <= SHORT_BURST) {
+            hedged.run(next);
+        } else {
+            // The first copies of the long burst arrive after its end, and the others must not slow it down.
+            hedged.run(left > LONG_BURST - SHORT_BURST ? 2 * Timeline.SECOND : 0, 0, next);
+        }
+    }
+
+    /** Replaces what a read finds, as the Java client's {@code put} and {@code delete} have the node do. */
+    private void replace(NodeProcess process, Write write, PutCommand command, Consumer<PutOutcome> reply) {
+        ConflictPolicy policy = Bucket.isLastWriteWins(key) ? ConflictPolicy.LAST_WRITE_WINS : ConflictPolicy.SIBLINGS;
+        process.get(new GetCommand(key, options), outcome -> {
+            if (outcome instanceof GetOutcome.Read read
+                    && RetriedWrite.find(command, read.versions()) == null
+                    && command.options()
+                            .attempt()
+                            .objection(read.versions(), policy, read.atMillis())
+                            .isEmpty()) {
+                PutCommand replacing = command.replacing(read.versions());
+                write.sees(cluster.history().pastOf(replacing));
+                process.put(replacing, reply);
+            } else {
+                reply.accept(new PutOutcome.Failed(Failure.UNAVAILABLE, "this copy has ended with its read"));
+            }
+        });
+    }
+}
