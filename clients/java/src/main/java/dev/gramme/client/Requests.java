@@ -99,11 +99,15 @@ final class Requests {
 
         String path = "/v1/transactions"
                 + timeout(attempts(Routing.Copies.REMEMBERED, timeoutNanos).patienceNanos(System.nanoTime()));
-        return send(call, Request.write("POST", path).withJson(operations), Routing.Copies.REMEMBERED, true);
+        List<String> kinds = operations.findValuesAsText("op");
+        boolean readsAndWrites =
+                kinds.contains("get") && !List.of("get", "check").containsAll(kinds);
+        Routing.Copies copies = readsAndWrites ? Routing.Copies.REMEMBERED_WITH_RESULT : Routing.Copies.REMEMBERED;
+        return send(call, Request.write("POST", path).withJson(operations), copies, true);
     }
 
     private static Attempts attempts(Routing.Copies copies, long leftNanos) {
-        return copies == Routing.Copies.REMEMBERED
+        return copies == Routing.Copies.REMEMBERED || copies == Routing.Copies.REMEMBERED_WITH_RESULT
                 ? new Attempts(true, leftNanos, MAX_TRANSACTION_NANOS, System.nanoTime())
                 : new Attempts(copies != Routing.Copies.READ, leftNanos, System.nanoTime());
     }

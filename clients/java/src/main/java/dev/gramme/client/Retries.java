@@ -191,9 +191,8 @@ final class Retries {
     /** Returns 0 if the attempt is not hedged. */
     private long hedgeDelayNanos(long patienceNanos) {
         KnownRing ring = router.ring();
-        boolean isSafe = routing.copies() == Routing.Copies.READ
-                || (routing.copies() != Routing.Copies.NONE && ring.allowsHedgedWrites());
-        if (!hedging.isEnabled || !isSafe || ring.size() == 1 || restarts >= MAX_RESTARTS) {
+
+        if (!hedging.isEnabled || !routing.copies().areSafeIn(ring) || ring.size() == 1 || restarts >= MAX_RESTARTS) {
             return 0;
         }
         long usualNanos = hedging.delayNanos(routing.kind());

@@ -21,12 +21,18 @@ record Routing(String path, String kind, Copies copies, Supplier<CompletableFutu
         READ,
         /** A transaction, which the cluster remembers for a day. */
         REMEMBERED,
+        /** One that both writes and reads. It is not hedged, because the second copy would return only small values. */
+        REMEMBERED_WITH_RESULT,
         /** A write with {@link WriteDates}. */
         DATED,
         /** Such a write that returns its result, which only the copy that has acted is sure to have. */
         DATED_WITH_RESULT,
         /** Any other write. It is not hedged. */
         NONE;
+
+        boolean areSafeIn(KnownRing ring) {
+            return this == READ || (ring.allowsHedgedWrites() && (this == REMEMBERED || needDates()));
+        }
 
         boolean needDates() {
             return this == DATED || this == DATED_WITH_RESULT;
@@ -81,7 +87,7 @@ record Routing(String path, String kind, Copies copies, Supplier<CompletableFutu
         return switch (copies) {
             case READ -> !Attempts.isWorthRetrying(answer.status());
             case DATED_WITH_RESULT -> answer.status() == 200;
-            case REMEMBERED, DATED, NONE -> answer.status() < 300;
+            case REMEMBERED, REMEMBERED_WITH_RESULT, DATED, NONE -> answer.status() < 300;
         };
     }
 }
