@@ -4,7 +4,7 @@ import io.quarkus.runtime.annotations.RegisterForReflection;
 import java.util.List;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
 
-/** What a client needs to send each request to an owner of its key. */
+/** The ring as a client needs it, to send each request to an owner of its key. */
 @RegisterForReflection
 @Schema
 public record ClientRing(

@@ -59,6 +59,7 @@ public final class Program {
     /**
      * A build of the program.
      *
+     * @param jar or the native executable of another build
      * @param javaFlags the flags of its JVM, separated by spaces
      * @param nativeFlags those of the native executable
      */
@@ -114,6 +115,9 @@ public final class Program {
         List<String> command = new ArrayList<>();
         if (build.jar().equals(OWN.jar()) && isNative()) {
             command.add(BINARY.toAbsolutePath().toString());
+            command.addAll(build.nativeFlags());
+        } else if (!build.jar().toString().endsWith(".jar")) {
+            command.add(build.jar().toAbsolutePath().toString());
             command.addAll(build.nativeFlags());
         } else {
             command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());

@@ -38,6 +38,7 @@ record ProcessFaults(Stage stage, Clients clients) {
                 new Fault("kill during compaction", this::killDuringCompaction),
                 new Fault("pause", this::pause),
                 new Fault("stutter", this::stutter),
+                new Fault("short freezes", this::freezeBriefly),
                 new Fault("rolling restart", () -> restartAll(Program.own()))));
         if (WrongClock.isPossible()) {
             faults.add(new Fault("wrong clock", this::wrongClock));
@@ -157,6 +158,17 @@ record ProcessFaults(Stage stage, Clients clients) {
             stage.pass(0, 400);
             node.resume();
             stage.pass(0, 100);
+        }
+    }
+
+    /** Each freeze is too short for the failure detector, and for the node to refuse what has waited through it. */
+    private void freezeBriefly() {
+        for (int i = 0; i < 15; i++) {
+            TestNode node = stage.anyNode();
+            node.pause();
+            stage.pass(20, 700);
+            node.resume();
+            stage.pass(0, 300);
         }
     }
 

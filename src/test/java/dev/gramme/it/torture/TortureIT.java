@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.fail;
 
 import dev.gramme.it.harness.Figures;
 import dev.gramme.it.harness.Namespaces;
+import dev.gramme.it.harness.Place;
 import dev.gramme.it.harness.Program;
 import dev.gramme.it.harness.ReleasedProgram;
 import dev.gramme.it.harness.TestCluster;
@@ -52,6 +53,7 @@ class TortureIT {
 
     private final Circumstances circumstances = new Circumstances();
     private final Service service = new Service();
+    private final JavaClientWorkload.Counts javaClient = new JavaClientWorkload.Counts();
 
     @Test
     void clients_lose_nothing_while_nodes_disks_clocks_and_the_network_fail() throws Exception {
@@ -92,7 +94,13 @@ class TortureIT {
             COLLECT_AFTER,
             "--dynamodb"
         };
-        return TestCluster.start(first, directory, network, NODES, flags);
+        return TestCluster.start(first, directory, id -> advertised(network.placeOf(id)), NODES, flags);
+    }
+
+    /** The Java client runs outside the namespaces, so it must discover the relays. */
+    private static Place advertised(Place place) {
+        List<String> flags = List.of("--advertise-http", place.url().substring("http://".length()));
+        return new Place(place.prefix(), place.http(), place.bridge(), place.url(), flags);
     }
 
     private Path keyFile() {
@@ -151,6 +159,7 @@ class TortureIT {
         workloads.start(new DocumentWorkload(clients, requests));
         workloads.start(new StrongWorkload(clients));
         workloads.start(new BankWorkload(clients));
+        workloads.start(new JavaClientWorkload(clients, stage.cluster().node(1).url(), javaClient));
         workloads.start(new StrongTableWorkload(clients));
         workloads.start(new MergedTableWorkload(clients, requests, circumstances));
         workloads.start(new RecordWorkload(clients));
@@ -177,7 +186,8 @@ class TortureIT {
         Figures.show(
                 "torture-" + SEED,
                 service.report() + "\nchecked: " + clients.journal().operations() + " operations on "
-                        + clients.journal().keys() + " keys\nviolations: " + violations.size()
+                        + clients.journal().keys() + " keys\nJava client: " + javaClient + "\nviolations: "
+                        + violations.size()
                         + "\nfaults that did not happen: " + listed(faults.missing())
                         + "\nfaults that this machine can't have: " + listed(probes.impossible())
                         + "\nrare paths that were not reached: " + listed(probes.missing()) + "\n");

@@ -22,7 +22,7 @@ final class HedgedWrite {
     private static final long DELAY_NANOS = 10 * Timeline.MILLI;
     private static final int MAX_HELD_MILLIS = 1_000;
 
-    /** What the REST API does with a copy that has reached a node. */
+    /** Carries out a copy that has reached a node, as the REST API would. */
     interface Handler {
         void handle(NodeProcess process, RequestOptions options, Consumer<PutOutcome> reply);
     }

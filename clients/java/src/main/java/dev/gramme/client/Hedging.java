@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Decides when a request is <em>hedged</em>: sent to a second node because the first takes unusually long (Dean and
- * Barroso 2013, "The Tail at Scale"). What is usual depends on the request's <em>kind</em>: its operation, bucket and
+ * Barroso 2013, "The Tail at Scale"). The usual time depends on the request's <em>kind</em>: its operation, bucket and
  * rough size. If all nodes are slow, the delay rises with them, and a budget limits the extra work until it has.
  * Thread-safe.
  */

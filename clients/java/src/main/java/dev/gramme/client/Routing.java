@@ -9,14 +9,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What the client must know about a request to choose its nodes and to hedge it.
+ * The facts about a request by which the client chooses its nodes and hedges it.
  *
  * @param path may name a key, whose owners are asked first
  * @param kind the same for requests that should take equally long
  * @param isStrong tells whether the cluster remembers a refusal, so that no other copy can succeed after it
  */
 record Routing(String path, String kind, Copies copies, Supplier<CompletableFuture<Boolean>> isStrong) {
-    /** What a second copy of the request needs to be harmless. */
+    /** Says why a second copy of the request is harmless, if it is. */
     enum Copies {
         READ,
         /** A transaction, which the cluster remembers for a day. */

@@ -278,4 +278,17 @@ class ViolationTest {
     private String finding() {
         return violation().orElseThrow().finding();
     }
+
+    @Test
+    void a_numbered_write_that_acts_twice_or_undoes_a_later_one_is_noticed() {
+        NumberedWrites five = new NumberedWrites(5, false);
+
+        assertThat(five.violationOfValues(List.of(5))).isEmpty();
+        assertThat(five.violationOfValues(List.of(2))).isPresent();
+        assertThat(five.violationOfValues(List.of(2, 5))).isPresent();
+        assertThat(five.violationOfDocument(5, 5)).isEmpty();
+        assertThat(five.violationOfDocument(6, 5)).isPresent();
+        assertThat(five.violationOfDocument(5, 2)).isPresent();
+        assertThat(new NumberedWrites(5, true).violationOfDocument(6, 6)).isEmpty();
+    }
 }
