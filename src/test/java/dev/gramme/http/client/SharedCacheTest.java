@@ -19,6 +19,7 @@ import java.time.OffsetDateTime;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Date;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -28,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -140,7 +142,12 @@ class SharedCacheTest {
         Runnable lambda = () -> {};
         List<String> warnings = ClientWarnings.during(() -> {
             for (Object result : List.of(
-                    cycle, lambda, new Gross(100), new TreeSet<>(String.CASE_INSENSITIVE_ORDER), Stream.of(1))) {
+                    cycle,
+                    lambda,
+                    new Gross(100),
+                    Collections.unmodifiableMap(new TreeMap<>(String.CASE_INSENSITIVE_ORDER)),
+                    new TreeSet<>(String.CASE_INSENSITIVE_ORDER),
+                    Stream.of(1))) {
                 cache.put("k", "old").join();
                 cache.put("k", result).join();
                 assertThat(cache.find("k").join()).isEmpty();

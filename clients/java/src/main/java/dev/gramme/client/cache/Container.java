@@ -17,6 +17,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.Spliterator;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
@@ -71,13 +72,21 @@ enum Container {
     }
 
     private static @Nullable Container unmodifiable(Object value) {
-        if (value instanceof SortedSet || value instanceof SortedMap) {
+        if (value instanceof SortedSet || value instanceof SortedMap || hidesComparator(value)) {
             return null;
         }
         if (value instanceof Collection) {
             return value instanceof Set ? UNMODIFIABLE_SET : UNMODIFIABLE_LIST;
         }
         return value instanceof Map ? UNMODIFIABLE_MAP : null;
+    }
+
+    /** A view of a map that ignores case, as for HTTP headers, shows that only in its spliterator. */
+    private static boolean hidesComparator(Object view) {
+        Object keys = view instanceof Map<?, ?> map ? map.keySet() : view;
+        return keys instanceof Set<?> set
+                && set.spliterator().hasCharacteristics(Spliterator.SORTED)
+                && set.spliterator().getComparator() != null;
     }
 
     /** In a map, keys and values alternate. An EnumSet begins with its complement, so an empty one keeps its class. */

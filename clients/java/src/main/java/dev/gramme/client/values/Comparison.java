@@ -78,7 +78,8 @@ public final class Comparison {
 
     private @Nullable String compareObjects(Object value, Object copy) {
         if (value instanceof Date one && copy instanceof Date other) {
-            return changedUnless(one.getTime() == other.getTime());
+            return changedUnless(
+                    one.getClass() == other.getClass() ? one.equals(other) : one.getTime() == other.getTime());
         }
         if (value.getClass() != copy.getClass()) {
             return isPlainJson(copy) || (Fields.isOfJdk(value.getClass()) && value.equals(copy))

@@ -15,7 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Finds the fields that need not come back, because the application has said how they are stored, or that they aren't. */
+/** Finds the fields that need not come back, because the application has said how or whether to store them. */
 public final class Exemptions {
     /** By simple name, which Jackson 2 and 3 share. */
     private static final Set<String> ANNOTATIONS = Set.of(
