@@ -202,4 +202,19 @@ class LocksTest {
         assertThatThrownBy(() -> gramme.rateLimiter("locks", 1, HOUR).tryAcquire("k", 2))
                 .hasMessageContaining("1 to 1 permits");
     }
+
+    @Test
+    void the_waiters_of_a_client_are_served_in_order_even_if_the_first_gives_up() {
+        Lock holder = locks.acquire("line", SOON);
+        List<CompletableFuture<Lock>> waiters = Stream.generate(
+                        () -> locks.acquireAsync("line", SOON).toCompletableFuture())
+                .limit(8)
+                .toList();
+        waiters.forEach(waiter -> waiter.thenAccept(Lock::closeAsync));
+        waiters.getFirst().cancel(true);
+        holder.close();
+
+        assertThat(waiters.stream().skip(1).map(waiter -> waiter.join().token()).toList())
+                .isSorted();
+    }
 }

@@ -12,8 +12,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * A process with five contenders for one lock. Each holder raises a count without any condition but the lock, and logs
@@ -43,7 +41,7 @@ final class LockContenders {
     private static void contend(Gramme gramme) {
         Bucket<Ledger> ledgers = gramme.bucket("locks", Ledger.class);
         try (Lock lock =
-                gramme.locks("locks").withLease(Duration.ofSeconds(2)).acquire("ledger", Duration.ofHours(1))) {
+                gramme.locks("locks").withLease(Duration.ofSeconds(3)).acquire("ledger", Duration.ofHours(1))) {
             int count = ledgers.get("ledger").orElseThrow().count();
             String signal = SIGNALS.poll();
             if (signal != null) {
@@ -64,7 +62,5 @@ final class LockContenders {
         } catch (Exception e) {
             System.out.println(e);
         }
-        // A holder that returns at once would starve the others, because the lock is not fair.
-        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(200));
     }
 }

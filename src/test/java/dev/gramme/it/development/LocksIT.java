@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.client.Bucket;
 import dev.gramme.client.Gramme;
+import dev.gramme.client.RequestFailedException;
 import dev.gramme.it.harness.Members;
 import dev.gramme.it.harness.Shell;
 import dev.gramme.it.harness.TestCluster;
@@ -14,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -63,7 +65,7 @@ class LocksIT {
             cluster.node(2).resume();
             awaitCommits();
 
-            LockContenders.Ledger ledger = ledgers.get("ledger").orElseThrow();
+            LockContenders.Ledger ledger = ledger();
             assertThat(ledger.tokens()).isSorted().doesNotHaveDuplicates().hasSize(ledger.count());
         }
     }
@@ -92,10 +94,17 @@ class LocksIT {
     }
 
     private void awaitCommits() {
-        int goal = ledgers.get("ledger").orElseThrow().tokens().size() + 15;
-        Awaitility.await()
+        int goal = ledger().tokens().size() + 15;
+        Awaitility.await().atMost(SOON).until(() -> ledger().tokens().size() >= goal);
+    }
+
+    /** With one node away, a read times out if a busy host stalls another. */
+    private LockContenders.Ledger ledger() {
+        return Awaitility.await()
                 .atMost(SOON)
-                .until(() -> ledgers.get("ledger").orElseThrow().tokens().size() >= goal);
+                .ignoreExceptionsInstanceOf(RequestFailedException.class)
+                .until(() -> ledgers.get("ledger"), Optional::isPresent)
+                .orElseThrow();
     }
 
     private void awaitLog(int process, String... lines) {

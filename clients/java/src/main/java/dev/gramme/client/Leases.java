@@ -28,6 +28,7 @@ final class Leases {
     private final Requests requests;
     private final Set<CompletableFuture<?>> cleanups = ConcurrentHashMap.newKeySet();
     private final Set<Lock> locks = ConcurrentHashMap.newKeySet();
+    private final WaitingLines waiters = new WaitingLines();
     private volatile boolean isClosing;
 
     Leases(Calls calls, Requests requests) {
@@ -97,6 +98,10 @@ final class Leases {
                 e -> e.isTransient() && !isClosing && System.nanoTime() - endNanos < 0
                         ? call.pause(RETRY_NANOS).thenCompose(any -> repeat(call, step, endNanos))
                         : failedFuture(e));
+    }
+
+    WaitingLines waiters() {
+        return waiters;
     }
 
     void add(Lock lock) {

@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Named locks in a strong bucket, shared with all Java and TypeScript clients. They are neither fair nor reentrant.
- * Immutable and thread-safe.
+ * Named locks in a strong bucket, shared with all Java and TypeScript clients. They are not reentrant, and fair only
+ * among the waiters of one client. Immutable and thread-safe.
  *
  * <p>An attempt takes a {@link Lease}, draws a token, and renews the lease. The renewal proves that the token was drawn
  * while the lease was held, so tokens have the same order as holders.
@@ -97,8 +97,16 @@ public class Locks {
         }
 
         CompletableFuture<Optional<Lock>> start() {
-            follow(attempt(), FIRST_PAUSE_NANOS);
-            return result;
+            String path = bucket.view().path(key);
+            CompletableFuture<Boolean> turn = leases.waiters().join(path);
+            // A waiter whose time ends before its turn still makes one attempt.
+            follow(
+                    turn.isDone()
+                            ? turn.thenCompose(any -> attempt())
+                            : call.await(turn.completeOnTimeout(false, waitNanos, TimeUnit.NANOSECONDS), () -> false)
+                                    .thenCompose(any -> attemptIfFree()),
+                    FIRST_PAUSE_NANOS);
+            return result.whenComplete((lock, failure) -> leases.waiters().leave(path, turn));
         }
 
         private void follow(CompletableFuture<Optional<Lock>> attempt, long pauseNanos) {
