@@ -115,7 +115,7 @@ public class AuditLog implements MeterBinder {
         JsonObject line = new JsonObject()
                 .put("time", Instant.now().truncatedTo(ChronoUnit.MILLIS).toString())
                 .put("who", "--follow " + change.source())
-                .put("what", "POST /v1/cluster/commit")
+                .put("what", change.plan().isEmpty() ? "POST /v1/cluster/cancel" : "POST /v1/cluster/commit")
                 .put("status", 200)
                 .put("detail", detail);
         write(line, detail);

@@ -33,6 +33,7 @@ import dev.gramme.model.ring.RingMember;
 import dev.gramme.model.ring.Views;
 import dev.gramme.model.ring.claim.Claim;
 import dev.gramme.model.table.TableBuckets;
+import dev.gramme.model.text.Objection;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
@@ -150,6 +151,7 @@ public class MemoryNode
     private @Nullable RestoreOutcome nextRestore;
     private @Nullable PutCommand lastPut;
     private @Nullable GetCommand lastGet;
+    private Optional<Objection> readyObstacle = Optional.empty();
     private NodeState state = new NodeState(true, true, false, true, "serving");
     private long uptimeNanos;
     private boolean isFirstRun;
@@ -647,6 +649,15 @@ public class MemoryNode
     @Override
     public int replicas() {
         return REPLICAS;
+    }
+
+    public synchronized void readyObstacle(Optional<Objection> next) {
+        readyObstacle = next;
+    }
+
+    @Override
+    public synchronized Optional<Objection> readyObstacle() {
+        return readyObstacle;
     }
 
     @Override

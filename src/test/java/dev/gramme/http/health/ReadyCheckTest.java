@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gramme.http.MemoryNode;
 import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.text.Objection;
 import dev.gramme.protocol.message.NodeLoad;
 import dev.gramme.runtime.beans.LocalNode.NodeState;
 import io.smallrye.mutiny.Uni;
@@ -171,5 +172,16 @@ class ReadyCheckTest {
         assertThat(isReady()).isTrue();
         node.state(new NodeState(true, true, true, true, "stopping"));
         assertThat(isReady()).isFalse();
+    }
+
+    @Test
+    void pods_that_the_size_leaves_out_keep_only_a_starting_node_unready() {
+        node.uptimeNanos(ReadyCheck.MAX_WAIT_NANOS);
+        node.readyObstacle(Objection.of("scale up"));
+        assertThat(isReady()).isFalse();
+        node.readyObstacle(Optional.empty());
+        assertThat(isReady()).isTrue();
+        node.readyObstacle(Objection.of("scale up"));
+        assertThat(isReady()).isTrue();
     }
 }

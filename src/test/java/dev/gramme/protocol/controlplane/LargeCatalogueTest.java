@@ -142,4 +142,21 @@ class LargeCatalogueTest {
 
         assertThat(cluster.at(3).published.containsKey("missed")).isTrue();
     }
+
+    @Test
+    void a_restarted_member_fetches_the_buckets_that_it_has_missed_before_its_view_is_current() {
+        cluster.startAll();
+        cluster.run(2_000);
+        cluster.kill(3);
+        load(10_000, 0);
+        cluster.run(2_000);
+
+        Process returned = cluster.restart(3);
+        for (int millis = 0; millis < 2_000 && !returned.plane.view().isCurrent(); millis++) {
+            cluster.run(1);
+        }
+
+        assertThat(returned.plane.view().isCurrent()).isTrue();
+        assertAllEqual();
+    }
 }

@@ -22,10 +22,8 @@ final class UnwantedJoins {
     static List<NodeId> in(Situation situation) {
         Topology topology = situation.topology();
         Proposal proposal = topology.proposal();
-        if (proposal == null
-                || !proposal.excluded().isEmpty()
-                || !situation.elapsed().isSizeStable()
-                || isLocked(proposal.id(), situation.cluster())) {
+        if (proposal == null || !proposal.excluded().isEmpty() || isLocked(proposal.id(), situation.cluster())) {
+
             return List.of();
         }
         return topology.latest().memberIds().stream()
@@ -41,8 +39,11 @@ final class UnwantedJoins {
                         && phase.isAtLeast(Phase.LOCKED));
     }
 
-    /** Of the members that answer, the lowest acts, provided that all of them read the same size. */
+    /** Of the members that answer, the lowest acts, provided that the size is stable and the same for all. */
     static RingStep withdraw(List<NodeId> joining, Situation situation) {
+        if (!situation.elapsed().isSizeStable()) {
+            return RingStep.NONE;
+        }
         SortedMap<NodeId, PodStatus> members = new TreeMap<>(PodSet.ORDER);
         members.putAll(situation.answers());
         members.keySet()
