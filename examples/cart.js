@@ -1,17 +1,14 @@
 // A shopping cart that can be changed at any node at any time. The bucket merges the changes: an item that one browser
 // adds while another one removes others stays, and a removed item does not come back.
 
-// `gramme` is what `connect` in gramme.js returns. Call this once, when you set up the service.
-export const setUpCarts = (gramme) => gramme("PUT", "/v1/buckets/carts", { conflictPolicy: "merge" });
+// `gramme` is what `connect` of gramme-client returns. Call this when the service starts.
+export const setUpCarts = (gramme) => gramme.ensure("carts", { conflictPolicy: "merge" });
 
 export const cartOf = (gramme, user) => {
-  const path = `/v1/kv/carts/${encodeURIComponent(user)}`;
+  const carts = gramme.bucket("carts");
   return {
-    add: (product) => gramme("PATCH", path, { add: { "/items": product } }),
-    remove: (product) => gramme("PATCH", path, { discard: { "/items": product } }),
-    async items() {
-      const { status, json } = await gramme("GET", path);
-      return (status === 200 && json.items) || [];
-    },
+    add: (product) => carts.patch(user, { add: { "/items": [product] } }),
+    remove: (product) => carts.patch(user, { discard: { "/items": [product] } }),
+    items: async () => (await carts.get(user))?.items ?? [],
   };
 };

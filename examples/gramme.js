@@ -1,4 +1,5 @@
 // Asks a Gramme cluster with failover. All attempts of a write have the same idempotency key, so it is applied once.
+// This is a single file to copy. The package gramme-client does much more: see docs/typescript-client.md.
 
 import { randomUUID } from "node:crypto";
 import { setTimeout as pause } from "node:timers/promises";
@@ -45,13 +46,60 @@ function headersOf({ ttl, context, ifMatch, ifNoneMatch, metadata = {}, returnVa
   return Object.fromEntries(new Headers(headers.filter(([, value]) => value !== undefined)));
 }
 
-// Never throws. Without a response the status is 599.
-async function attempt(url, options) {
+// For JSON.stringify, which would write null or {} for these values.
+function refuseLosses(name, converted) {
+  const isObject = typeof converted === "object" && converted !== null && !Array.isArray(converted);
+  const isLost =
+    ArrayBuffer.isView(this[name]) ||
+    (this[name] instanceof Date && converted === null) ||
+    (isObject && Object.prototype.toString.call(converted) !== "[object Object]") ||
+    (typeof converted === "number" && !Number.isFinite(converted)) ||
+    ["function", "symbol"].includes(typeof converted) ||
+    (converted === undefined && Array.isArray(this));
+  if (isLost) throw new TypeError(`JSON can't carry ${name ? `the field ${name}` : "the body"}. Convert it first`);
+  return converted;
+}
+
+// Returns a Blob, which has a content type and stays the same for all attempts.
+function contentOf(body) {
+  if (body === undefined || body instanceof Blob) return body;
+  return ArrayBuffer.isView(body) || body instanceof ArrayBuffer
+    ? new Blob([body], { type: "application/octet-stream" })
+    : new Blob([JSON.stringify(body, refuseLosses)], { type: "application/json" });
+}
+
+// A node does not check that a value is what its content type says.
+function jsonOf(text, contentType) {
   try {
-    const response = await fetch(url, options);
-    const text = await response.text();
-    const json = text && /json/.test(response.headers.get("Content-Type")) ? JSON.parse(text) : undefined;
-    return { status: response.status, headers: response.headers, text, json, ...attributesOf(response) };
+    return /json/i.test(contentType) ? JSON.parse(text) : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+function urlsOf(addresses) {
+  // A comma separates addresses, unless it is part of a password.
+  const texts = [addresses ?? []].flat().flatMap((list) => String(list).split(/,(?![^/]*@)/));
+  const given = texts.map((text) => text.trim()).filter(Boolean);
+  const invalid = given.length === 0 ? "" : given.find((text) => !/^https?:\/\/[^\s?#]+$/i.test(text));
+  if (invalid !== undefined) throw new TypeError(`invalid URL '${invalid.replace(/.*@/, "")}'. Use http://HOST:PORT`);
+  return given.map((text) => new URL(text));
+}
+
+function authorizationOf(key, urls) {
+  if (key) return `Bearer ${key.trim()}`;
+  const url = urls.find(({ username, password }) => username || password);
+  return url && `Basic ${Buffer.from(decodeURIComponent(`${url.username}:${url.password}`)).toString("base64")}`;
+}
+
+// Never throws. Without a response the status is 599.
+async function attempt(request) {
+  try {
+    const response = await fetch(request, { signal: AbortSignal.timeout(ATTEMPT_MS) });
+    const bytes = Buffer.from(await response.arrayBuffer());
+    const text = new TextDecoder().decode(bytes);
+    const json = jsonOf(text, response.headers.get("Content-Type"));
+    return { status: response.status, headers: response.headers, bytes, text, json, ...attributesOf(response) };
   } catch (error) {
     const isUnsent = ["ECONNREFUSED", "ENOTFOUND", "EAI_AGAIN"].includes(error.cause?.code);
     const json = isUnsent ? { outcome: "failed" } : undefined;
@@ -59,28 +107,38 @@ async function attempt(url, options) {
   }
 }
 
-// `nodes` are addresses such as http://127.0.0.1:8081, and `key` is the secret of an access key. Returns a function
-// that sends a request, with `body` as JSON and the options of headersOf. For a success, siblings (300) or a missing
-// key (404), it returns { status, headers, text, json } and the fields of attributesOf.
-export function connect(nodes, { key } = {}) {
+// `addresses` are URLs such as http://127.0.0.1:8081, in an array or separated by commas, and `key` is the secret of an
+// access key. Returns a function that sends a request, with `body` as bytes or JSON and the options of headersOf. For a
+// success, siblings (300) or a missing key (404), it returns { status, headers, bytes, text, json } and the fields of
+// attributesOf. `json` is undefined unless the body is valid JSON.
+export function connect(addresses, { key, ...others } = {}) {
+  if (Object.keys(others).length > 0) throw new TypeError(`unknown options: ${Object.keys(others)}`);
+  const urls = urlsOf(addresses);
+  const nodes = urls.map((url) => url.origin + url.pathname.replace(/\/+$/, ""));
+  const authorization = authorizationOf(key, urls);
   const silentUntil = new Map();
   const isSilent = (node) => (silentUntil.get(node) ?? 0) > performance.now();
   let turn = 0;
   return async (method, path, body, options = {}) => {
+    // fetch would turn these into the path of another key.
+    if (/^(?!\/)|[#\t\n\r]| $|^[^?]*(\\|\/(\.|%2e){1,2}([/?]|$))/i.test(path)) {
+      throw new TypeError(`invalid path ${path}. Use encodeURIComponent, and a batch for the keys . and ..`);
+    }
     const headers = {
       ...headersOf(options),
-      ...(key && { Authorization: `Bearer ${key}` }),
+      ...(authorization && { Authorization: authorization }),
       ...(method !== "GET" && { "Idempotency-Key": randomUUID() }),
-      ...(body !== undefined && { "Content-Type": "application/json" }),
     };
-    const request = { method, headers, body: JSON.stringify(body) };
+    const request = { method, headers, body: contentOf(body) };
     const lastAttempt = performance.now() + TIMEOUT_MS - ATTEMPT_MS;
     const first = turn++;
     let [outcome, untried, retryAfter] = ["failed", [], 0];
     for (let round = 0; ; ) {
       if (untried.length === 0) [untried, retryAfter] = [nodes.map((_, i) => nodes[(first + i) % nodes.length]), 0];
       const node = untried.sort((a, b) => isSilent(a) - isSilent(b)).shift();
-      const response = await attempt(node + path, { ...request, signal: AbortSignal.timeout(ATTEMPT_MS) });
+      // A link that came through a proxy already begins with the proxy's own path.
+      const { origin, pathname } = new URL(node);
+      const response = await attempt(new Request((path.startsWith(`${pathname}/`) ? origin : node) + path, request));
       const { status, json } = response;
       if (status <= 300 || status === 304 || json?.type === "urn:gramme:problem:key-not-found") return response;
       if (status === 599) silentUntil.set(node, performance.now() + SHUNNED_MS);

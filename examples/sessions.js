@@ -3,24 +3,20 @@
 
 import { randomUUID } from "node:crypto";
 
-// `gramme` is what `connect` in gramme.js returns. Call this once, when you set up the service. The bucket's time to
-// live applies to all sessions written without one.
-export const setUp = (gramme, ttlSeconds = 1800) => gramme("PUT", "/v1/buckets/sessions", { ttlSeconds });
+// `gramme` is what `connect` of gramme-client returns. Call this when the service starts. The bucket's time to live
+// applies to all sessions written without one.
+export const setUp = (gramme, ttlSeconds = 1800) => gramme.ensure("sessions", { ttlSeconds });
 
 export const sessionsAt = (gramme) => {
-  const path = (id) => `/v1/kv/sessions/${encodeURIComponent(id)}`;
+  const sessions = gramme.bucket("sessions");
   return {
     async login(user) {
       const id = randomUUID(); // store this in the cookie
-      await gramme("PUT", path(id), { user });
+      await sessions.put(id, { user }, { blind: true });
       return id;
     },
     // Returns the session's data, or null if it has ended.
-    async resume(id) {
-      const renewed = await gramme("PATCH", path(id));
-      const session = renewed.status === 404 ? renewed : await gramme("GET", path(id));
-      return session.status === 404 ? null : session.json;
-    },
-    logout: (id) => gramme("DELETE", path(id)),
+    resume: async (id) => ((await sessions.renew(id)) && (await sessions.get(id))) || null,
+    logout: (id) => sessions.delete(id),
   };
 };

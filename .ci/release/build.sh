@@ -23,6 +23,7 @@ main() {
   say "building the chart and the clients ..."
   .ci/release/chart.sh "$files" "$image"
   .ci/release/clients.sh "$files" "$url"
+  .ci/release/npm.sh "$files"
   build_server
   write_checksums "$files"
   mv "$files"/* "$output"
@@ -56,7 +57,7 @@ check_prerequisites() {
   elif [ ! -x "${GRAALVM_HOME-}/bin/native-image" ] && ! command -v native-image >/dev/null; then
     fail "found no native-image. Set GRAALVM_HOME to GraalVM or Mandrel, or give --executable."
   fi
-  require git dpkg-deb readelf helm jq zip unzip
+  require git dpkg-deb readelf helm jq zip unzip npm
   git -C "$root" diff --quiet HEAD || fail "a release is built from a commit. Commit or stash your changes."
 }
 

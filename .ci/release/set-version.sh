@@ -11,6 +11,7 @@ sed -i -E -e "s|<gramme.version>[^<]*|<gramme.version>$1|" \
   docs/{java-client,quarkus,spring-boot}.md
 sed -i "s|\"gramme $version\"|\"gramme $1\"|" src/main/java/dev/gramme/cli/Main.java
 sed -i -E "s/^(version|appVersion): .*/\1: ${1%-SNAPSHOT}/" deploy/helm/gramme/Chart.yaml
+sed -i -E "/\"name\": \"gramme-client\"/ { n; s|$version|$1| }" clients/typescript/package{,-lock}.json
 if [[ $1 != *-SNAPSHOT ]]; then
   sed -i "s|^This version is not released yet.*|Tag \`v$1\`.|" docs/upgrade.md
 fi

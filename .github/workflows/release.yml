@@ -36,6 +36,9 @@ jobs:
           distribution: temurin
           java-version: 25
       - uses: azure/setup-helm@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 22
       - run: ./gramme release dist --url "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" --image "$IMAGE"
       - uses: docker/login-action@v3
         with:

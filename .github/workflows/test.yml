@@ -24,5 +24,10 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 20
+      - run: npm ci && npm run lint && npm run build
+        working-directory: clients/typescript
       # With CI set, tests fail without the optional tools that only .ci/run installs.
       - run: env -u CI ./gramme test

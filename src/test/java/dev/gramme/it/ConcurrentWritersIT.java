@@ -121,14 +121,10 @@ class ConcurrentWritersIT {
         assertThat(cluster.node(1).get(path).body()).isEqualTo("once");
     }
 
-    /**
-     * Runs the programs in {@code examples/}: a shopping cart that two browsers change at once on different nodes, and
-     * sessions.
-     */
     @Test
-    void the_example_programs_work() throws Exception {
+    void the_single_file_client_for_node_js_works() throws Exception {
         Prerequisites.requirePrograms("node");
-        List<String> command = new ArrayList<>(List.of("node", "examples/examples.test.js"));
+        List<String> command = new ArrayList<>(List.of("node", "examples/gramme.test.js"));
         cluster.nodes().forEach(node -> command.add(node.url()));
         JavaScript.ProgramResult examples = JavaScript.run(Path.of("."), command);
         assertThat(examples.status()).as(examples.printed()).isZero();

@@ -27,6 +27,7 @@ class DocumentationTest {
     private static final Pattern NAME =
             Pattern.compile("`(?:[a-z]+\\.)*([A-Z][a-z0-9]+(?:[A-Z][A-Za-z0-9]*)+)(?:[.#](\\w+))?(?:\\(\\))?`");
 
+    private static final Pattern TYPESCRIPT_CLASS = Pattern.compile("(?:class|new) (\\w+)");
     private static final Pattern LINK = Pattern.compile("\\]\\(([^)#:]+)(?:#[^)]*)?\\)");
 
     private final Map<String, String> sources = new HashMap<>();
@@ -35,6 +36,14 @@ class DocumentationTest {
         try (Stream<Path> files = Stream.concat(Files.walk(Path.of("src")), Files.walk(Path.of("clients")))) {
             files.filter(file -> file.toString().endsWith(".java"))
                     .forEach(file -> sources.put(file.getFileName().toString().replace(".java", ""), read(file)));
+        }
+        try (Stream<Path> files = Files.walk(Path.of("clients/typescript/src"))) {
+            files.filter(Files::isRegularFile)
+                    .map(DocumentationTest::read)
+                    .forEach(source -> TYPESCRIPT_CLASS
+                            .matcher(source)
+                            .results()
+                            .forEach(name -> sources.putIfAbsent(name.group(1), source)));
         }
     }
 

@@ -35,7 +35,7 @@ final class Workspace {
         Path source = Path.of(name);
         try (Stream<Path> files = Files.walk(source)) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
-                if (!("/" + source.relativize(file)).contains("/target/")) {
+                if (!("/" + source.relativize(file)).matches(".*/(target|dist|node_modules)/.*")) {
                     Files.createDirectories(directory.resolve(file).getParent());
                     Files.copy(file, directory.resolve(file), StandardCopyOption.COPY_ATTRIBUTES);
                 }

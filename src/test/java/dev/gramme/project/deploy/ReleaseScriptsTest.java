@@ -66,8 +66,10 @@ class ReleaseScriptsTest {
 
         assertThat(pom).content().contains("\n  <version>99.0.0-SNAPSHOT<").endsWith(library);
         // The Spring Boot application gets the version from its test.
-        assertThat(run("grep -rL 99.0.0 --exclude-dir spring-boot --include pom.xml --include Chart.yaml"
-                        + " && grep -rL 99.0.0 src/main/java docs/java-client.md docs/quarkus.md"))
+        assertThat(
+                        run(
+                                "grep -rL 99.0.0 --exclude-dir spring-boot --include pom.xml --include Chart.yaml"
+                                        + " && grep -rL 99.0.0 clients/typescript/package*.json src/main/java docs/java-client.md docs/quarkus.md"))
                 .isEmpty();
     }
 

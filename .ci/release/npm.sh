@@ -1,0 +1,12 @@
+#!/usr/bin/env bash
+# Builds the TypeScript client as a package that npm installs.
+source "$(dirname "$0")/common.sh"
+[ $# -eq 1 ] || fail "Usage: .ci/release/npm.sh DIR"
+require npm
+package=$(realpath "$1")/gramme-$version-client-npm.tgz
+
+tar -c -C "$root" --exclude node_modules --exclude dist clients/typescript LICENSE | tar -x -C "$work"
+cd "$work/clients/typescript"
+npm ci --ignore-scripts --no-audit --no-fund --prefer-offline
+npm pack --loglevel warn
+mv "gramme-client-$version.tgz" "$package"

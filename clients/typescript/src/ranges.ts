@@ -1,0 +1,140 @@
+// Requests for many keys: listings, index queries and background deletes.
+
+import { type CallOptions, type Key, withQuery } from "./arguments.js";
+import { GrammeError, OutcomeUnknownError } from "./errors.js";
+import type { Keyspace } from "./keyspace.js";
+import { expiryOf, type ListedKey, listedSiblings, namesOf } from "./stored.js";
+import { backoffMillis } from "./transport/call.js";
+import type { Transport } from "./transport/transport.js";
+
+export interface Range<Bound = Key> {
+  prefix?: Key | undefined;
+  /** Inclusive. */
+  from?: Bound | undefined;
+  /** Exclusive. Only for records and indexes. */
+  to?: Bound | undefined;
+}
+
+export interface ListOptions<Bound = Key> extends Range<Bound>, CallOptions {
+  /** Only for records and indexes. */
+  reverse?: boolean | undefined;
+  /** How many values one request fetches: 1,000 by default and at most. */
+  pageSize?: number | undefined;
+  /** The `next` of an earlier page, to continue behind it. The range is then that of the first page. */
+  after?: string | undefined;
+}
+
+export interface Entry<T> {
+  key: Key;
+  /** Only a record has one. */
+  sort: Key | undefined;
+  value: T;
+  expires: Date | undefined;
+}
+
+export interface Page<T> {
+  /** May be empty even if more pages follow. */
+  entries: Entry<T>[];
+  /** Undefined on the last page. */
+  next: string | undefined;
+}
+
+/** Fetches each page when it is needed. Iterate over it for the entries, or over `pages()`. */
+export class Listing<T> implements AsyncIterable<Entry<T>> {
+  readonly #keyspace: Keyspace<T>;
+  readonly #options: CallOptions;
+  readonly #path: string;
+
+  constructor(
+    keyspace: Keyspace<T>,
+    options: ListOptions<Key | number | bigint>,
+    query: Parameters<typeof withQuery>[1] = {},
+  ) {
+    const { prefix, from, to, reverse, pageSize: limit, after } = options;
+    const { rangePath, transport, bucket } = keyspace;
+    this.#keyspace = keyspace;
+    this.#options = options;
+    this.#path = after
+      ? `/v1/kv/${bucket}?${after}`
+      : withQuery(rangePath, {
+          ...query,
+          prefix,
+          from,
+          to,
+          reverse: reverse || undefined,
+          limit,
+          values: true,
+          quorum: transport.quorum,
+        });
+  }
+
+  async *pages(): AsyncGenerator<Page<T>, void> {
+    for await (const { keys, next } of pagesAt(this.#keyspace.transport, this.#path, this.#options)) {
+      yield { entries: keys.flatMap((listed) => this.#entry(listed) ?? []), next: next?.slice(next.indexOf("?") + 1) };
+    }
+  }
+
+  async *[Symbol.asyncIterator](): AsyncGenerator<Entry<T>, void> {
+    for await (const { entries } of this.pages()) {
+      for (const entry of entries) {
+        this.#options.signal?.throwIfAborted();
+        yield entry;
+      }
+    }
+  }
+
+  #entry(listed: ListedKey): Entry<T> | undefined {
+    const [names, siblings] = [namesOf(listed), listedSiblings(listed)];
+    const value = this.#keyspace.decoder.value(names.key, siblings);
+    return value === undefined ? undefined : { ...names, value, expires: expiryOf(siblings) };
+  }
+}
+
+interface ListedPage {
+  keys: ListedKey[];
+  next?: string;
+}
+
+export async function* pagesAt(
+  transport: Transport,
+  first: string,
+  options: CallOptions,
+): AsyncGenerator<ListedPage, void> {
+  for (let next: string | undefined = first; next; ) {
+    const request = { method: "GET", path: next };
+    const page: ListedPage = (await transport.call(options, (call) => transport.send(call, request))).json();
+    yield page;
+    next = page.next;
+  }
+}
+
+interface Progress {
+  link: string;
+  state: string;
+  deleted: number;
+}
+
+/** Runs a background delete, and returns how many values it has deleted. The timeout applies to each request. */
+export async function deleteRange(transport: Transport, path: string, options: CallOptions): Promise<number> {
+  let progress = (
+    await transport.call(options, (call) => transport.send(call, { method: "DELETE", path }))
+  ).json<Progress>();
+  const { link } = progress;
+  try {
+    for (let round = 0; progress.state === "running"; round++) {
+      progress = await transport.call(options, async (call) => {
+        await call.pause(Math.min(backoffMillis(round), call.timeoutMillis / 10));
+        return (await transport.send(call, { method: "GET", path: link })).json<Progress>();
+      });
+    }
+  } catch (error) {
+    if (!(error instanceof GrammeError)) throw error;
+    throw new OutcomeUnknownError(
+      `the delete has begun, but is not known to be complete: ${error.message}`,
+      error.status,
+      error.problem,
+    );
+  }
+  if (progress.state !== "done") throw new OutcomeUnknownError(`${link} was cancelled`, 200);
+  return progress.deleted;
+}

@@ -1,0 +1,204 @@
+import { randomUUID } from "node:crypto";
+import { withQuery } from "../arguments.js";
+import { ConditionFailedError, isTransient, OutcomeUnknownError, RequestFailedError } from "../errors.js";
+import { Answer } from "./answer.js";
+import { backoffMillis, type Call } from "./call.js";
+import { AttemptTimes } from "./clock.js";
+import type { Exchange, HttpRequest } from "./connections.js";
+import type { Nodes } from "./nodes.js";
+import type { Request } from "./request.js";
+
+/** A key in a strong bucket remembers all requests for 15 s. The rest is for delays and clock skew. */
+const RETRY_WINDOW_MILLIS = 10_000;
+/** The share of the timeout that one node gets. It leaves time for a third node if two do not answer. */
+const PATIENCE = 0.3;
+/** A second copy of a larger request would only slow the first one down. */
+const MAX_HEDGED_BYTES = 64 << 10;
+const MAX_COPIES_IN_FLIGHT = 3;
+const MAX_NODE_TIMEOUT_MILLIS = 60_000;
+
+/**
+ * All attempts of one request. It asks each node once, and then backs off before the next round. Attempts of a write
+ * share an idempotency key, and if any may have been applied, a failure is reported as an unknown outcome.
+ */
+export class Attempts {
+  readonly #idempotencyKey = randomUUID();
+  readonly #isWrite: boolean;
+  readonly #timeoutMillis: number;
+  readonly #deadlineMillis: number;
+  readonly #hedgeDelayMillis: number;
+  /** By node: the oldest attempt, and its hedges. */
+  readonly #inFlight = new Map<string, Exchange & { sentMillis: number }>();
+  readonly #askedInRound = new Set<string>();
+  #times: AttemptTimes | undefined;
+  #rounds = 0;
+  #retryAfterMillis = 0;
+  #mayHaveActed = false;
+  #last = Answer.none("", false, "the timeout passed before the request was sent");
+  /** A success or a refusal. No further copy is sent then, but one that is in flight may still do better. */
+  #verdict: Answer | undefined;
+
+  constructor(
+    private readonly nodes: Nodes,
+    private readonly call: Call,
+    private readonly request: Request,
+    private readonly authorization: string,
+  ) {
+    this.#isWrite = request.method !== "GET";
+    const windowMillis = request.retryWindowMillis ?? (this.#isWrite ? RETRY_WINDOW_MILLIS : Infinity);
+    this.#timeoutMillis = Math.min(call.timeoutMillis, windowMillis);
+    this.#deadlineMillis = performance.now() + Math.min(call.leftMillis, windowMillis);
+    const hedge = (request.body?.length ?? 0) <= MAX_HEDGED_BYTES ? request.hedge : undefined;
+    this.#hedgeDelayMillis = hedge ? nodes.hedges.delayMillis(hedge.kind) : Infinity;
+    const clusterMillis = hedge?.dated && nodes.ring.allowsHedgedWrites ? nodes.clock.nowMillis() : undefined;
+    if (clusterMillis !== undefined && nodes.order(request).length > 1)
+      this.#times = new AttemptTimes(clusterMillis, this.#hedgeDelayMillis);
+  }
+
+  /** Returns a success, siblings or a missing key, or throws. */
+  async run(): Promise<Answer> {
+    try {
+      if (this.#leftMillis > 0) this.#send(this.#nextNode());
+      while (this.#inFlight.size > 0) {
+        const answer = await this.#nextAnswer();
+        this.#judgeNodes(answer);
+        this.#inFlight.delete(answer.url);
+        if (answer.isSuccess) this.#verdict = answer;
+        else this.#failed(answer);
+        if (this.#inFlight.size > 0 && (await this.#isDecisive(answer))) break;
+        if (this.#inFlight.size === 0 && !this.#verdict) await this.#retry();
+      }
+      if (this.#verdict?.isSuccess) return this.#verdict;
+      throw await this.#error();
+    } finally {
+      for (const exchange of this.#inFlight.values()) exchange.cancel();
+    }
+  }
+
+  get #leftMillis(): number {
+    return this.#deadlineMillis - performance.now();
+  }
+
+  #hasTime(afterMillis = 0): boolean {
+    return this.#leftMillis - afterMillis > this.#timeoutMillis / 10;
+  }
+
+  #nextNode(): string | undefined {
+    return this.nodes.order(this.request).find((url) => !this.#askedInRound.has(url) && !this.#inFlight.has(url));
+  }
+
+  #send(url: string | undefined): void {
+    if (url === undefined) return;
+    this.call.throwIfAborted();
+    const patienceMillis = Math.min(this.#leftMillis, PATIENCE * this.#timeoutMillis + (this.request.holdMillis ?? 0));
+    const { answer, cancel } = this.nodes.send(url, this.#copy(patienceMillis), this.authorization, patienceMillis);
+    this.#askedInRound.add(url);
+    this.#inFlight.set(url, {
+      answer: this.request.operation ? answer.then(onlyResult) : answer,
+      cancel,
+      sentMillis: performance.now(),
+    });
+  }
+
+  #copy(patienceMillis: number): HttpRequest {
+    const { method, operation, takesTimeout } = this.request;
+    // The node gives up first, and can then say whether it has written anything.
+    const timeout = Math.min(MAX_NODE_TIMEOUT_MILLIS, Math.max(1, Math.floor((patienceMillis * 2) / 3)));
+    const path = takesTimeout ? withQuery(this.request.path, { timeout }) : this.request.path;
+    const [idempotencyKey, attempt] = [this.#idempotencyKey, this.#times?.nextHeader()];
+    if (operation)
+      return { ...this.request, path, body: Buffer.from(JSON.stringify([{ ...operation, idempotencyKey, attempt }])) };
+    const headers = {
+      ...this.request.headers,
+      ...(this.#isWrite && { "idempotency-key": idempotencyKey }),
+      ...(attempt && { "gramme-attempt": attempt }),
+    };
+    return { method, path, headers, body: this.request.body };
+  }
+
+  async #nextAnswer(): Promise<Answer> {
+    for (let waitMillis = this.#hedgeDelayMillis + 1; ; waitMillis *= 2) {
+      const mayHedge =
+        this.#inFlight.size < MAX_COPIES_IN_FLIGHT && !this.#verdict && (this.#times || !this.request.hedge?.dated);
+      const first = Promise.race(Array.from(this.#inFlight.values(), ({ answer }) => answer));
+      const answer = await this.call.race(first, mayHedge ? waitMillis : Infinity);
+      if (answer) return answer;
+      if (this.#times && this.#times.untilHedgeMillis > 0) continue;
+      const url = this.#nextNode();
+      if (url && !this.nodes.remote.includes(url) && this.#hasTime() && this.nodes.hedges.trySpend()) this.#send(url);
+    }
+  }
+
+  #judgeNodes({ url, status, isSuccess, isLate }: Answer): void {
+    const { health, hedges, ring } = this.nodes;
+    if (status === 0) {
+      health.wasSilent(url);
+      ring.wasSilent(url);
+      return;
+    }
+    const millis = performance.now() - (this.#inFlight.get(url)?.sentMillis ?? 0);
+    if (isSuccess && this.request.hedge) hedges.answered(this.request.hedge.kind, millis);
+    if (isTransient(status) || isLate || millis > this.#hedgeDelayMillis) health.wasSlow(url);
+    else if (this.#hedgeDelayMillis < Infinity || health.isSilent(url)) health.wasPrompt(url);
+    const [oldest = url] = this.#inFlight.keys();
+    if (oldest !== url) health.wasSlow(oldest);
+  }
+
+  async #isDecisive({ status, isSuccess }: Answer): Promise<boolean> {
+    // Only the copy that has applied a change is sure to return its result.
+    if (isSuccess) return status !== 204 || this.request.headers?.prefer === undefined;
+    return this.#isWrite ? this.#isRemembered(status) : !isTransient(status);
+  }
+
+  async #isRemembered(status: number): Promise<boolean> {
+    return (status === 409 || status === 412) && (await this.request.remembersRefusals?.().catch(() => false)) === true;
+  }
+
+  #failed(answer: Answer): void {
+    this.#mayHaveActed ||= this.#isWrite && answer.isIndeterminate;
+    this.#retryAfterMillis = Math.max(this.#retryAfterMillis, 1_000 * Number(answer.headers["retry-after"]) || 0);
+    if (answer.isLate) {
+      // The node is not at fault, and neither is the request.
+      this.#askedInRound.delete(answer.url);
+      this.#last = Answer.none(answer.url, false, answer.description);
+    } else if (!isTransient(answer.status)) {
+      this.#verdict ??= answer;
+    } else if (answer.status !== 0 || this.#last.status === 0) {
+      // A node's own explanation says more than another's silence.
+      this.#last = answer;
+    }
+  }
+
+  async #retry(): Promise<void> {
+    // No copy is left that could act late, so the write can start over without deadlines.
+    if (!this.#mayHaveActed) this.#times = undefined;
+    let pauseMillis = this.#times
+      ? Math.max(0, this.#times.untilHedgeMillis) + backoffMillis(this.#rounds++) / 8 + 1
+      : 0;
+    if (this.#nextNode() === undefined) {
+      pauseMillis += this.#retryAfterMillis + backoffMillis(this.#rounds++);
+      this.#askedInRound.clear();
+      this.#retryAfterMillis = 0;
+    }
+    if (!this.#hasTime(pauseMillis)) return;
+    if (pauseMillis > 0) await this.call.pause(pauseMillis);
+    // The process may have been paused beyond the retry window.
+    if (this.#hasTime()) this.#send(this.#nextNode() ?? this.nodes.order(this.request)[0]);
+  }
+
+  async #error(): Promise<Error> {
+    const { url, status, problem, description, cause } = this.#verdict ?? this.#last;
+    const message = `${url}${this.request.path}: ${description}`;
+    const options = cause ? { cause } : {};
+
+    if (this.#mayHaveActed && !(await this.#isRemembered(status))) {
+      return new OutcomeUnknownError(`the write may still take effect: ${message}`, status, problem, options);
+    }
+    return new (status === 412 ? ConditionFailedError : RequestFailedError)(message, status, problem, options);
+  }
+}
+
+function onlyResult(batch: Answer): Answer {
+  if (!batch.isSuccess) return batch;
+  return batch.split()[0] ?? Answer.none(batch.url, true, "the response is not that of a Gramme node");
+}

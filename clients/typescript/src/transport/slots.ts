@@ -1,0 +1,44 @@
+import { RequestFailedError } from "../errors.js";
+import type { Call } from "./call.js";
+
+/** Each needs a connection. */
+const MAX_IN_FLIGHT = 256;
+
+/** Limits the requests in flight. Further ones wait in order, each until its deadline. */
+export class Slots {
+  #free = MAX_IN_FLIGHT;
+  readonly #waiting = new Set<() => void>();
+
+  async use<T>(call: Call, work: () => Promise<T>): Promise<T> {
+    let admit = () => {};
+    try {
+      if (this.#free > 0) {
+        this.#free--;
+      } else {
+        const turn = new Promise<void>((resolve) => {
+          admit = resolve;
+        });
+        this.#waiting.add(admit);
+        await call.race(turn, call.leftMillis);
+      }
+      if (this.#waiting.has(admit)) {
+        throw new RequestFailedError(
+          `not sent, because ${MAX_IN_FLIGHT} earlier calls were in flight until the timeout. Start fewer at a time`,
+        );
+      }
+      return await work();
+    } finally {
+      if (!this.#waiting.delete(admit)) this.#passOn();
+    }
+  }
+
+  #passOn(): void {
+    const [next] = this.#waiting;
+    if (next) {
+      this.#waiting.delete(next);
+      next();
+    } else {
+      this.#free++;
+    }
+  }
+}
