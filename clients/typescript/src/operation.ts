@@ -2,7 +2,10 @@ import { percentEncode, withQuery } from "./arguments.js";
 import { type Fields, headersOf } from "./transport/answer.js";
 import type { Request } from "./transport/request.js";
 
-/** What to do with one value, either in a request of its own or in a transaction. */
+/** Competing copies of a change can all end as retries, which do not return its result. So it is hedged late. */
+const RESULT_HEDGE_MILLIS = 500;
+
+/** An operation on one value, either in a request of its own or in a transaction. */
 export interface Operation extends Fields {
   /** A patch without a body renews the expiry. */
   op: "get" | "put" | "patch" | "delete" | "check";
@@ -25,7 +28,11 @@ export function toJson({ key, sort, body, returnsValue: _, ...fields }: Operatio
 
 export function toRequest(operation: Operation, quorum: string | undefined): Request {
   const { op, bucket, key, sort, body, returnsValue } = operation;
-  const hedge = { kind: `${op} ${bucket}`, dated: op === "delete" || body !== undefined };
+  const hedge = {
+    kind: `${op} ${bucket}`,
+    dated: op === "delete" || body !== undefined,
+    leastDelayMillis: returnsValue ? RESULT_HEDGE_MILLIS : 0,
+  };
   const common = {
     target: { bucket, key },
     hedge,

@@ -11,6 +11,8 @@ import type { Transport } from "./transport/transport.js";
 
 /** The cluster remembers a transaction for a day. */
 const RETRY_WINDOW_MILLIS = 3_600_000;
+/** A second copy has to wait for the first one's locks, so it helps only if the first node has stopped. */
+const HEDGE_MILLIS = 1_000;
 
 /** Operations on up to 100 different keys of strong buckets, of which all happen or none. */
 export class Transaction<Reads extends unknown[] = []> {
@@ -76,7 +78,7 @@ export class Transaction<Reads extends unknown[] = []> {
       headers: { "content-type": "application/json" },
       body: Buffer.from(JSON.stringify(this.#steps.map(({ operation }) => toJson(operation)))),
       takesTimeout: true,
-      hedge: { kind: `transaction of ${this.#steps.length}`, dated: false },
+      hedge: { kind: `transaction of ${this.#steps.length}`, dated: false, leastDelayMillis: HEDGE_MILLIS },
       retryWindowMillis: RETRY_WINDOW_MILLIS,
       remembersRefusals: async () => true,
     };

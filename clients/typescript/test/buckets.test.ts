@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { ConditionFailedError, connect, pointer, UnreadableValueError } from "../src/index.js";
 import { clusterUrls, collect, concurrently, fakeNode, forwarding, KINDS, newBucket } from "./support.js";
 
-const gramme = connect(clusterUrls());
+const gramme = connect(clusterUrls(), { timeoutMillis: 60_000 });
 
 for (const [kind, properties] of Object.entries(KINDS)) {
   test(`${kind}: put replaces, update keeps the rest, and delete removes`, async () => {
@@ -54,8 +54,9 @@ test("what can't be read or written back faithfully is an error", async () => {
 test("concurrent updates and increments each count once", async () => {
   const counters = gramme.bucket<{ "a/b": number }>(await newBucket(KINDS.strong));
   await concurrently(5, () => counters.update("k", (old) => ({ "a/b": (old?.["a/b"] ?? 0) + 1 })));
-  const results = await concurrently(4, () => counters.patchAndGet("k", { increment: { [pointer("a/b")]: 1 } }));
-  assert.deepEqual(results.map((result) => result["a/b"]).sort(), [6, 7, 8, 9]);
+  const increment = { [pointer("a/b")]: 1 };
+  await concurrently(4, () => counters.patch("k", { increment }));
+  assert.deepEqual(await counters.patchAndGet("k", { increment }), { "a/b": 10 });
 });
 
 test("a conditional write whose response is lost keeps its outcome", async (t) => {

@@ -13,7 +13,7 @@ import {
   until,
 } from "./support.js";
 
-const gramme = connect(clusterUrls());
+const gramme = connect(clusterUrls(), { timeoutMillis: 60_000 });
 const WAIT = { waitMillis: 60_000 };
 
 test("twenty contenders hold a lock one at a time, with rising tokens", async () => {

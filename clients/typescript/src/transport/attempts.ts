@@ -49,7 +49,9 @@ export class Attempts {
     this.#timeoutMillis = Math.min(call.timeoutMillis, windowMillis);
     this.#deadlineMillis = performance.now() + Math.min(call.leftMillis, windowMillis);
     const hedge = (request.body?.length ?? 0) <= MAX_HEDGED_BYTES ? request.hedge : undefined;
-    this.#hedgeDelayMillis = hedge ? nodes.hedges.delayMillis(hedge.kind) : Infinity;
+    this.#hedgeDelayMillis = hedge
+      ? Math.max(hedge.leastDelayMillis ?? 0, nodes.hedges.delayMillis(hedge.kind))
+      : Infinity;
     const clusterMillis = hedge?.dated && nodes.ring.allowsHedgedWrites ? nodes.clock.nowMillis() : undefined;
     if (clusterMillis !== undefined && nodes.order(request).length > 1)
       this.#times = new AttemptTimes(clusterMillis, this.#hedgeDelayMillis);

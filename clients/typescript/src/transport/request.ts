@@ -8,7 +8,7 @@ export interface Request extends HttpRequest {
    * Allows a second copy while the first is in flight. Requests of one `kind` take about the same time. The copies are
    * `dated` if a late one could undo another write.
    */
-  hedge?: { kind: string; dated: boolean } | undefined;
+  hedge?: { kind: string; dated: boolean; leastDelayMillis?: number } | undefined;
   /** Sent as a batch of one, in place of the body. */
   operation?: object;
   /** Whether the node takes the parameter `timeout`. */

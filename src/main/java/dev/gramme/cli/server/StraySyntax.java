@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Refuses a value that has the syntax of another file format in it. Neither a settings file nor the environment files of
- * systemd and Docker have comments behind a value, so the comment would become part of a directory's or a zone's name.
+ * Refuses a value that has the syntax of another file format in it. Neither a settings file nor the environment files
+ * of systemd and Docker have comments behind a value, so the comment would become part of a directory's name.
  * Removing it would be no safer, because an earlier version may have created that directory.
  */
 final class StraySyntax {
