@@ -33,7 +33,7 @@ import java.util.TreeSet;
  * share a key, so this writes the class and all fields of an object, whatever its {@code toString} or its Jackson
  * annotations leave out. Numbers, dates and collections count by their contents, so {@code 1} and {@code 1L} are alike.
  */
-final class CacheKeys {
+public final class CacheKeys {
     private static final int MAX_PLAIN_BYTES = 512;
     /** Marks a string. No JSON begins with it. */
     private static final String STRING = ":";
@@ -54,7 +54,7 @@ final class CacheKeys {
                     .setSerializerModifier(new WithClassName()))
             .build();
 
-    CacheKeys(String cache) {
+    public CacheKeys(String cache) {
         prefix = URLEncoder.encode(cache, StandardCharsets.UTF_8) + ':';
     }
 
@@ -63,7 +63,7 @@ final class CacheKeys {
         return prefix;
     }
 
-    String encode(Object key) {
+    public String encode(Object key) {
         if (key == SharedCache.NO_ARGUMENTS) {
             return prefix;
         }

@@ -1,8 +1,10 @@
-package dev.gramme.client.cache;
+package dev.gramme.http.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import dev.gramme.client.cache.CacheKeys;
+import dev.gramme.client.cache.SharedCache;
 import java.nio.charset.StandardCharsets;
 import java.time.LocalDate;
 import java.time.temporal.ChronoUnit;
