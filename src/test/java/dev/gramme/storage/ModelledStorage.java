@@ -39,7 +39,10 @@ import java.util.function.Function;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 
-/** A storage with one partition, and a plain map that gets the same writes. Only the test starts flushes and merges, unless the disk has a limited size. */
+/**
+ * A storage with one partition, and a plain map that gets the same writes. Only the test starts flushes and merges,
+ * unless the disk has a limited size.
+ */
 final class ModelledStorage implements AutoCloseable {
     static final long NOW = 1_800_000_000_000L;
 

@@ -11,8 +11,9 @@ import java.util.Optional;
 
 /**
  * Dates one attempt of a write that its client may <em>hedge</em>: send to a second node while the first is silent. The
- * copy that loses this race may arrive long after the client has gone on. Its idempotency key does not make it harmless,
- * because it may meet a replica that has missed the winner, or a busy key that has forgotten it. These rules do:
+ * copy that loses this race may arrive long after the client has gone on. Its idempotency key does not make it
+ * harmless, because it may meet a replica that has missed the winner, or a busy key that has forgotten it. These rules
+ * do:
  *
  * <ul>
  *   <li>No copy is dated at or after {@code hedgeMillis}, or replaces a version that is. The client's call was still in
@@ -23,8 +24,8 @@ import java.util.Optional;
  *       the time loses nothing: it has sent no other copy, and starts over.
  * </ul>
  *
- * <p>The rules apply only to a write that the key does not recognise. All times are milliseconds since the epoch, by the
- * latest of the members' clocks as the client has heard them.
+ * <p>The rules apply only to a write that the key does not recognise. All times are milliseconds since the epoch, by
+ * the latest of the members' clocks as the client has heard them.
  *
  * @param firstMillis when the client sent the first attempt
  * @param hedgeMillis before this time, the client sends no second attempt

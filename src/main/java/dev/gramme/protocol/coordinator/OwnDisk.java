@@ -8,6 +8,8 @@ public interface OwnDisk {
     /** Whether reads from the disk are overdue, and the key's other owners can do without this node. */
     boolean isStalled(Key key, ClusterState cluster);
 
-    /** Whether the disk {@linkplain #isStalled is stalled} and the key is not in memory, so that reading it would block. */
+    /**
+     * Whether the disk {@linkplain #isStalled is stalled} and the key is not in memory, so that reading it would block.
+     */
     boolean isBypassed(Key key, ClusterState cluster);
 }

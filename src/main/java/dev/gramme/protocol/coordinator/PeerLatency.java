@@ -7,8 +7,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one data loop knows about each peer: how fast it has answered lately, and how many messages to it are unanswered.
- * Reads ask the replicas in the order of their exponentially weighted mean latency.
+ * What one data loop knows about each peer: how fast it has answered lately, and how many messages to it are
+ * unanswered. Reads ask the replicas in the order of their exponentially weighted mean latency.
  */
 public final class PeerLatency {
     private static final double MEAN_WEIGHT = 0.1;

@@ -20,10 +20,9 @@
  * </ul>
  *
  * <p>This package has what the operations share. {@link Admission} decides whether a request may begin,
- * {@link QuorumRules} how many replies it needs, {@link ReplicaSelector} which nodes it asks, and {@code core.hedge} when it
- * asks more.
- * {@link OperationTable} holds the operations in progress. Requests for strong buckets leave through the
- * {@link Proposer} port.
+ * {@link QuorumRules} how many replies it needs, {@link ReplicaSelector} which nodes it asks, and {@code core.hedge}
+ * when it asks more. {@link OperationTable} holds the operations in progress. Requests for strong buckets leave through
+ * the {@link Proposer} port.
  *
  * <p>Each data loop handles one event at a time and has its own coordinator. So nothing here needs a lock, and nothing
  * reads a clock or sends a message by itself: the time and the collector of effects come with each event

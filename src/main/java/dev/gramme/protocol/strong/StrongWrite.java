@@ -61,8 +61,8 @@ final class StrongWrite extends Operation {
     private final long beganNanos;
 
     /**
-     * Halfway through an offer, its sender hears that this node is alive. A rival would not help with a lock, a busy key or
-     * an overload, and if this node's disk is to blame, it resigns by itself.
+     * Halfway through an offer, its sender hears that this node is alive. A rival would not help with a lock, a busy
+     * key or an overload, and if this node's disk is to blame, it resigns by itself.
      */
     private long reassureNanos = NEVER;
 

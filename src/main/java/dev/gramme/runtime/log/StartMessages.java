@@ -5,8 +5,9 @@ import dev.gramme.runtime.settings.LogStyle;
 import java.time.Instant;
 
 /**
- * Prints what a node has to say outside its log, which does not exist before Quarkus has started, and which the operator
- * may have turned off. As JSON, a message has the main fields of the log's lines, so that a collector can parse both.
+ * Prints what a node has to say outside its log, which does not exist before Quarkus has started, and which the
+ * operator may have turned off. As JSON, a message has the main fields of the log's lines, so that a collector can
+ * parse both.
  */
 public final class StartMessages {
     private final LogStyle style;

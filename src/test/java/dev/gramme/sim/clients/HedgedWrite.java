@@ -15,8 +15,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * One write that is hedged as the Java client does it, with its {@link WriteDates}. The network between client and nodes
- * often delays one of the two copies until long after the other has been answered.
+ * One write that is hedged as the Java client does it, with its {@link WriteDates}. The network between client and
+ * nodes often delays one of the two copies until long after the other has been answered.
  */
 final class HedgedWrite {
     private static final long DELAY_NANOS = 10 * Timeline.MILLI;

@@ -23,8 +23,8 @@ import dev.gramme.sim.history.Write;
 import java.util.function.Consumer;
 
 /**
- * The only writer of one key, which hedges all its writes. They come in bursts, so that delayed copies meet later writes.
- * The first burst is long enough for the key to forget its beginning.
+ * The only writer of one key, which hedges all its writes. They come in bursts, so that delayed copies meet later
+ * writes. The first burst is long enough for the key to forget its beginning.
  */
 public final class HedgingClient {
     private static final int LONG_BURST = ReplacedWrites.MAX_REPLACED + 8;

@@ -21,7 +21,9 @@ final class NodeHealth {
         isSilent |= heardNanos - sentNanos < 0;
     }
 
-    /** The node has lost a race by far, or has not answered at all. If that recurs soon, it is avoided twice as long. */
+    /**
+     * The node has lost a race by far, or has not answered at all. If that recurs soon, it is avoided twice as long.
+     */
     synchronized void fellBehind(long nowNanos) {
         long wellNanos = nowNanos - avoidedUntilNanos;
         if (wellNanos >= 0) {

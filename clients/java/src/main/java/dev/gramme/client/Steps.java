@@ -12,9 +12,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the steps of asynchronous calls, and with them the application's callbacks. Those may block, even on other calls,
- * and must not keep any call from ending. So the client's pool grows while its threads are stuck, and takes over a step
- * that the application's executor has not begun by the call's timeout. Thread-safe.
+ * Runs the steps of asynchronous calls, and with them the application's callbacks. Those may block, even on other
+ * calls, and must not keep any call from ending. So the client's pool grows while its threads are stuck, and takes over
+ * a step that the application's executor has not begun by the call's timeout. Thread-safe.
  */
 final class Steps {
     private static final int THREADS = Math.max(16, 2 * Runtime.getRuntime().availableProcessors());

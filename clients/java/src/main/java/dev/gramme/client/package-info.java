@@ -7,8 +7,8 @@
  * same idempotency key, and end while the cluster still remembers it. {@link Attempts} decides this without a clock or
  * a socket, so that the simulator can run it.
  *
- * <p>The client knows the ring, and asks a key's owners directly (section 6.4). If one is slow, it asks another too. The
- * copy that loses that race can't be called back, so {@link WriteDates} keep it from undoing later writes.
+ * <p>The client knows the ring, and asks a key's owners directly (section 6.4). If one is slow, it asks another too.
+ * The copy that loses that race can't be called back, so {@link WriteDates} keep it from undoing later writes.
  *
  * <p>Siblings are merged by the application (section 4.4), and {@link Bucket#update} carries the causal context from
  * the read to the write. Concurrent calls share batches, much as writes share an fsync in a group commit.

@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tells clients the ring, so that they can ask owners directly (DeCandia et al. 2007, 6.4). Clients do not poll: if a
- * request has the header {@code Gramme-Ring}, so has its response, with the tag of the current ring and the node's time.
+ * request has the header {@code Gramme-Ring}, so has its response, with the tag of the current ring and the node's
+ * time.
  */
 @Path("/v1/ring")
 @Produces(MediaType.WILDCARD)

@@ -16,11 +16,11 @@ import dev.gramme.protocol.core.ReadResult;
  * not have heard of the winning copy, or a busy key may have forgotten it, and the late copy would undo later writes.
  *
  * <p>So a put that may be hedged is forwarded as an <em>offer</em>, which ends at the time of the hedge. The receiver
- * declines an offer that has ended, and the sender does not answer its client while another offer is open. A copy is thus
- * taken only before the client can have written anything newer.
+ * declines an offer that has ended, and the sender does not answer its client while another offer is open. A copy is
+ * thus taken only before the client can have written anything newer.
  *
- * <p>If the receiver's clock is ahead, it declines needlessly, and gets the put again without an offer. If it is behind,
- * offers last that much longer, but the time of a newer version ends them too.
+ * <p>If the receiver's clock is ahead, it declines needlessly, and gets the put again without an offer. If it is
+ * behind, offers last that much longer, but the time of a newer version ends them too.
  */
 public final class Offers {
     /** A larger value takes longer than usual, and a second coordinator would only get in the way. */

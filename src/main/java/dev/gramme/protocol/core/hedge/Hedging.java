@@ -39,7 +39,9 @@ public final class Hedging {
         usual(kind).measured(event.nanos() - sentNanos - farNanos, event.nanos());
     }
 
-    /** Returns how long to wait for a node of this site before a hedge. Without any sample, that is {@code maxMillis}. */
+    /**
+     * Returns how long to wait for a node of this site before a hedge. Without any sample, that is {@code maxMillis}.
+     */
     public long patienceNanos(RequestKind kind, long maxMillis) {
         long maxNanos = maxMillis * EventContext.NANOS_PER_MILLI;
         long nanos = usual(kind).patienceNanos();

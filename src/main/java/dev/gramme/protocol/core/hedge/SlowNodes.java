@@ -6,9 +6,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The nodes that requests ask last, which may include this one. A node becomes slow when it is overtaken twice in a short
- * time, since one hiccup is not worth moving its strong keys to other proposers. After its penalty, requests try it
- * again, and each relapse doubles the penalty.
+ * The nodes that requests ask last, which may include this one. A node becomes slow when it is overtaken twice in a
+ * short time, since one hiccup is not worth moving its strong keys to other proposers. After its penalty, requests try
+ * it again, and each relapse doubles the penalty.
  */
 final class SlowNodes {
     static final int FIRST_PENALTY_MILLIS = 250;

@@ -61,8 +61,8 @@ public final class KeyLoads implements OwnDisk {
     }
 
     /**
-     * Decides whether the disk is stalled, and returns the age of the overdue read, or 0. Reads are timed from the first
-     * call that sees them.
+     * Decides whether the disk is stalled, and returns the age of the overdue read, or 0. Reads are timed from the
+     * first call that sees them.
      */
     long checkForStall(long patienceNanos, long nowNanos) {
         isStalled = false;

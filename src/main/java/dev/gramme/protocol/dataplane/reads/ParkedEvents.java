@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  * {@link DataEvent.Resumed}, for which the plane calls {@link #unwrap} and then {@link #resume}. Requests for one key
  * resume in order of arrival. Background work is parked too, but is neither ordered nor timed out.
  *
- * <p>This node's disk is just one replica. While it is much slower than the peers' reads, requests that the other owners
- * can serve do not wait for it ({@link KeyLoads#isBypassed}).
+ * <p>This node's disk is just one replica. While it is much slower than the peers' reads, requests that the other
+ * owners can serve do not wait for it ({@link KeyLoads#isBypassed}).
  */
 public final class ParkedEvents {
     /** Beyond this, clients get the answer "overloaded", and messages are dropped. */

@@ -11,9 +11,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Checks that no copy of a hedged write replaces or outranks a write that began after it was acknowledged, and that none
- * makes a version once its key has forgotten it. Unlike {@link RetriesKeepLaterWrites}, this holds at every node and
- * however busy the key is.
+ * Checks that no copy of a hedged write replaces or outranks a write that began after it was acknowledged, and that
+ * none makes a version once its key has forgotten it. Unlike {@link RetriesKeepLaterWrites}, this holds at every node
+ * and however busy the key is.
  */
 public final class HedgesKeepLaterWrites implements Checker {
     public static final String CLIENT = "hedger";
