@@ -43,10 +43,16 @@ final class OpenLoad implements AutoCloseable {
     }
 
     private void send(long dueNanos) {
-        Kind kind = Kind.draw(ThreadLocalRandom.current());
+        Kind drawn = Kind.draw(ThreadLocalRandom.current());
+        // The client has no GetItem.
+        Kind kind = usesClient && drawn == Kind.GET_ITEM ? Kind.GET : drawn;
         int key = ThreadLocalRandom.current().nextInt(Requests.KEYS);
         try {
-            kind = usesClient ? requests.throughClient(kind, key) : requests.overHttp(kind, key);
+            if (usesClient) {
+                requests.throughClient(kind, key);
+            } else {
+                requests.overHttp(kind, key);
+            }
         } catch (IOException | InterruptedException | RuntimeException e) {
             if (failures.incrementAndGet() == 1) {
                 System.out.println("the first failure, a " + kind.label + ": " + e);

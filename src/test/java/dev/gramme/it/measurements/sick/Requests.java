@@ -61,7 +61,7 @@ final class Requests implements AutoCloseable {
     }
 
     /** Makes one attempt at one of the healthy nodes, so that whatever is slow is the cluster's doing. */
-    Kind overHttp(Kind kind, int key) throws IOException, InterruptedException {
+    void overHttp(Kind kind, int key) throws IOException, InterruptedException {
         switch (kind) {
             case GET -> send(request("GET", "/v1/kv/plain/k" + key, ""));
             case PUT -> send(request("PUT", "/v1/kv/plain/k" + key, '"' + VALUE + '"'));
@@ -70,11 +70,9 @@ final class Requests implements AutoCloseable {
             case TRANSACTION -> send(request("POST", "/v1/transactions", TRANSFER.formatted(key, INCREMENT)));
             case GET_ITEM -> dynamoDb("GetItem", "\"Key\":{\"id\":{\"N\":\"" + key % ITEMS + "\"}}");
         }
-        return kind;
     }
 
-    /** Returns the kind that it has sent: the client has no GetItem, and sends a get instead. */
-    Kind throughClient(Kind kind, int key) {
+    void throughClient(Kind kind, int key) {
         Change increment = Change.increment("/n", 1);
         switch (kind) {
             case GET, GET_ITEM -> bucket("plain").get("k" + key).orElseThrow();
@@ -87,7 +85,6 @@ final class Requests implements AutoCloseable {
                         .patch(bucket("strong"), "to" + key, increment)
                         .commit();
         }
-        return kind == Kind.GET_ITEM ? Kind.GET : kind;
     }
 
     private Bucket<String> bucket(String name) {
