@@ -11,6 +11,7 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.NoSuchElementException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -75,7 +76,11 @@ final class Requests implements AutoCloseable {
     void throughClient(Kind kind, int key) {
         Change increment = Change.increment("/n", 1);
         switch (kind) {
-            case GET, GET_ITEM -> bucket("plain").get("k" + key).orElseThrow();
+            case GET, GET_ITEM -> {
+                if (bucket("plain").get("k" + key).isEmpty()) {
+                    throw new NoSuchElementException("plain/k" + key + " is missing");
+                }
+            }
             case PUT -> bucket("plain").put("k" + key, VALUE);
             case STRONG_PUT -> bucket("strong").put("k" + key, VALUE);
             case DOCUMENT -> bucket("documents").patch("k" + key, increment);
