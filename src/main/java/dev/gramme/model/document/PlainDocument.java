@@ -18,7 +18,7 @@ public final class PlainDocument {
     /** The longest piece of a value that an error quotes. */
     private static final int MAX_QUOTED = 100;
 
-    private static final String JSON = "application/json";
+    public static final String JSON = "application/json";
     /**
      * A document needs an id and a time (a stamp) for each change. These stand for the stored JSON and for the patch.
      * Only their order matters.

@@ -1,6 +1,8 @@
 package dev.gramme.protocol.strong;
 
+import dev.gramme.model.document.PlainDocument;
 import dev.gramme.model.encoding.ByteReader;
+import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.item.ProposedItemWrite;
 import dev.gramme.model.request.Action;
 import dev.gramme.model.request.Failure;
@@ -11,6 +13,7 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Version;
+import java.util.Arrays;
 
 /**
  * Answers a write whose idempotency key a strong key remembers, without applying it again. The key remembers little
@@ -18,6 +21,9 @@ import dev.gramme.model.version.Version;
  * from the key's current version, as far as that is possible.
  */
 final class RepeatedWrite {
+    /** Enough for counters. A larger document would push the answers of the other requests out. */
+    private static final int MAX_DOCUMENT_BYTES = 256;
+
     private final PutCommand command;
     private final RecentRequests.Earlier earlier;
     private final Version current;
@@ -32,6 +38,26 @@ final class RepeatedWrite {
         this.earlier = earlier;
         this.current = current;
         this.outcomes = outcomes;
+    }
+
+    /**
+     * Returns what the key should remember of a successful put or patch: its expiry, or a client that has lost a lease
+     * would think that it still has time, and then any document that it returns. Every change of the proposer repeats
+     * the writes in flight, whose clients would otherwise not learn which number they have drawn from a counter.
+     */
+    static Bytes answerToRemember(PutCommand command, Content written) {
+        boolean keepsDocument = ((Preconditions) command.mode()).returnsValue()
+                && command.action() instanceof Action.Patch patch
+                && !PlainDocument.isRenewal(patch)
+                && written.value().size() <= MAX_DOCUMENT_BYTES;
+        if (!keepsDocument && command.action().expiresMillis() == 0) {
+            return Bytes.EMPTY;
+        }
+        ByteWriter answer = new ByteWriter(Long.BYTES).int64(written.expiresMillis());
+        return (keepsDocument
+                        ? answer.raw(written.value().array(), 0, written.value().size())
+                        : answer)
+                .toBytes();
     }
 
     PutOutcome outcome() {
@@ -62,9 +88,21 @@ final class RepeatedWrite {
         // OUTDATED as its dot (its id and ETag), which no later condition matches.
         Preconditions.Tags match = preconditions.match();
         Dot dot = match != null && match.dots().contains(current.dot()) ? current.dot() : StrongKeyMachine.OUTDATED;
-        long expires = earlier.answer().size() == Long.BYTES ? new ByteReader(earlier.answer()).int64("expiry") : 0;
-        Content onlyExpiry = Content.value(Bytes.EMPTY, "").withExpiry(Math.max(0, expires));
-        return outcomes.written(new Version(dot, current.time(), onlyExpiry), false);
+        Content content = rememberedContent();
+        return outcomes.written(
+                new Version(dot, current.time(), content),
+                preconditions.returnsValue() && !content.value().isEmpty());
+    }
+
+    /** Decodes {@link #answerToRemember}. The value is empty unless it was kept. */
+    private Content rememberedContent() {
+        Bytes answer = earlier.answer();
+        if (answer.size() < Long.BYTES) {
+            return Content.value(Bytes.EMPTY, "");
+        }
+        Bytes document = Bytes.of(Arrays.copyOfRange(answer.array(), Long.BYTES, answer.size()));
+        return Content.value(document, PlainDocument.JSON)
+                .withExpiry(Math.max(0, new ByteReader(answer).int64("expiry")));
     }
 
     /**

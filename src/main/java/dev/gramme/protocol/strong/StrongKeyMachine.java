@@ -5,7 +5,6 @@ import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.document.DocumentState;
 import dev.gramme.model.document.PlainDocument;
 import dev.gramme.model.document.RefusedChangeException;
-import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.item.ItemExpiry;
 import dev.gramme.model.item.ProposedItemWrite;
 import dev.gramme.model.request.Action;
@@ -316,16 +315,8 @@ public final class StrongKeyMachine {
         return done(command);
     }
 
-    /**
-     * Remembers a successful write with its expiry. A retry must get the same expiry, or a client that has lost a lease
-     * would think that it still has time.
-     */
     private PutOutcome done(PutCommand command) {
-        long expires = current.content().expiresMillis();
-        Bytes answer = command.action().expiresMillis() == 0
-                ? Bytes.EMPTY
-                : new ByteWriter(Long.BYTES).int64(expires).toBytes();
-        requests.add(command, RecentRequests.Result.DONE, answer);
+        requests.add(command, RecentRequests.Result.DONE, RepeatedWrite.answerToRemember(command, current.content()));
         return outcomes.written(current, ((Preconditions) command.mode()).returnsValue());
     }
 

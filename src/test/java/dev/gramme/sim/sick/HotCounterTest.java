@@ -1,0 +1,61 @@
+package dev.gramme.sim.sick;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gramme.model.request.Preconditions;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.sim.Tampering;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Clients draw numbers from one strong key, while short hiccups make its proposer change. */
+@Tag("slow")
+class HotCounterTest {
+    private static final int NUMBERS = 400;
+    private static final Preconditions RETURNING = new Preconditions(true, null, null);
+
+    @ParameterizedTest
+    @EnumSource(names = {"HUNG_FSYNC", "FROZEN"})
+    void every_client_learns_its_own_number(Sickness hiccup) {
+        LoadedCluster run = new LoadedCluster(Long.getLong("sick.seed", 1), 4, false, Tampering.NONE);
+        Key key = LoadedCluster.key(ConflictPolicy.STRONG, 0);
+        NodeId proposer = run.cluster
+                .rings()
+                .settled()
+                .owners(run.cluster.partitionOf(key))
+                .getFirst();
+        List<String> drawn = new ArrayList<>();
+
+        for (int n = 1; n <= NUMBERS; n++) {
+            if (n % 200 == 100) {
+                hiccup.afflict(run.cluster.node(proposer), run.cluster, 50);
+            }
+            run.dice
+                    .pick(run.cluster.nodes())
+                    .process()
+                    .put(run.increment(key).withMode(RETURNING), outcome -> drawn.add(shownBy(outcome)));
+            run.pass(1);
+        }
+        run.pass(2_000);
+
+        assertThat(run.count(MetricEvent.PROPOSER_RESIGNED) + run.count(MetricEvent.PUT_HEDGED))
+                .isPositive();
+        assertThat(IntStream.rangeClosed(1, NUMBERS).filter(n -> !drawn.contains("{\"n\":" + n + "}")))
+                .as("the numbers that no client got")
+                .isEmpty();
+    }
+
+    private static String shownBy(PutOutcome outcome) {
+        return outcome instanceof PutOutcome.Written written && written.returnedValue() != null
+                ? written.returnedValue().value().text()
+                : outcome.toString();
+    }
+}
