@@ -205,9 +205,7 @@ final class Compactor {
         return true;
     }
 
-    /**
-     * Pauses after a step. Gives the task up at shutdown, before the disk runs out, or if the partition was dropped.
-     */
+    /** Pauses after a step. Gives up at shutdown, before the disk runs out, or if the partition was dropped. */
     private boolean goesOn(PartitionCompaction.Task task, long bytes, long mergeRoom) {
         DiskBudget budget = space.measure();
         adjustPace(task, budget, mergeRoom);

@@ -21,7 +21,7 @@ final class SpaceMonitor {
     /** More headroom than clients can use up between two of the slower polls. */
     private static final long AMPLE_BYTES = 2L << 30;
 
-    /** What a flush writes to a file besides its states. */
+    /** The bytes that a flush writes besides the states. */
     private static final int FLUSH_OVERHEAD_BYTES = 12 << 10;
 
     /** With less headroom than so many log segments, space is tight. */

@@ -20,6 +20,7 @@ import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.PersistCallback.Outcome;
 import dev.gramme.storage.directory.FaultyDisk;
+import dev.gramme.storage.partition.PartitionFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -28,6 +29,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -151,6 +153,20 @@ class CompactionTest {
                 persistNow(storage, set(1 + i * Fixture.PARTITIONS, state(2, "")));
             }
             await().atMost(Duration.ofMinutes(1)).until(() -> Files.size(file) < 100_000);
+        }
+    }
+
+    @Test
+    void the_pieces_of_an_unfinished_flush_do_not_count_as_garbage() {
+        try (ModelledStorage node = new ModelledStorage(directory, 1, 1 << 20)) {
+            PartitionFiles files = Fixture.partitionFiles(node.storage);
+            AtomicLong mostGarbage = new AtomicLong();
+            files.onChange(() -> mostGarbage.accumulateAndGet(files.compaction().freeableBytes(), Math::max));
+            for (int number = 0; number < 300; number++) {
+                node.put(ModelledStorage.key(number), node.noise(10_000));
+            }
+            node.flush();
+            assertTrue(mostGarbage.get() < 200_000, mostGarbage + " bytes");
         }
     }
 

@@ -127,6 +127,10 @@ public final class KnownFiles {
 
     void opened(int partition, RunFile file) {
         FileShape shape = file.shape();
+        if (!isSettled(revision(partition)) && shape.equals(shape(partition))) {
+            // The pieces of an unfinished flush would look like garbage, and cause a needless copy.
+            return;
+        }
         shapes.set(partition, shape);
         setBytes(partition, shape.neededBytes());
         fileBytes.set(partition, file.bytes());

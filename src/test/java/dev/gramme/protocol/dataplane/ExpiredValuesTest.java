@@ -21,6 +21,7 @@ import dev.gramme.model.version.KeyLock;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.Formats;
+import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.pace.ReclaimPace;
 import dev.gramme.protocol.tombstone.PurgeLimits;
@@ -30,6 +31,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Expired values give up their bytes without a purge. */
@@ -67,6 +69,16 @@ class ExpiredValuesTest {
         assertThat(nodes.held(first, KEY).hasStubs()).isTrue();
         nodes.pass(6_000);
         assertThat(nodes.ids).allMatch(node -> nodes.held(node, KEY).isEmpty());
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"SIBLINGS", "STRONG"})
+    void full_disks_free_expired_values(ConflictPolicy policy) {
+        nodes.bucket("b", policy);
+        assertThat(nodes.put(first, put)).isInstanceOf(PutOutcome.Written.class);
+        nodes.ids.forEach(nodes::fillUpToReserve);
+        nodes.pass(UNTIL_RECLAIMED_MILLIS);
+        assertThat(nodes.ids).allMatch(node -> StateCodec.sizeHint(nodes.held(node, KEY)) < VALUE.length());
     }
 
     @Test

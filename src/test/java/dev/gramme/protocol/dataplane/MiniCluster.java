@@ -517,4 +517,11 @@ public final class MiniCluster {
                 .sorted()
                 .toList();
     }
+
+    /** The node takes only deletes from now on, and all know it. */
+    public void fillUpToReserve(NodeId node) {
+        disks.get(node).writable = false;
+        disks.get(node).hasReserve = true;
+        publish(node, new Liveness(Liveness.State.UP, false));
+    }
 }

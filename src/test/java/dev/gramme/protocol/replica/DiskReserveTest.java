@@ -7,7 +7,6 @@ import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.Key;
-import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
@@ -25,12 +24,6 @@ class DiskReserveTest {
 
     private final MiniCluster cluster = new MiniCluster(4, 3);
 
-    private void fill(NodeId node) {
-        cluster.disks.get(node).writable = false;
-        cluster.disks.get(node).hasReserve = true;
-        cluster.publish(node, new Liveness(Liveness.State.UP, false));
-    }
-
     private PutOutcome delete(Key key) {
         NodeId asked = cluster.nonOwner(key);
         VersionSet seen = cluster.get(asked, key).versions();
@@ -44,7 +37,7 @@ class DiskReserveTest {
     void a_full_cluster_refuses_puts_and_takes_deletes(ConflictPolicy policy) {
         cluster.bucket("b", policy);
         cluster.put(cluster.ids.getFirst(), KEY, CausalContext.EMPTY, "{}");
-        cluster.ids.forEach(this::fill);
+        cluster.ids.forEach(cluster::fillUpToReserve);
 
         assertRefusesPut();
         assertThat(delete(KEY)).isInstanceOf(PutOutcome.Written.class);
@@ -62,7 +55,7 @@ class DiskReserveTest {
                 .filter(cluster.owners(ABSENT)::contains)
                 .findFirst()
                 .orElseThrow();
-        fill(full);
+        cluster.fillUpToReserve(full);
 
         cluster.put(full, ABSENT, CausalContext.EMPTY, "{}");
         assertThat(delete(ABSENT)).isInstanceOf(PutOutcome.Written.class);
@@ -74,7 +67,7 @@ class DiskReserveTest {
     @Test
     void a_strong_put_fails_for_certain_if_only_its_proposer_has_room() {
         cluster.bucket("b", ConflictPolicy.STRONG);
-        cluster.owners(KEY).subList(1, 3).forEach(this::fill);
+        cluster.owners(KEY).subList(1, 3).forEach(cluster::fillUpToReserve);
         assertRefusesPut();
     }
 
