@@ -216,9 +216,10 @@ class FullDiskIT {
         return node.put("/v1/kv/disk/" + key, key + VALUE, headers);
     }
 
+    /** A sloppy read with R=1 may be answered by a fallback alone if the owner is slow. */
     private void readBack(TestNode node) {
         for (String key : acknowledged) {
-            HttpResponse<String> read = node.get("/v1/kv/disk/" + key);
+            HttpResponse<String> read = node.get("/v1/kv/disk/" + key + "?quorum=strict");
             assertThat(read.statusCode()).as("%s: %s", key, read.headers()).isEqualTo(200);
             assertThat(read.body().equals(key + VALUE)).as(key).isTrue();
         }
