@@ -1,7 +1,9 @@
 package dev.gramme.http;
 
+import dev.gramme.runtime.metrics.NodeMetrics;
 import io.netty.channel.Channel;
 import io.netty.util.AttributeKey;
+import io.quarkus.runtime.StartupEvent;
 import io.quarkus.vertx.http.runtime.filters.Filters;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpVersion;
@@ -28,6 +30,12 @@ public class ConnectionReserve {
     public ConnectionReserve(@ConfigProperty(name = "quarkus.http.limits.max-connections") int most) {
         // An operator may allow only a few connections.
         this.mostOfClients = most - Math.min(RESERVED, most / 10);
+    }
+
+    void registerMetrics(@Observes StartupEvent started, NodeMetrics metrics) {
+        metrics.gauge("gramme.client.connections", "Open HTTP connections of clients", ofClients::get);
+        metrics.gauge(
+                "gramme.client.connections.limit", "HTTP connections that clients may have open", () -> mostOfClients);
     }
 
     void registerFilter(@Observes Filters filters) {

@@ -263,6 +263,11 @@ public class GrammeNode implements LocalNode {
     }
 
     @Override
+    public Optional<String> inboundBlock() {
+        return running().parts.vitals.inboundBlock();
+    }
+
+    @Override
     public boolean isFirstRun() {
         return running().isFirstRun();
     }

@@ -36,6 +36,8 @@ import dev.gramme.runtime.security.OpenAccess;
 import dev.gramme.runtime.security.PlainTraffic;
 import dev.gramme.runtime.traffic.ClusterTop;
 import dev.gramme.runtime.traffic.TrafficTimer;
+import dev.gramme.runtime.vitals.NodeSensors;
+import dev.gramme.runtime.vitals.VitalsWatch;
 import dev.gramme.storage.NodeStorage;
 import dev.gramme.transport.HostAndPort;
 import io.vertx.core.Vertx;
@@ -77,6 +79,7 @@ final class NodeParts {
     final Optional<FollowLoop> following;
     final StorageWatch storageWatch;
     final BackupAge backupAge;
+    final VitalsWatch vitals;
 
     private final SharedBackgroundController background;
     private final PlainTraffic plainTraffic;
@@ -163,6 +166,8 @@ final class NodeParts {
                 vertx,
                 environment.stopOnFailureOf("a background delete or the upkeep of tables"));
         tables = bulkDeletes.tables(settings.self(), control, environment);
+        vitals = new NodeSensors(control, loops, storage, loadMeters)
+                .watch(settings.self(), environment.readers(), peerBridge.transport(), bulkDeletes, vertx);
         problemSources = new ProblemSources(
                 control,
                 storage,
@@ -173,7 +178,8 @@ final class NodeParts {
                 certificates,
                 environment,
                 openAccess,
-                plainTraffic);
+                plainTraffic,
+                vitals);
     }
 
     /** The keys that the last run has saved, and those that the operator has put on this machine. */
@@ -235,6 +241,7 @@ final class NodeParts {
         bulkDeletes.start();
         changes.start();
         trafficTimer.start();
+        vitals.start();
         plainTraffic.warning().ifPresent(LOG::warn);
         storage.onStatusChange(onStorageChange);
         storage.scrub().setBudget(background.of(BackgroundWork.SCRUB));
@@ -265,6 +272,7 @@ final class NodeParts {
 
     /** Stops the seed resolver, the follow loop and the watches, then the loops, the bridge, and last the storage. */
     void close() {
+        vitals.close();
         seeds.close();
         following.ifPresent(FollowLoop::close);
         storageWatch.close();

@@ -10,6 +10,7 @@ import dev.gramme.runtime.loops.ControlLoop;
 import dev.gramme.runtime.security.NodeCertificates;
 import dev.gramme.runtime.security.OpenAccess;
 import dev.gramme.runtime.security.PlainTraffic;
+import dev.gramme.runtime.vitals.VitalsWatch;
 import dev.gramme.storage.NodeStorage;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +33,7 @@ final class ProblemSources {
     private final NodeEnvironment environment;
     private final OpenAccess openAccess;
     private final PlainTraffic plainTraffic;
+    private final VitalsWatch vitals;
 
     ProblemSources(
             ControlLoop control,
@@ -43,7 +45,8 @@ final class ProblemSources {
             NodeCertificates certificates,
             NodeEnvironment environment,
             OpenAccess openAccess,
-            PlainTraffic plainTraffic) {
+            PlainTraffic plainTraffic,
+            VitalsWatch vitals) {
         this.control = control;
         this.storage = storage;
         this.antiEntropy = antiEntropy;
@@ -54,6 +57,7 @@ final class ProblemSources {
         this.environment = environment;
         this.openAccess = openAccess;
         this.plainTraffic = plainTraffic;
+        this.vitals = vitals;
     }
 
     /**
@@ -64,6 +68,7 @@ final class ProblemSources {
         ClusterSnapshot cluster = control.cluster();
         List<NodeProblem> problems = new ArrayList<>(Rule.NODE_PROBLEM.problems(cluster.problems()));
         cluster.disputes().problem().map(Rule.FOREIGN_VOLUME::problem).ifPresent(problems::add);
+        vitals.inboundBlock().map(Rule.INBOUND_BLOCKED::problem).ifPresent(problems::add);
         NodeHealth.ofDisk(storage.status()).ifPresent(problems::add);
         if (!antiEntropy.lostPartitions().isEmpty()) {
             problems.add(Rule.DATA_LOST.problem(AntiEntropy.DATA_LOST));

@@ -206,7 +206,8 @@ final class RunningNode {
                 parts.control.sites(),
                 parts.antiEntropy.purges(),
                 problems,
-                parts.backupAge.last());
+                parts.backupAge.last(),
+                parts.vitals.latest());
     }
 
     Optional<String> loneWarning() {

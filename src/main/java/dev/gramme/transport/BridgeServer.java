@@ -143,8 +143,8 @@ final class BridgeServer {
             socket.close();
             return;
         }
-        InboundConnection connection =
-                new InboundConnection(socket, settings.bounds().maxFrameBytes(), why -> {
+        InboundConnection connection = new InboundConnection(
+                socket, settings.bounds().maxFrameBytes(), counts.receivedPings::increment, why -> {
                     counts.refusedFrames.increment();
                     refusalLog.warn("cut the connection", socket.remoteAddress(), "it sent " + why);
                     return refusalNotices.tryTake(System.nanoTime());

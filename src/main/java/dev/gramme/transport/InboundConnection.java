@@ -39,6 +39,7 @@ final class InboundConnection extends ByteToMessageDecoder {
     private final NetSocket socket;
     private final int maxFrameBytes;
     private final Predicate<String> onRefusal;
+    private final Runnable onPing;
     private final TokenBucket notices = new TokenBucket(1, System.nanoTime());
     private boolean plain;
     private @Nullable NodeId lastSender;
@@ -51,7 +52,8 @@ final class InboundConnection extends ByteToMessageDecoder {
      * @param onRefusal called once with the reason when the connection is cut; returns whether the other side may be
      *     told the reason
      */
-    InboundConnection(NetSocket socket, int maxFrameBytes, Predicate<String> onRefusal) {
+    InboundConnection(NetSocket socket, int maxFrameBytes, Runnable onPing, Predicate<String> onRefusal) {
+        this.onPing = onPing;
         this.socket = socket;
         this.maxFrameBytes = maxFrameBytes;
         this.onRefusal = onRefusal;
@@ -153,6 +155,9 @@ final class InboundConnection extends ByteToMessageDecoder {
         if (fault != null) {
             refuse(fault);
             return;
+        }
+        if (body == null) {
+            onPing.run();
         }
         context.fireChannelRead(body == null ? frame.retain() : Unpooled.wrappedBuffer(BridgeFrames.SEND_WITHOUT_BODY));
         body = null;

@@ -10,6 +10,7 @@ import io.vertx.core.parsetools.RecordParser;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One TCP connection to the bridge of another node. The link counts as open once the bridge has answered a first ping,
@@ -83,6 +84,11 @@ final class Link {
     /** How many of the written bytes the peer has confirmed, by answering a ping behind them. */
     private long answeredBytes;
 
+    private volatile long lastRoundTripNanos;
+
+    /** The head of {@link #unansweredPings}, for other threads. */
+    private volatile @Nullable Ping oldestPing;
+
     private boolean refused;
     private boolean open;
     private boolean ended;
@@ -147,6 +153,13 @@ final class Link {
         owner.ended(this, reason);
     }
 
+    /** See {@link PeerStatus#roundTripNanos}. Any thread. */
+    long roundTripNanos() {
+        long nowNanos = System.nanoTime();
+        Ping oldest = oldestPing;
+        return Math.max(lastRoundTripNanos, oldest == null ? 0 : nowNanos - oldest.sentNanos);
+    }
+
     long ageMillis() {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNanos);
     }
@@ -167,6 +180,7 @@ final class Link {
             silentSinceNanos = System.nanoTime();
         }
         unansweredPings.add(new Ping(writtenBytes, writtenBytes - answeredBytes, System.nanoTime()));
+        oldestPing = unansweredPings.peek();
         writtenBeforePing = writtenBytes;
         socket.write(BridgeFrames.ping());
     }
@@ -195,6 +209,8 @@ final class Link {
         if (ended || answered == null) {
             return;
         }
+        lastRoundTripNanos = System.nanoTime() - answered.sentNanos;
+        oldestPing = unansweredPings.peek();
         if (!open) {
             open = true;
             owner.opened();
@@ -202,7 +218,7 @@ final class Link {
         boolean hadRoom = hasRoom();
         boolean first = answeredBytes == 0 && answered.writtenBytes > 0;
         answeredBytes = answered.writtenBytes;
-        window.measured(answered.unansweredBytes, System.nanoTime() - answered.sentNanos);
+        window.measured(answered.unansweredBytes, lastRoundTripNanos);
         if (first) {
             owner.accepted();
         }

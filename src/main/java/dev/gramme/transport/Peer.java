@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
@@ -84,10 +85,10 @@ final class Peer implements Link.Owner, Dialer.Target {
     private volatile boolean holdsReplies;
 
     private volatile String lastError = "";
-    /** Whether a link was ever open, so that the next one counts as a reconnect. */
-    private boolean wasOpened;
+    private final AtomicLong connections = new AtomicLong();
+    private final AtomicLong receivedBatches = new AtomicLong();
 
-    private @Nullable Link link;
+    private volatile @Nullable Link link;
     private boolean outageLogged;
     /**
      * Set from a refusal until the peer accepts a frame again. Meanwhile connections open and close again, which is not
@@ -195,6 +196,7 @@ final class Peer implements Link.Owner, Dialer.Target {
      * Requests are still returned at once, because another node can take them.
      */
     void messageReceived() {
+        receivedBatches.incrementAndGet();
         if (open || holdsReplies) {
             return;
         }
@@ -223,8 +225,7 @@ final class Peer implements Link.Owner, Dialer.Target {
 
     @Override
     public void opened() {
-        environment.counts().reconnects.add(wasOpened ? 1 : 0);
-        wasOpened = true;
+        environment.counts().reconnects.add(connections.getAndIncrement() > 0 ? 1 : 0);
         open = true;
         holdsReplies = false;
         flush();
@@ -265,8 +266,12 @@ final class Peer implements Link.Owner, Dialer.Target {
         failed(reason);
     }
 
+    /** Any thread. */
     PeerStatus status() {
-        return new PeerStatus(address, open, queuedBytes(), lastError);
+        Link current = link;
+        long roundTripNanos = current == null ? 0 : current.roundTripNanos();
+        return new PeerStatus(
+                address, open, queuedBytes(), lastError, roundTripNanos, connections.get(), receivedBatches.get());
     }
 
     @Override

@@ -7,5 +7,15 @@ package dev.gramme.transport;
  * @param queuedBytes the size of the messages that wait for the socket
  * @param lastError why the last connection failed or ended; empty if none did, or, for an address whose node is not
  *     known, if a message was accepted there since
+ * @param roundTripNanos of the last ping, or the age of an unanswered one if that is longer; 0 if unknown
+ * @param connections how many connections to the peer have been opened
+ * @param receivedBatches how many batches have arrived from the peer, over its own connections
  */
-public record PeerStatus(HostAndPort address, boolean connected, long queuedBytes, String lastError) {}
+public record PeerStatus(
+        HostAndPort address,
+        boolean connected,
+        long queuedBytes,
+        String lastError,
+        long roundTripNanos,
+        long connections,
+        long receivedBatches) {}

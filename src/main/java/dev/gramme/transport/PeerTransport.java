@@ -185,7 +185,7 @@ public final class PeerTransport implements AutoCloseable {
         return counts;
     }
 
-    SortedMap<NodeId, PeerStatus> peers() {
+    public SortedMap<NodeId, PeerStatus> peers() {
         return peers.status();
     }
 

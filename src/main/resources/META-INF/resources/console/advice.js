@@ -10,6 +10,7 @@ const LINKS = {
   'member-down': ([node]) => html`<a href="#/change?node=${encodeURIComponent(node)}">Change the ring</a>`,
   'ring-change': () => html`<a href="#/change">View ring changes</a>`,
   'ring-change-blocked': () => html`<a href="#/change">View the progress</a>`,
+  'slow-requests': () => html`<a href="#/top">View the slow requests</a>`,
   'hot-key': () => html`<a href="#/top">View the hottest keys</a>`,
   'many-siblings': () => html`<a href="#/top">View the keys with siblings</a>`,
 };

@@ -400,6 +400,7 @@ class ConsoleIT {
         tab.see("#here", "n1");
         assertThat(tab.address()).isEqualTo(consoleOf(node) + "#/cluster");
         tab.see("#health", "n3 is down");
+        tab.see("#links td.link-broken", "no link");
         assertThat(tab.problems()).allMatch(problem -> problem.matches(".*(ERR_CONNECTION_|ERR_EMPTY_RESPONSE).*"));
         killed.start().awaitReady();
         // The next test may read with r=3 at a node that still takes this one for down.

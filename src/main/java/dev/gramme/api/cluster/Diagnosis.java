@@ -2,6 +2,7 @@ package dev.gramme.api.cluster;
 
 import io.quarkus.runtime.annotations.RegisterForReflection;
 import java.util.List;
+import java.util.Map;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
 
 /** The problems of a cluster, and their remedies. */
@@ -11,7 +12,26 @@ public record Diagnosis(
         String seenBy,
 
         @Schema(description = "The worst first. Empty if all is well.")
-        List<Finding> findings) {
+        List<Finding> findings,
+
+        @Schema(description = "Who reaches whom: one entry for each node that has reported its connections.")
+        List<Links> links) {
+
+    /** The connections from one node to the others. */
+    @Schema(name = "DiagnosisLinks")
+    @RegisterForReflection
+    public record Links(
+            String from,
+
+            @Schema(description = "By connected peer, the median round trip of the last 20 seconds.")
+            Map<String, Double> roundTripMillis,
+
+            @Schema(description = "The connected peers whose link is slow or unsteady.")
+            List<String> troubled,
+
+            @Schema(description = "The peers to which there is no connection.")
+            List<String> unreachable) {}
+
     @Schema(name = "DiagnosisFinding")
     @RegisterForReflection
     public record Finding(

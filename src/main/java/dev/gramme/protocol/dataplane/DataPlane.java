@@ -113,6 +113,16 @@ public final class DataPlane {
         return parts.notices.lagMillis(wallMillis);
     }
 
+    /** Whether the requests of this loop ask a node last, because others have overtaken it. */
+    public boolean avoids(NodeId node, long nowNanos) {
+        return parts.hedging.isSlow(node, nowNanos);
+    }
+
+    /** Returns the number of partitions with a missed purge that waits for its witnesses, or for the disk. */
+    public int missedPurges() {
+        return parts.fences.missedPurges();
+    }
+
     /**
      * Whether {@link #handle} may wait for the disk with this event. If not, a thread that must never block may call
      * it.

@@ -81,6 +81,7 @@ final class PlaneComponents {
     // Repair, transfers and the purge of tombstones.
     final Exchanges exchanges;
     final PartitionHandoffs partitionHandoffs;
+    final Hedging hedging;
     final PartitionFences fences;
     final TombstonePurge purge;
     final ExpiredValues expiredValues;
@@ -136,7 +137,7 @@ final class PlaneComponents {
         // Admission and reads.
         this.ringAccess = new RingAccess(self);
         this.loads = new KeyLoads(self, loopPartitions, store);
-        Hedging hedging = new Hedging();
+        this.hedging = new Hedging();
         this.parked = new ParkedEvents(loads, hedging, staleRequestGuard, settings.loops());
         this.reads = new PlaneReads(store, incompletePartitions, parked, effects);
 

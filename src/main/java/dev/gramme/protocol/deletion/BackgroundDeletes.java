@@ -249,6 +249,14 @@ public final class BackgroundDeletes {
         records.read((entries, now) -> action.accept(entries), failed -> then.accept(refused(failed)));
     }
 
+    /** Returns the deletes that this node is carrying out. */
+    public List<BackgroundDelete> running() {
+        return runs.values().stream()
+                .filter(run -> !run.isStopped())
+                .map(DeleteRun::delete)
+                .toList();
+    }
+
     /** Tells how far a delete has got. */
     public void find(String id, Consumer<DeleteAnswer> then) {
         withRecords(then, entries -> {

@@ -142,6 +142,11 @@ public final class PartitionFences implements PurgeFences {
         return purgedFence.isNewerThan(states[partition].stored);
     }
 
+    /** The number of partitions with a missed purge that is not settled yet. */
+    public int missedPurges() {
+        return missed.size();
+    }
+
     boolean hasMissedPurges() {
         return !missed.isEmpty();
     }

@@ -36,6 +36,11 @@ public interface LocalNode {
         return Optional.empty();
     }
 
+    /** The cause and the remedy, if the other members can't connect to this node. */
+    default Optional<String> inboundBlock() {
+        return Optional.empty();
+    }
+
     /** Problems of the cluster or of this node, one line each; empty if all is well. */
     List<String> problems();
 

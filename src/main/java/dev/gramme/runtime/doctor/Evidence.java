@@ -4,6 +4,7 @@ import dev.gramme.api.cluster.ClusterStatus;
 import dev.gramme.api.cluster.Member;
 import dev.gramme.api.cluster.NodeLoads;
 import dev.gramme.api.cluster.Top;
+import dev.gramme.runtime.vitals.Vitals;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -46,5 +47,16 @@ public record Evidence(
         SortedMap<String, NodeFacts> known = new TreeMap<>(facts);
         known.computeIfAbsent(status.seenBy(), asked -> NodeFacts.of(status));
         return known;
+    }
+
+    /** By node, the symptoms of those that reported them. */
+    SortedMap<String, Vitals> vitals() {
+        SortedMap<String, Vitals> reported = new TreeMap<>();
+        facts.forEach((node, report) -> {
+            if (report.vitals() != null) {
+                reported.put(node, report.vitals());
+            }
+        });
+        return reported;
     }
 }

@@ -3,7 +3,9 @@ package dev.gramme.runtime.doctor;
 import dev.gramme.api.cluster.Diagnosis;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Collects the findings of one rule of {@code gramme doctor}. A finding names a problem in its title, lists the nodes
@@ -11,6 +13,7 @@ import java.util.stream.Collectors;
  */
 final class Findings {
     private static final int MAX_NAMES = 5;
+    private static final int MAX_CAUSES = 2;
 
     private final Rule rule;
     private final List<Diagnosis.Finding> all;
@@ -30,6 +33,24 @@ final class Findings {
 
     void add(Collection<String> nodes, String title, String advice) {
         all.add(new Diagnosis.Finding(rule.id(), rule.level(), List.copyOf(nodes), title, advice));
+    }
+
+    /** Quotes the worst findings of earlier rules that may explain a symptom, each followed by a space. */
+    String causes(Predicate<Diagnosis.Finding> isRelated) {
+        List<String> ids = Stream.of(Rule.values())
+                .filter(other -> other != rule && other.isCause())
+                .map(Rule::id)
+                .toList();
+        return all.stream()
+                .filter(finding -> ids.contains(finding.rule()))
+                .filter(isRelated)
+                .limit(MAX_CAUSES)
+                .map(finding -> "Possible cause: " + finding.title() + ". ")
+                .collect(Collectors.joining());
+    }
+
+    static String percent(double share) {
+        return Math.round(100 * share) + "%";
     }
 
     /** Lists nodes within a sentence. */

@@ -8,6 +8,7 @@ import dev.gramme.protocol.controlplane.admin.SiteStatus;
 import dev.gramme.runtime.beans.ClusterReports;
 import dev.gramme.runtime.metrics.DiskSpeed;
 import dev.gramme.runtime.metrics.PurgeStatistics;
+import dev.gramme.runtime.vitals.Vitals;
 import dev.gramme.storage.NodeStorage;
 import io.quarkus.runtime.annotations.RegisterForReflection;
 import java.util.List;
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param purgesBlockedMillis how long its attempts to remove the old tombstones of some partition have been failing
  * @param purgesWaitFor the members that did not take part in those attempts, which need all of them
  * @param lastBackup null if the member has not heard of any
+ * @param vitals its symptoms; null if it has only just started
  */
 @RegisterForReflection
 public record NodeFacts(
@@ -38,7 +40,9 @@ public record NodeFacts(
         long purgesBlockedMillis,
         List<String> purgesWaitFor,
         List<NodeProblem> problems,
-        @Nullable LastBackup lastBackup) {
+        @Nullable LastBackup lastBackup,
+        @Nullable Vitals vitals) {
+
     public static final ClusterReports.Topic<NodeFacts> TOPIC = new ClusterReports.Topic<>("facts", NodeFacts.class);
 
     /** Reads this node's facts. */
@@ -49,7 +53,8 @@ public record NodeFacts(
             List<SiteStatus> sites,
             PurgeStatistics purges,
             List<NodeProblem> problems,
-            @Nullable LastBackup lastBackup) {
+            @Nullable LastBackup lastBackup,
+            @Nullable Vitals vitals) {
         Map<String, Long> siteLagMillis = new TreeMap<>();
         sites.forEach(site -> siteLagMillis.put(site.zone(), TimeUnit.NANOSECONDS.toMillis(site.lagNanos())));
         long blockedSinceMillis = purges.heldUpSinceMillis();
@@ -66,7 +71,8 @@ public record NodeFacts(
                 blockedSinceMillis == 0 ? 0 : wallMillis - blockedSinceMillis,
                 purgesWaitFor,
                 problems,
-                lastBackup);
+                lastBackup,
+                vitals);
     }
 
     /**
@@ -81,6 +87,7 @@ public record NodeFacts(
                 0,
                 List.of(),
                 Rule.NODE_PROBLEM.problems(status.problems()),
+                null,
                 null);
     }
 }

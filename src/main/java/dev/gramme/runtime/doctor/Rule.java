@@ -2,6 +2,7 @@ package dev.gramme.runtime.doctor;
 
 import dev.gramme.api.cluster.Diagnosis;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 
@@ -21,6 +22,7 @@ public enum Rule {
     DATA_LOST(Level.CRITICAL, new ReportedProblems("Data is lost on %s")),
 
     FOREIGN_VOLUME(Level.CRITICAL, new ReportedProblems("A volume that does not belong is reported by %s")),
+    INBOUND_BLOCKED(Level.CRITICAL, new ReportedProblems("The other members can't connect to %s")),
     MEMBER_DOWN(Level.CRITICAL, MemberRules::down),
     DISK_FULL(Level.CRITICAL, DiskRules::full),
     DISK_DAMAGE(Level.WARNING, new ReportedProblems("Files are damaged or unreadable on %s")),
@@ -28,6 +30,9 @@ public enum Rule {
     DISK_FILLING(Level.WARNING, DiskRules::filling),
     SLOW_DISK(Level.WARNING, DiskRules::slow),
     MERGES_BEHIND(Level.WARNING, DiskRules::mergesBehind),
+    SCARCE_RESOURCE(Level.WARNING, SymptomRules::resources),
+    MEMBER_DEGRADED(Level.WARNING, DegradedMembers::find),
+    BAD_LINK(Level.WARNING, LinkMap::findBadLinks),
     MEMBER_NOT_RESPONDING(Level.WARNING, MemberRules::notResponding),
     UNDER_REPLICATED(Level.WARNING, RingRules::tooFewMembers),
     SINGLE_COPIES(Level.WARNING, RingRules::singleCopies),
@@ -38,6 +43,9 @@ public enum Rule {
     CLOCK_SKEW(Level.WARNING, MemberRules::clockSkew),
     MIXED_SETTINGS(Level.WARNING, new ReportedProblems("The members are configured inconsistently")),
     CERTIFICATE_EXPIRING(Level.WARNING, new ReportedProblems("A certificate needs attention on %s")),
+    REQUESTS_FAILING(Level.WARNING, SymptomRules::failingRequests),
+    SLOW_REQUESTS(Level.WARNING, SymptomRules::slowRequests),
+    TASK_STALLED(Level.WARNING, SymptomRules::stalledTasks),
     STREAM_LAG(Level.WARNING, LagRules::streams),
     SITE_LAG(Level.WARNING, LagRules::sites),
     PURGE_BLOCKED(Level.WARNING, LagRules::purges),
@@ -76,12 +84,29 @@ public enum Rule {
         for (Rule rule : values()) {
             rule.check.apply(evidence, new Findings(rule, all));
         }
-        return new Diagnosis(evidence.status().seenBy(), all);
+        return new Diagnosis(evidence.status().seenBy(), all, new LinkMap(evidence).rows());
     }
 
     /** The name in the REST API and in the manual, such as {@code slow-disk}. */
     public String id() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    /** Whether its findings can explain the symptoms that later rules find. */
+    boolean isCause() {
+        return level == Level.CRITICAL
+                || EnumSet.of(
+                                DISK_DAMAGE,
+                                SLOW_DISK,
+                                MERGES_BEHIND,
+                                SCARCE_RESOURCE,
+                                MEMBER_DEGRADED,
+                                BAD_LINK,
+                                MEMBER_NOT_RESPONDING,
+                                UNDER_REPLICATED,
+                                HOT_KEY,
+                                WRONG_CLOCK)
+                        .contains(this);
     }
 
     String level() {

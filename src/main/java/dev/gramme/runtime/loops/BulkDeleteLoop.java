@@ -3,6 +3,7 @@ package dev.gramme.runtime.loops;
 import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.core.BackgroundBudget;
+import dev.gramme.protocol.deletion.BackgroundDelete;
 import dev.gramme.protocol.deletion.BackgroundDeletes;
 import dev.gramme.protocol.deletion.DeleteAnswer;
 import dev.gramme.protocol.deletion.DeletionSettings;
@@ -10,6 +11,7 @@ import dev.gramme.runtime.beans.BulkDeletes;
 import dev.gramme.runtime.beans.RequestCoordinator;
 import io.smallrye.mutiny.Uni;
 import io.vertx.core.Vertx;
+import java.util.List;
 import java.util.function.Consumer;
 
 /**
@@ -39,6 +41,11 @@ public final class BulkDeleteLoop implements BulkDeletes {
      */
     public TableLoop tables(NodeId self, ControlLoop control, LoopEnvironment environment) {
         return new TableLoop(self, loop, deletes, control, environment);
+    }
+
+    /** Shows {@code reader} the deletes that this node is carrying out. */
+    public void inspect(Consumer<List<BackgroundDelete>> reader) {
+        loop.run(() -> reader.accept(deletes.running()));
     }
 
     public void start() {

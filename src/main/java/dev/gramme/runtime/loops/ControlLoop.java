@@ -252,6 +252,11 @@ public final class ControlLoop implements RingAdmin, AutoCloseable {
         return loop.isStuck();
     }
 
+    /** Runs {@code probe} after the tasks that wait now. */
+    public void probe(Runnable probe) {
+        loop.execute(probe::run);
+    }
+
     private final class Ticks implements SerialLoop.Ticks {
         @Override
         public long dueNanos(long nowNanos) {

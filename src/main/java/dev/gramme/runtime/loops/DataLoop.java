@@ -52,7 +52,7 @@ public final class DataLoop implements AutoCloseable {
      * The limit of a loop's queue. Beyond it, clients get the answer "overloaded", and messages from other nodes are
      * dropped, which the protocol tolerates.
      */
-    static final int MAX_QUEUED_TASKS = 16_384;
+    public static final int MAX_QUEUED_TASKS = 16_384;
 
     private static final String OVERLOADED =
             "more than " + MAX_QUEUED_TASKS + " events already wait for the loop of this key";
@@ -270,6 +270,11 @@ public final class DataLoop implements AutoCloseable {
     /** Returns the latest epoch for which this loop has finished all requests that it began under earlier ones. */
     long caughtUpEpoch() {
         return caughtUpEpoch;
+    }
+
+    /** Lets {@code reader} look at the plane, after the tasks that wait now. */
+    public void inspect(Consumer<DataPlane> reader) {
+        loop.execute(() -> reader.accept(plane));
     }
 
     long changesLagMillis() {

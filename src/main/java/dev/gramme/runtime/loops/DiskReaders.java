@@ -5,6 +5,7 @@ import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -37,6 +38,10 @@ public final class DiskReaders implements AutoCloseable {
 
     private final Map<ReadLane, Lane> lanes = new EnumMap<>(ReadLane.class);
     private final Consumer<Throwable> onFailure;
+
+    /** When each read in progress began. */
+    private final Map<Thread, Long> beganNanos = new ConcurrentHashMap<>();
+
     private volatile boolean isClosed;
 
     public DiskReaders(long heapBytes, Consumer<Throwable> onFailure) {
@@ -67,12 +72,25 @@ public final class DiskReaders implements AutoCloseable {
                 chosen.permits.release();
                 return;
             }
+            beganNanos.put(Thread.currentThread(), System.nanoTime());
             try {
                 read.run();
             } catch (RuntimeException | Error failure) {
                 onFailure.accept(failure);
+            } finally {
+                beganNanos.remove(Thread.currentThread());
             }
         });
+    }
+
+    /** The age of the oldest read in progress; 0 if there is none. */
+    public long oldestReadNanos() {
+        long nowNanos = System.nanoTime();
+        long oldest = 0;
+        for (long began : beganNanos.values()) {
+            oldest = Math.max(oldest, nowNanos - began);
+        }
+        return oldest;
     }
 
     void release(ReadLane lane) {

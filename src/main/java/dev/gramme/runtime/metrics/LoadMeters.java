@@ -2,6 +2,7 @@ package dev.gramme.runtime.metrics;
 
 import dev.gramme.protocol.message.NodeLoad;
 import dev.gramme.protocol.message.NodeLoad.RequestCount;
+import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.distribution.CountAtBucket;
@@ -13,6 +14,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /**
  * Builds this node's {@link NodeLoad}. The figures are read back from the Micrometer registry, so they agree with
@@ -22,6 +24,9 @@ import java.util.concurrent.TimeUnit;
 public final class LoadMeters {
     /** The operations on single keys. */
     private static final Set<String> OPERATIONS = Set.of("get", "head", "put", "post", "delete", "patch", "renew");
+
+    /** The operations on data that may rightly take long. */
+    private static final Set<String> LONG_OPERATIONS = Set.of("batch", "transaction", "list", "changes");
 
     private final MeterRegistry registry;
 
@@ -62,9 +67,40 @@ public final class LoadMeters {
                 disk.sizeBytes());
     }
 
-    /** Returns the sum of a gauge or a counter over all its tags; 0 if it is not finite. */
-    private long number(String name) {
-        double sum = registry.find(name).meters().stream()
+    /** The number of requests for data that have ended in one of these ways. */
+    public long requestsEnded(Predicate<String> isEnding) {
+        return registry.find("gramme.request.endings").counters().stream()
+                .filter(counter -> isTimed(counter)
+                        || LONG_OPERATIONS.contains(counter.getId().getTag("operation")))
+                .filter(counter -> isEnding.test(counter.getId().getTag("ending")))
+                .mapToLong(counter -> (long) counter.count())
+                .sum();
+    }
+
+    /** The number of single-key and DynamoDB requests that took over a second. Those that end meanwhile may count too. */
+    public long slowRequests() {
+        long slow = 0;
+        for (Timer timer : registry.find("gramme.request").timers()) {
+            if (isTimed(timer) && timer.count() > 0) {
+                HistogramSnapshot snapshot = timer.takeSnapshot();
+                for (CountAtBucket bucket : snapshot.histogramCounts()) {
+                    if (bucket.bucket(TimeUnit.SECONDS) == 1) {
+                        slow += snapshot.count() - (long) bucket.count();
+                    }
+                }
+            }
+        }
+        return slow;
+    }
+
+    private static boolean isTimed(Meter meter) {
+        String operation = meter.getId().getTag("operation");
+        return OPERATIONS.contains(operation) || "dynamodb".equals(operation);
+    }
+
+    /** Returns the sum of a gauge or a counter over all its other tags; 0 if it is not finite. */
+    public long number(String name, String... tags) {
+        double sum = registry.find(name).tags(tags).meters().stream()
                 .mapToDouble(meter -> meter.measure().iterator().next().getValue())
                 .sum();
         return sum > 0 && sum < Long.MAX_VALUE ? (long) sum : 0;

@@ -7,6 +7,7 @@ import { bytes, count, milliseconds, number } from '../format.js';
 import { html, nothing } from '../lib.js';
 import { ask, nodes } from '../loads.js';
 import { addressAt } from '../other-nodes.js';
+import { links } from '../parts/links.js';
 import { ring } from '../ring.js';
 
 const REFRESH_MILLIS = 2000;
@@ -17,11 +18,11 @@ export function show(page) {
   let owners = [];
   let version;
   let status;
-  let findings;
+  let diagnosis;
   let pointed;
   const draw = () =>
     page.show(
-      view(status, findings, owners, pointed ?? page.query.get('node'), (id) => {
+      view(status, diagnosis, owners, pointed ?? page.query.get('node'), (id) => {
         pointed = id;
         draw();
       }),
@@ -35,7 +36,7 @@ export function show(page) {
     status = now;
     draw();
     // A node that does not answer holds this up for two seconds.
-    [{ findings }] = await Promise.all([get('v1/cluster/doctor'), ask()]);
+    [diagnosis] = await Promise.all([get('v1/cluster/doctor'), ask()]);
     draw();
   });
 }
@@ -46,12 +47,12 @@ function leaveIfForbidden(error) {
   throw error;
 }
 
-function view(status, findings, owners, chosen, point) {
+function view(status, diagnosis, owners, chosen, point) {
   const colours = coloursOf(status.members);
   const { partitions, version } = status.ring;
   const replicas = Math.min(status.ring.replicas, status.ring.members.length);
   return html`<h1 class="sr">Cluster</h1>
-    ${health(status, findings)} ${sites(status)}
+    ${health(status, diagnosis?.findings)} ${sites(status)}
     <div class="cluster">
       <figure class="panel">
         ${ring(owners, colours, {
@@ -88,7 +89,8 @@ function view(status, findings, owners, chosen, point) {
           </tbody>
         </table>
       </section>
-    </div>`;
+    </div>
+    ${links(status.members, diagnosis?.links)}`;
 }
 
 function sites({ sites: all }) {

@@ -38,8 +38,8 @@ class DoctorCommandTest {
     }
 
     private static Reply finding(String level, String title) {
-        return Reply.json(Json.pretty(
-                new Diagnosis("n1", List.of(new Diagnosis.Finding("hot-key", level, List.of(), title, "Spread it.")))));
+        return Reply.json(Json.pretty(new Diagnosis(
+                "n1", List.of(new Diagnosis.Finding("hot-key", level, List.of(), title, "Spread it.")), List.of())));
     }
 
     @Test

@@ -19,7 +19,7 @@ import java.util.concurrent.Executors;
  * All namespaces share the file system, so a socket in it joins the two ends: {@linkplain #outside one in the test} and
  * {@linkplain #main a process} inside.
  */
-final class Relay implements AutoCloseable {
+public final class Relay implements AutoCloseable {
     private static final int CHUNK_BYTES = 1 << 16;
 
     private final ServerSocketChannel listening;
@@ -30,6 +30,14 @@ final class Relay implements AutoCloseable {
         ServerSocketChannel listening =
                 ServerSocketChannel.open().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
         return new Relay(listening, UnixDomainSocketAddress.of(socket));
+    }
+
+    /** Forwards connections from one loopback port to another. Closing the relay ends them. */
+    public static Relay between(int port, int target) throws IOException {
+        InetAddress loopback = InetAddress.getLoopbackAddress();
+        return new Relay(
+                ServerSocketChannel.open().bind(new InetSocketAddress(loopback, port)),
+                new InetSocketAddress(loopback, target));
     }
 
     private Relay(ServerSocketChannel listening, java.net.SocketAddress to) {

@@ -141,8 +141,9 @@ class DoctorIT {
                     assertThat(printed.getLast()).isEqualTo("No problems found.\n");
                 }
             });
-            // When the machine stalls, members really are silent for a while. No other finding has an excuse.
-            assertThat(String.join("", printed)).doesNotContainPattern("#(?!member-|no-report|stream-lag)");
+            // When the machine stalls, members and requests really are slow. No other finding has an excuse.
+            assertThat(String.join("", printed))
+                    .doesNotContainPattern("#(?!member-|no-report|stream-lag|bad-link|slow-requests|requests-failing)");
         }
     }
 
@@ -191,7 +192,7 @@ class DoctorIT {
         Path slow = Files.createFile(directory.resolve("n2.slow"));
         try (Writers ignored = new Writers(cluster, 0)) {
             assertThat(awaitFinding("The disk of n2 is slow: a typical fsync takes \\d{3} ms"))
-                    .containsOnlyOnce("is slow");
+                    .containsOnlyOnce("#slow-disk");
             awaitLog(cluster.node(2), "is slow");
         } finally {
             Files.delete(slow);

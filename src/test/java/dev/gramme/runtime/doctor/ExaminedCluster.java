@@ -11,11 +11,13 @@ import dev.gramme.api.cluster.RingHead;
 import dev.gramme.api.cluster.Site;
 import dev.gramme.api.cluster.Top;
 import dev.gramme.runtime.metrics.DiskSpeed;
+import dev.gramme.runtime.vitals.Vitals;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Three healthy nodes whose figures lie just within the rules' thresholds. A test changes n2, or the whole cluster. */
@@ -42,6 +44,17 @@ public final class ExaminedCluster {
 
     long purgesBlockedMillis = 3_500_000;
     final List<NodeProblem> problems = new ArrayList<>();
+
+    Vitals.Requests requests = new Vitals.Requests(1_000, 10, 50);
+    long errors = 4;
+    double pausedShare = 0.09;
+    long usedResource = 89;
+    final List<Vitals.Stall> stalls = new ArrayList<>();
+
+    double pausedShareOfOthers;
+
+    /** The connections that are not healthy, by names such as "n1>n2". */
+    final Map<String, Vitals.PeerView> links = new TreeMap<>();
 
     int replicas = 3;
     boolean isChanging;
@@ -108,7 +121,7 @@ public final class ExaminedCluster {
                 atMillis, List.of(), 0, 0, 0, 0, partitionsLacking, null, 0, 0, freePercent << 30, 100L << 30);
     }
 
-    private NodeFacts facts() {
+    private NodeFacts facts(Map<String, Vitals.PeerView> peers) {
         return new NodeFacts(
                 disk,
                 mergeThrottle,
@@ -117,14 +130,30 @@ public final class ExaminedCluster {
                 purgesBlockedMillis,
                 List.of(),
                 problems,
-                lastBackup);
+                lastBackup,
+                new Vitals(
+                        requests,
+                        Map.of("mishaps", errors),
+                        List.of(new Vitals.Delay("it was paused", pausedShare, 0.1, "")),
+                        List.of(new Vitals.Resource("widgets", usedResource, 100, "")),
+                        stalls,
+                        peers));
+    }
+
+    private Map<String, Vitals.PeerView> peersOf(String from) {
+        Vitals.PeerView healthy = new Vitals.PeerView(0.2, 0, 0, 0, null, 2);
+        return NODES.stream()
+                .filter(to -> !to.equals(from))
+                .collect(Collectors.toMap(to -> to, to -> links.getOrDefault(from + ">" + to, healthy)));
     }
 
     List<Diagnosis.Finding> findings() {
-        NodeFacts healthy = new ExaminedCluster().facts();
-        SortedMap<String, NodeFacts> facts = new TreeMap<>(Map.of("n1", healthy, "n3", healthy));
+        ExaminedCluster healthy = new ExaminedCluster();
+        healthy.pausedShare = pausedShareOfOthers;
+        SortedMap<String, NodeFacts> facts =
+                new TreeMap<>(Map.of("n1", healthy.facts(peersOf("n1")), "n3", healthy.facts(peersOf("n3"))));
         if (reports) {
-            facts.put("n2", facts());
+            facts.put("n2", facts(peersOf("n2")));
         }
         Top.Name key = new Top.Name("carts", null, "ann", "YW5u", null, null);
         Top top = new Top(

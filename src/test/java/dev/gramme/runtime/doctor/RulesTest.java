@@ -6,6 +6,7 @@ import dev.gramme.api.backup.LastBackup;
 import dev.gramme.api.cluster.Diagnosis.Finding;
 import dev.gramme.runtime.beans.AntiEntropy;
 import dev.gramme.runtime.metrics.DiskSpeed;
+import dev.gramme.runtime.vitals.Vitals;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -99,7 +100,32 @@ class RulesTest {
                 cluster.liveness = "down";
                 yield "can't finish without n2";
             }
+            case SCARCE_RESOURCE -> {
+                cluster.usedResource = 95;
+                yield "n2 is running out of widgets";
+            }
+            case MEMBER_DEGRADED -> {
+                cluster.pausedShare = 0.33;
+                yield "n2 is degraded: it was paused 33% of the time";
+            }
+            case BAD_LINK -> {
+                cluster.links.put("n3>n2", new Vitals.PeerView(0, 0.5, 0, 10, "refused", 0));
+                yield "n3 has had no connection to n2 for 10 s (refused)";
+            }
+            case REQUESTS_FAILING -> {
+                cluster.requests = new Vitals.Requests(100, 20, 0);
+                yield "20% of the requests to n2 failed";
+            }
+            case SLOW_REQUESTS -> {
+                cluster.requests = new Vitals.Requests(100, 0, 20);
+                yield "20% of the requests to n2 took over a second";
+            }
+            case TASK_STALLED -> {
+                cluster.stalls.add(new Vitals.Stall("Knitting", 50, ""));
+                yield "Knitting has made no progress on n2 for 50 s";
+            }
             case DISK_DAMAGE,
+                    INBOUND_BLOCKED,
                     DISK_ROLLED_BACK,
                     STRAY_WRITES,
                     MIXED_SETTINGS,

@@ -1,0 +1,159 @@
+package dev.gramme.runtime.doctor;
+
+import dev.gramme.api.cluster.Diagnosis;
+import dev.gramme.model.text.Units;
+import dev.gramme.runtime.vitals.Vitals;
+import dev.gramme.runtime.vitals.Vitals.PeerView;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * Who reaches whom, and how well. A member that has bad links with most others is blamed for them, and the remaining
+ * bad links are findings of their own. Links with members that are down or restarting are not judged.
+ */
+final class LinkMap {
+    /** Longer than a node waits between two attempts to connect, and than it takes to declare a member down. */
+    private static final int MAX_DOWN_SECONDS = 8;
+
+    private static final double HARMLESS_TROUBLE = 0.25;
+    private static final int MAX_FINDINGS = 3;
+
+    /** The connection that one node opens to another. */
+    record Link(String from, String to, PeerView view) {
+        List<String> ends() {
+            return Stream.of(from, to).sorted().toList();
+        }
+
+        String describe() {
+            if (view.downSeconds() > 0) {
+                String why = view.error() == null || view.error().isEmpty() ? "" : " (" + view.error() + ")";
+                return from + " has had no connection to " + to + " for " + Units.seconds(view.downSeconds()) + why
+                        + ".";
+            }
+            return "Pings from " + from + " to " + to + " were late or lost " + Findings.percent(view.troubledShare())
+                    + " of the time, and typically take " + Math.round(view.roundTripMillis()) + " ms.";
+        }
+    }
+
+    private final SortedMap<String, Vitals> vitals;
+    private final SortedSet<String> running = new TreeSet<>();
+    private final List<Link> links = new ArrayList<>();
+    private final double usualTrouble;
+
+    LinkMap(Evidence evidence) {
+        vitals = evidence.vitals();
+        evidence.status().members().stream()
+                .filter(member ->
+                        !member.liveness().equals("down") && !member.standing().equals("leaving-for-restart"))
+                .forEach(member -> running.add(member.id()));
+        vitals.forEach((from, own) -> own.peers().forEach((to, view) -> {
+            if (running.contains(from) && running.contains(to)) {
+                links.add(new Link(from, to, view));
+            }
+        }));
+        // The only link of two nodes has no other to be compared with.
+        usualTrouble =
+                running.size() <= 2 ? 0 : Outliers.usual(links.stream().mapToDouble(link -> link.view.troubledShare()));
+    }
+
+    SortedSet<String> running() {
+        return running;
+    }
+
+    /** How the other running nodes see this one. */
+    List<PeerView> viewsOf(String node) {
+        return links.stream()
+                .filter(link -> link.to.equals(node))
+                .map(Link::view)
+                .toList();
+    }
+
+    private boolean isBad(PeerView view) {
+        return view.downSeconds() >= MAX_DOWN_SECONDS
+                || Outliers.standsOut(view.troubledShare(), HARMLESS_TROUBLE, usualTrouble);
+    }
+
+    /** The worse direction of each pair of nodes that has a bad one. */
+    private Collection<Link> badPairs() {
+        Map<List<String>, Link> pairs = new LinkedHashMap<>();
+        links.stream()
+                .filter(link -> isBad(link.view))
+                .forEach(link -> pairs.merge(
+                        link.ends(),
+                        link,
+                        (one, other) -> other.view.troubledShare() > one.view.troubledShare() ? other : one));
+        return pairs.values();
+    }
+
+    /** The blamed members with their bad links. If half of the nodes would be blamed, the network is at fault instead. */
+    Map<String, List<Link>> blamed() {
+        Map<String, List<Link>> byNode = new TreeMap<>();
+        for (Link link : badPairs()) {
+            link.ends()
+                    .forEach(end -> byNode.computeIfAbsent(end, first -> new ArrayList<>())
+                            .add(link));
+        }
+        byNode.values().removeIf(bad -> 2 * bad.size() <= running.size() - 1);
+        return 2 * byNode.size() < running.size() ? byNode : Map.of();
+    }
+
+    static void findBadLinks(Evidence evidence, Findings findings) {
+        LinkMap map = new LinkMap(evidence);
+        Set<String> blamed = map.blamed().keySet();
+        List<Link> bad = map.badPairs().stream()
+                .filter(link -> Collections.disjoint(blamed, link.ends()))
+                .toList();
+        String remedy = " Check firewalls, routes and packet loss between the nodes.";
+        if (bad.size() > MAX_FINDINGS) {
+            List<String> nodes = bad.stream()
+                    .flatMap(link -> link.ends().stream())
+                    .distinct()
+                    .sorted()
+                    .toList();
+            findings.add(
+                    nodes,
+                    bad.size() + " links among " + Findings.names(nodes) + " are slow or broken",
+                    bad.getFirst().describe() + " The console shows all links." + remedy);
+            return;
+        }
+        for (Link link : bad) {
+            String title = link.view.downSeconds() > 0
+                    ? link.from + " can't reach " + link.to
+                    : "The link from " + link.from + " to " + link.to + " is slow or unsteady";
+            findings.add(link.ends(), title, link.describe() + remedy);
+        }
+    }
+
+    List<Diagnosis.Links> rows() {
+        return vitals.entrySet().stream()
+                .map(own -> row(own.getKey(), own.getValue().peers()))
+                .toList();
+    }
+
+    private Diagnosis.Links row(String from, Map<String, PeerView> peers) {
+        Map<String, Double> roundTripMillis = new TreeMap<>();
+        List<String> troubled = new ArrayList<>();
+        List<String> unreachable = new ArrayList<>();
+        peers.forEach((to, view) -> {
+            if (view.downSeconds() > 0) {
+                unreachable.add(to);
+            } else {
+                roundTripMillis.put(to, view.roundTripMillis());
+                if (isBad(view)) {
+                    troubled.add(to);
+                }
+            }
+        });
+        return new Diagnosis.Links(from, roundTripMillis, troubled, unreachable);
+    }
+}

@@ -1,0 +1,47 @@
+package dev.gramme.runtime.vitals;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.transport.PeerStatus;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Recognises that the other members can't connect to this node, as behind a firewall. Replies travel over their
+ * sender's connection, so such a node gets none, and fails its requests.
+ *
+ * <p>The sign is that most other members answer this node's pings, which dead or frozen ones don't, while neither their
+ * messages nor their own pings arrive. Every answered ping has arrived somewhere, so this can't hold for all nodes at
+ * once. Messages alone would not do, because most members of a large, idle cluster have nothing to say to each other.
+ */
+final class InboundBlock {
+    /** Several times as long as a peer waits between two attempts to connect. */
+    private static final int PATIENCE_SAMPLES = 6;
+
+    private static final int PING_SECONDS = 4;
+    private static final long MAX_ROUND_TRIP_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private final Samples pings = new Samples(PING_SECONDS);
+    private Map<NodeId, PeerStatus> before = Map.of();
+    private int samplesInARow;
+
+    /** Takes one sample per second of the other members of the ring, and returns whether this node is blocked. */
+    boolean sample(Map<NodeId, PeerStatus> members, long receivedPings, long nowNanos) {
+        pings.addGrowth(receivedPings, nowNanos);
+        long oneWay = members.entrySet().stream()
+                .filter(member -> isOneWay(before.get(member.getKey()), member.getValue()))
+                .count();
+        before = members;
+        boolean lacksPings = 2 * pings.sum() < (long) PING_SECONDS * members.size();
+        samplesInARow = lacksPings && 2 * oneWay > members.size() ? samplesInARow + 1 : 0;
+        return samplesInARow >= PATIENCE_SAMPLES;
+    }
+
+    private static boolean isOneWay(@Nullable PeerStatus last, PeerStatus now) {
+        return last != null
+                && now.connected()
+                && now.connections() == last.connections()
+                && now.roundTripNanos() < MAX_ROUND_TRIP_NANOS
+                && now.receivedBatches() == last.receivedBatches();
+    }
+}

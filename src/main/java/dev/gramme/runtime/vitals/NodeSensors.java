@@ -1,0 +1,224 @@
+package dev.gramme.runtime.vitals;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.controlplane.transition.RingStatus;
+import dev.gramme.protocol.core.BackgroundWork;
+import dev.gramme.protocol.message.TransitionProgress;
+import dev.gramme.runtime.loops.BulkDeleteLoop;
+import dev.gramme.runtime.loops.ControlLoop;
+import dev.gramme.runtime.loops.DataLoop;
+import dev.gramme.runtime.loops.DataLoops;
+import dev.gramme.runtime.loops.DiskReaders;
+import dev.gramme.runtime.metrics.LoadMeters;
+import dev.gramme.runtime.vitals.Sensors.Progress;
+import dev.gramme.runtime.vitals.Sensors.Use;
+import dev.gramme.storage.NodeStorage;
+import dev.gramme.transport.PeerTransport;
+import dev.gramme.transport.TransportBounds;
+import dev.gramme.transport.TransportCounts;
+import io.vertx.core.Vertx;
+import io.vertx.core.impl.VertxInternal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
+
+/** Declares what a node watches in itself: its waits, resources, errors and tasks. */
+public final class NodeSensors {
+    private static final int PEAK_SECONDS = 3;
+    private static final String CHECK_DISK = "Check the device, its I/O limits and the kernel log.";
+    private static final String ADD_CPU = "Give the node more CPU, or look for a hot key with `gramme top`.";
+
+    /** What a data loop knew when it was last probed. */
+    private record LoopState(List<NodeId> avoided, int missedPurges) {}
+
+    private final Sensors sensors = new Sensors();
+    private final Map<DataLoop, LoopState> loopStates = new ConcurrentHashMap<>();
+    private final ControlLoop control;
+    private final DataLoops loops;
+    private final NodeStorage storage;
+    private final LoadMeters meters;
+    private volatile Progress deleteProgress = new Progress(0, 0);
+
+    public NodeSensors(ControlLoop control, DataLoops loops, NodeStorage storage, LoadMeters meters) {
+        this.control = control;
+        this.loops = loops;
+        this.storage = storage;
+        this.meters = meters;
+    }
+
+    public VitalsWatch watch(
+            NodeId self, DiskReaders readers, PeerTransport transport, BulkDeleteLoop deletes, Vertx vertx) {
+        watchWaits(readers, vertx);
+        watchResources(transport.counts());
+        watchErrors(transport.counts());
+        watchClusterTasks();
+        watchLocalTasks(deletes);
+        return new VitalsWatch(self, sensors, meters, transport, control, this::isAvoided);
+    }
+
+    private boolean isAvoided(NodeId node) {
+        return loopStates.values().stream().anyMatch(state -> state.avoided.contains(node));
+    }
+
+    private void watchWaits(DiskReaders readers, Vertx vertx) {
+        sensors.watchWait("reads from its disk were overdue", readers::oldestReadNanos, CHECK_DISK);
+        sensors.watchWait(
+                "an fsync was overdue", () -> storage.fsyncTimes().pendingNanos(System.nanoTime()), CHECK_DISK);
+        sensors.watchQueues(
+                "a data loop was behind",
+                loops.all().stream().map(this::queueOf).toList(),
+                ADD_CPU);
+        sensors.watchQueues("its gossip was behind", List.<Executor>of(control::probe), ADD_CPU);
+        List<Executor> eventLoops = new ArrayList<>();
+        ((VertxInternal) vertx).getEventLoopGroup().forEach(eventLoops::add);
+        sensors.watchQueues("a network thread was behind", eventLoops, ADD_CPU);
+    }
+
+    /** The probe of a data loop also reads its state, which no other thread may do. */
+    private Executor queueOf(DataLoop loop) {
+        return probe -> loop.inspect(plane -> {
+            long nowNanos = System.nanoTime();
+            List<NodeId> avoided = control.view().liveness().keySet().stream()
+                    .filter(node -> plane.avoids(node, nowNanos))
+                    .toList();
+            loopStates.put(loop, new LoopState(avoided, plane.missedPurges()));
+            probe.run();
+        });
+    }
+
+    private void watchResources(TransportCounts counts) {
+        Runtime runtime = Runtime.getRuntime();
+        sensors.watchResource(
+                "file descriptors",
+                PEAK_SECONDS,
+                new FileDescriptors()::read,
+                "Raise the limit of open files (`ulimit -n`, `LimitNOFILE=`), or find the client that leaks connections.");
+        sensors.watchResource(
+                "heap memory (MiB)",
+                Vitals.WINDOW_SECONDS,
+                () -> new Use((runtime.totalMemory() - runtime.freeMemory()) >> 20, runtime.maxMemory() >> 20),
+                "Raise `--memory`, or send fewer large values at once.");
+        sensors.watchResource(
+                "client connections",
+                PEAK_SECONDS,
+                () -> new Use(
+                        meters.number("gramme.client.connections"), meters.number("gramme.client.connections.limit")),
+                "Shrink the clients' connection pools, or add nodes.");
+        sensors.watchResource(
+                "bridge connections",
+                PEAK_SECONDS,
+                () -> new Use(counts.inboundConnections.sum(), TransportBounds.DEFAULT.maxInboundConnections()),
+                "Only members should connect to the bridge's port.");
+        sensors.watchResource(
+                "queue slots of a data loop",
+                PEAK_SECONDS,
+                () -> new Use(
+                        loops.all().stream().mapToInt(DataLoop::queued).max().orElse(0), DataLoop.MAX_QUEUED_TASKS),
+                ADD_CPU);
+    }
+
+    private void watchErrors(TransportCounts counts) {
+        sensors.watchErrors("malformed messages from members", counts.malformedMessages::sum);
+        sensors.watchErrors("refused bridge connections", counts.refusedConnections::sum);
+    }
+
+    private void watchClusterTasks() {
+        sensors.watchTask(
+                "The ring change",
+                45,
+                this::ringChange,
+                () -> "Its state: "
+                        + control.cluster().ring().waitingFor().stream()
+                                .limit(3)
+                                .collect(Collectors.joining("; ")) + ".");
+        sensors.watchTask(
+                "The rebuild",
+                120,
+                () -> new Progress(
+                        meters.number("gramme.partitions.lacking") - meters.number("gramme.partitions.lost"),
+                        repaired()),
+                () -> "It needs the other owners of its partitions. `gramme repair` shows the details.");
+        sensors.watchTask(
+                "The repair",
+                120,
+                () -> new Progress(meters.number("gramme.repair.left"), repaired()),
+                () -> "`gramme repair` shows the details.");
+        sensors.watchTask(
+                "Hinted handoff",
+                60,
+                () -> new Progress(deliverableHints(), meters.number("gramme.hint.delivered")),
+                () -> "The owners are up, but don't take their hints. `gramme status` shows which.");
+        sensors.watchTask(
+                "Updating indexes and streams",
+                120,
+                () -> new Progress(storage.outboxStore().count(), meters.number("gramme.index.debt.paid")),
+                () -> "The updates need a majority of the owners of their entries.");
+        sensors.watchTask(
+                "Checking a missed tombstone purge",
+                30,
+                () -> new Progress(
+                        loopStates.values().stream()
+                                .mapToInt(LoopState::missedPurges)
+                                .sum(),
+                        0),
+                () ->
+                        "The node discards nothing until the other owners have confirmed the purge as witnesses. Start them,"
+                                + " or remove any that is permanently lost.");
+    }
+
+    private void watchLocalTasks(BulkDeleteLoop deletes) {
+        Executor queue = probe -> deletes.inspect(running -> {
+            long position = running.stream()
+                    .mapToLong(each -> Objects.hash(each.partition(), each.left(), each.deleted()))
+                    .sum();
+            deleteProgress = new Progress(running.size(), position);
+            probe.run();
+        });
+        sensors.watchQueues("its upkeep of deletes and tables was behind", List.of(queue), ADD_CPU);
+        sensors.watchTask(
+                "A background delete", 120, () -> deleteProgress, () -> "Its status says what it is waiting for.");
+        sensors.watchTask(
+                "The scrub",
+                120,
+                () -> new Progress(meters.number("gramme.scrub.left"), meters.number("gramme.scrub.bytes")),
+                () -> CHECK_DISK);
+        sensors.watchTask(
+                "Compaction",
+                600,
+                () -> new Progress(
+                        storage.fileStatus().backlogBytes(),
+                        storage.fileStatus().merges() + bytesOf(BackgroundWork.CHECKPOINTS)),
+                () -> "It needs free space. " + CHECK_DISK);
+    }
+
+    private Progress ringChange() {
+        RingStatus ring = control.cluster().ring();
+        long done = ring.topology().epoch();
+        for (TransitionProgress member : ring.progress().values()) {
+            done += member.receivedBytes() + member.received() + Objects.hashCode(member.phase());
+        }
+        return new Progress(ring.change() == null ? 0 : 1, done);
+    }
+
+    private long repaired() {
+        return meters.number("gramme.repair.keys.compared")
+                + meters.number("gramme.repair.keys.here")
+                + bytesOf(BackgroundWork.RANGES_TAKEN);
+    }
+
+    private long bytesOf(BackgroundWork work) {
+        return meters.number("gramme.background.bytes", "work", work.name().toLowerCase(Locale.ROOT));
+    }
+
+    private long deliverableHints() {
+        return storage.hints().counts().entrySet().stream()
+                .filter(owner -> control.view().isWritable(owner.getKey()))
+                .mapToLong(Map.Entry::getValue)
+                .sum();
+    }
+}

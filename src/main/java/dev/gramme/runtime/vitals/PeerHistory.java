@@ -1,0 +1,67 @@
+package dev.gramme.runtime.vitals;
+
+import dev.gramme.transport.PeerStatus;
+import java.util.ArrayDeque;
+import java.util.concurrent.TimeUnit;
+
+/** Turns one sample per second of the connection to a peer into a {@link Vitals.PeerView}. */
+final class PeerHistory {
+    /** Far above the round trip of a local network, and below the 200 ms after which TCP repeats a lost packet. */
+    private static final long LATE_PING_MILLIS = 150;
+
+    private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long RESTARTS_KEPT_NANOS = TimeUnit.MINUTES.toNanos(5);
+
+    private final Samples roundTripNanos = new Samples(Vitals.WINDOW_SECONDS);
+    private final Samples troubledNanos = new Samples(Vitals.WINDOW_SECONDS);
+    private final Samples avoidedNanos = new Samples(Vitals.WINDOW_SECONDS);
+    private final ArrayDeque<Long> restartNanos = new ArrayDeque<>();
+    private long knownBootId;
+    private long connections;
+    private long downSeconds;
+
+    /**
+     * @param bootId of the peer's process; 0 if unknown
+     * @param siteMillis the configured round trip to the peer's site; 0 within a site
+     */
+    Vitals.PeerView sample(PeerStatus status, long bootId, int siteMillis, boolean isAvoided, long nowNanos) {
+        if (bootId != 0 && bootId != knownBootId) {
+            started(bootId, nowNanos);
+        }
+        boolean isLate = status.roundTripNanos() >= TimeUnit.MILLISECONDS.toNanos(LATE_PING_MILLIS + 2L * siteMillis);
+        boolean wasLost = !status.connected() || (connections > 0 && status.connections() != connections);
+        connections = status.connections();
+        downSeconds = status.connected() ? 0 : downSeconds + 1;
+        troubledNanos.add(isLate || wasLost ? SECOND_NANOS : 0, nowNanos);
+        avoidedNanos.add(isAvoided ? SECOND_NANOS : 0, nowNanos);
+        if (status.connected()) {
+            roundTripNanos.add(status.roundTripNanos(), nowNanos);
+        }
+        return new Vitals.PeerView(
+                Math.round(roundTripNanos.median() / 1e4) / 1e2,
+                troubledNanos.share(),
+                avoidedNanos.share(),
+                downSeconds,
+                status.connected() ? null : status.lastError(),
+                restarts(nowNanos));
+    }
+
+    /** The time for which the peer was stopped says nothing about the link. */
+    private void started(long bootId, long nowNanos) {
+        if (knownBootId != 0) {
+            restartNanos.addLast(nowNanos);
+        }
+        knownBootId = bootId;
+        connections = 0;
+        downSeconds = 0;
+        troubledNanos.clear();
+        avoidedNanos.clear();
+    }
+
+    private int restarts(long nowNanos) {
+        restartNanos.removeIf(nanos -> nowNanos - nanos > RESTARTS_KEPT_NANOS);
+        boolean isRecent =
+                !restartNanos.isEmpty() && nowNanos - restartNanos.getLast() < Vitals.WINDOW_SECONDS * SECOND_NANOS;
+        return isRecent ? restartNanos.size() : 0;
+    }
+}

@@ -1,0 +1,68 @@
+package dev.gramme.runtime.vitals;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.quarkus.runtime.annotations.RegisterForReflection;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The symptoms of one node over the last {@link #WINDOW_SECONDS}. They carry their own words, so the doctor can judge
+ * kinds that only a newer member knows.
+ *
+ * @param errors how often each kind has occurred, by its name in the plural
+ * @param peers how the node sees each other node
+ */
+@RegisterForReflection
+public record Vitals(
+        Requests requests,
+        Map<String, Long> errors,
+        List<Delay> delays,
+        List<Resource> resources,
+        List<Stall> stalls,
+        Map<String, PeerView> peers) {
+
+    public static final int WINDOW_SECONDS = 20;
+
+    /** Clients' requests for data. A slow one took over a second. */
+    @RegisterForReflection
+    public record Requests(long answered, long failed, long slow) {}
+
+    /**
+     * Time that the node has lost in one way.
+     *
+     * @param what a clause such as "it was paused"
+     * @param share of the window, from 0 to 1
+     * @param harmlessShare what a busy but healthy machine may reach
+     */
+    @RegisterForReflection
+    public record Delay(String what, double share, double harmlessShare, String advice) {}
+
+    /** @param used the least use in the last seconds, so that a peak does not count */
+    @RegisterForReflection
+    public record Resource(String name, long used, long limit, String advice) {}
+
+    /** A task that has work left, and has done none for longer than it should. */
+    @RegisterForReflection
+    public record Stall(String task, long seconds, String advice) {}
+
+    /**
+     * A node's connection to a peer, since that peer's last start at most.
+     *
+     * @param roundTripMillis the median of the pings
+     * @param troubledShare the share of the window in which pings were late, or the connection was lost
+     * @param avoidedShare the share of the window in which requests asked the peer last, because it was slow
+     * @param downSeconds how long there has been no connection
+     * @param error why there is no connection; null if there is one
+     * @param restarts of the peer in the last five minutes; 0 unless the latest lies in the window
+     */
+    @RegisterForReflection
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT)
+    public record PeerView(
+            double roundTripMillis,
+            double troubledShare,
+            double avoidedShare,
+            long downSeconds,
+            @Nullable String error,
+            int restarts) {}
+}

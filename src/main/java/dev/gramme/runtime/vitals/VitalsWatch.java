@@ -1,0 +1,165 @@
+package dev.gramme.runtime.vitals;
+
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.runtime.beans.RingAdmin;
+import dev.gramme.runtime.metrics.LoadMeters;
+import dev.gramme.transport.PeerStatus;
+import dev.gramme.transport.PeerTransport;
+import dev.gramme.transport.RateLimitedLog;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
+import org.jboss.logging.Logger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Samples a node's {@link Vitals} once a second. It has a thread of its own, which keeps running while loops or pools
+ * are stuck, and which measures the pauses of the whole process by how late it wakes up.
+ */
+public final class VitalsWatch implements AutoCloseable {
+    private static final Logger LOG = Logger.getLogger("gramme");
+    private static final long SAMPLE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** Sleeps vary, because a fixed one could fall in step with the periods of CPU throttling and see no pause. */
+    private static final long MIN_SLEEP_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    private static final long MAX_SLEEP_NANOS = 3 * MIN_SLEEP_NANOS;
+    private static final Set<String> FAILURES = Set.of("failed", "indeterminate");
+
+    private final NodeId self;
+    private final Sensors sensors;
+    private final LoadMeters meters;
+    private final PeerTransport transport;
+    private final RingAdmin ring;
+    private final Predicate<NodeId> isAvoided;
+    private final Thread thread =
+            Thread.ofPlatform().name("gramme-vitals").daemon().unstarted(this::run);
+    private final RateLimitedLog failureLog = new RateLimitedLog(LOG, System::nanoTime);
+    private final LoggedErrors loggedErrors = new LoggedErrors();
+    private final Samples answered = new Samples(Vitals.WINDOW_SECONDS);
+    private final Samples failed = new Samples(Vitals.WINDOW_SECONDS);
+    private final Samples slow = new Samples(Vitals.WINDOW_SECONDS);
+    private final Map<NodeId, PeerHistory> histories = new HashMap<>();
+    private final InboundBlock inboundBlock = new InboundBlock();
+
+    private volatile @Nullable Vitals latest;
+    private volatile long sampledNanos = System.nanoTime();
+    private volatile boolean isBlocked;
+    private volatile boolean isClosed;
+
+    /** @param isAvoided whether requests ask a node last, because it is slow */
+    public VitalsWatch(
+            NodeId self,
+            Sensors sensors,
+            LoadMeters meters,
+            PeerTransport transport,
+            RingAdmin ring,
+            Predicate<NodeId> isAvoided) {
+        this.self = self;
+        this.sensors = sensors;
+        this.meters = meters;
+        this.transport = transport;
+        this.ring = ring;
+        this.isAvoided = isAvoided;
+        sensors.watchErrors("errors in its log", loggedErrors::count);
+    }
+
+    public void start() {
+        loggedErrors.install();
+        thread.start();
+    }
+
+    /** Null during the first second. If a sensor hangs, for example on a lock, that is reported as a stall. */
+    public @Nullable Vitals latest() {
+        long ageSeconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - sampledNanos);
+        if (ageSeconds < Vitals.WINDOW_SECONDS) {
+            return latest;
+        }
+        Vitals.Stall stall = new Vitals.Stall("Self-monitoring", ageSeconds, "Check the node's disk and its log.");
+        return new Vitals(new Vitals.Requests(0, 0, 0), Map.of(), List.of(), List.of(), List.of(stall), Map.of());
+    }
+
+    /** The cause and the remedy, if the other members can't connect to this node. */
+    public Optional<String> inboundBlock() {
+        if (!isBlocked) {
+            return Optional.empty();
+        }
+        return ring.cluster().members().stream()
+                .filter(member -> member.id().equals(self))
+                .findAny()
+                .map(own -> self + " is not ready, because it reaches most other members but hears nothing from them."
+                        + " Allow inbound connections to " + own.bridge() + " in the firewall or network policy, or"
+                        + " correct this address with --advertise");
+    }
+
+    private void run() {
+        long dueNanos = System.nanoTime() + SAMPLE_NANOS;
+        while (!isClosed) {
+            long sleepNanos = ThreadLocalRandom.current().nextLong(MIN_SLEEP_NANOS, MAX_SLEEP_NANOS);
+            long wakeNanos = System.nanoTime() + sleepNanos;
+            LockSupport.parkNanos(sleepNanos);
+            long nowNanos = System.nanoTime();
+            try {
+                sensors.slept(sleepNanos, nowNanos - wakeNanos, nowNanos);
+                if (nowNanos - dueNanos >= 0 && !isClosed) {
+                    dueNanos = (nowNanos - dueNanos < MAX_SLEEP_NANOS ? dueNanos : nowNanos) + SAMPLE_NANOS;
+                    sample(nowNanos);
+                }
+            } catch (RuntimeException e) {
+                failureLog.warn("this node could not measure its own health: " + e);
+            }
+        }
+    }
+
+    private void sample(long nowNanos) {
+        ClusterView view = ring.view();
+        Map<NodeId, PeerStatus> peers = transport.peers();
+        checkInbound(peers, view, nowNanos);
+        latest = sensors.sample(requests(nowNanos), peerViews(peers, view, nowNanos), nowNanos);
+        sampledNanos = nowNanos;
+    }
+
+    private void checkInbound(Map<NodeId, PeerStatus> peers, ClusterView view, long nowNanos) {
+        Map<NodeId, PeerStatus> members = new HashMap<>(peers);
+        members.keySet().retainAll(view.ring().members().keySet());
+        boolean wasBlocked = isBlocked;
+        isBlocked =
+                inboundBlock.sample(members, transport.counts().receivedPings.sum(), nowNanos) && view.serves(self);
+        if (!wasBlocked) {
+            inboundBlock().ifPresent(LOG::warn);
+        }
+    }
+
+    private Vitals.Requests requests(long nowNanos) {
+        failed.addGrowth(meters.requestsEnded(FAILURES::contains), nowNanos);
+        slow.addGrowth(meters.slowRequests(), nowNanos);
+        answered.addGrowth(meters.requestsEnded(ending -> true), nowNanos);
+        return new Vitals.Requests(answered.sum(), failed.sum(), slow.sum());
+    }
+
+    private Map<String, Vitals.PeerView> peerViews(Map<NodeId, PeerStatus> peers, ClusterView view, long nowNanos) {
+        histories.keySet().retainAll(peers.keySet());
+        Map<String, Vitals.PeerView> views = new TreeMap<>();
+        peers.forEach((peer, status) -> {
+            PeerHistory history = histories.computeIfAbsent(peer, first -> new PeerHistory());
+            int siteMillis = view.sites().extraMillis(peer);
+            views.put(
+                    peer.name(), history.sample(status, view.bootId(peer), siteMillis, isAvoided.test(peer), nowNanos));
+        });
+        return views;
+    }
+
+    @Override
+    public void close() {
+        isClosed = true;
+        loggedErrors.close();
+    }
+}
