@@ -62,6 +62,10 @@ final class Service {
                 .until(() -> served()[0] >= before[0] + more && served()[1] >= before[1] + more);
     }
 
+    synchronized long failedAttempts() {
+        return failures.values().stream().mapToLong(Long::longValue).sum();
+    }
+
     private synchronized long[] served() {
         return served.clone();
     }

@@ -116,8 +116,15 @@ class TortureIT {
             try (workloads) {
                 long endNanos = circumstances.nowNanos() + (long) (MINUTES * 60e9);
                 startWorkloads(workloads, stage, clients, requests, faults);
-                while (circumstances.nowNanos() < endNanos && !workloads.hasFailed()) {
-                    faults.happen(faults.draw());
+                try (Checkups checkups = new Checkups(stage, service, /* isStrict= */ MINUTES >= 5)) {
+                    while (circumstances.nowNanos() < endNanos && !workloads.hasFailed()) {
+                        faults.happen(faults.draw());
+                    }
+                    for (Fault drill : checkups.drills()) {
+                        if (!workloads.hasFailed()) {
+                            faults.happen(drill);
+                        }
+                    }
                 }
             }
             // The clients pause now, which must not count as an outage of the last fault.

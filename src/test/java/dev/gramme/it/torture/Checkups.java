@@ -1,0 +1,196 @@
+package dev.gramme.it.torture;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gramme.api.Json;
+import dev.gramme.api.cluster.Diagnosis;
+import dev.gramme.api.cluster.Diagnosis.Finding;
+import dev.gramme.it.harness.TestNode;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+
+/**
+ * Asks the doctor during a campaign. Whenever clients have suffered for half a minute, it must have named a member. The
+ * random faults are mostly shorter, so the campaign ends with {@link #drills} that last until it names the right one.
+ */
+final class Checkups implements AutoCloseable {
+    private static final Duration HALF_A_MINUTE = Duration.ofSeconds(30);
+    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration GAP = Duration.ofSeconds(3);
+    private static final Duration SILENCE = Duration.ofSeconds(10);
+
+    /** These stay true between faults, because of the campaign's setup, its workloads or earlier damage. */
+    private static final Set<String> STANDING =
+            Set.of("unsecured", "hot-key", "many-siblings", "backup-overdue", "disk-damage", "disk-filling");
+
+    /** These list the nodes that suffer, which need not be at fault. */
+    private static final Set<String> EFFECTS =
+            Set.of("requests-failing", "slow-requests", "task-stalled", "stream-lag", "no-report");
+
+    private interface Drill {
+        void run(TestNode victim, TestNode other) throws Exception;
+    }
+
+    private final Stage stage;
+    private final Service service;
+    private final boolean isStrict;
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+    private final Future<?> watching;
+    private int turn;
+    private long failedAttempts;
+    private long explainedNanos = System.nanoTime();
+
+    /** @param isStrict false on a host that may be busy, where neither silence nor speed can be demanded */
+    Checkups(Stage stage, Service service, boolean isStrict) {
+        this.stage = stage;
+        this.service = service;
+        this.isStrict = isStrict;
+        this.watching = timer.scheduleWithFixedDelay(this::watch, 0, GAP.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    private Duration limit() {
+        return isStrict ? HALF_A_MINUTE : PATIENCE;
+    }
+
+    private void watch() {
+        long before = failedAttempts;
+        failedAttempts = service.failedAttempts();
+        List<TestNode> nodes = List.copyOf(stage.cluster().nodes());
+        Optional<List<Finding>> findings = ask(nodes.get(turn++ % nodes.size()));
+        if (failedAttempts == before || findings.orElse(List.of()).stream().anyMatch(Checkups::blames)) {
+            explainedNanos = System.nanoTime();
+        }
+        if (findings.isPresent()) {
+            assertThat(Duration.ofNanos(System.nanoTime() - explainedNanos))
+                    .as(
+                            "how long clients have suffered at %d s, with only these findings: %s",
+                            TimeUnit.NANOSECONDS.toSeconds(stage.circumstances().nowNanos()), findings.get())
+                    .isLessThan(limit());
+        }
+    }
+
+    private static boolean blames(Finding finding) {
+        return !finding.nodes().isEmpty() && !EFFECTS.contains(finding.rule());
+    }
+
+    private static boolean isAlarm(Finding finding) {
+        return !finding.level().equals("info");
+    }
+
+    /** Empty if the node does not answer. */
+    private static Optional<List<Finding>> ask(TestNode node) {
+        try {
+            HttpResponse<String> answer =
+                    node.send("/v1/cluster/doctor", request -> request.timeout(GAP.multipliedBy(2)));
+            if (answer.statusCode() != 200) {
+                return Optional.empty();
+            }
+            Diagnosis diagnosis = Json.read(answer.body().getBytes(StandardCharsets.UTF_8), Diagnosis.class);
+            return Optional.of(diagnosis.findings().stream()
+                    .filter(finding -> !STANDING.contains(finding.rule()))
+                    .toList());
+        } catch (UncheckedIOException | IOException isDown) {
+            return Optional.empty();
+        }
+    }
+
+    List<Fault> drills() {
+        Fault freeze = drill("freeze", this::freeze);
+        return isStrict
+                ? List.of(
+                        drill("stutter", this::stutter),
+                        drill("stalling disk", this::stallDisk),
+                        drill("broken link", this::breakLink),
+                        freeze)
+                : List.of(freeze);
+    }
+
+    private Fault drill(String name, Drill drill) {
+        return new Fault(name + ", until the doctor names it", () -> {
+            List<TestNode> nodes = stage.shuffledNodes();
+            if (isStrict) {
+                Awaitility.await("the doctor is silent")
+                        .pollInterval(Duration.ofSeconds(1))
+                        .during(SILENCE)
+                        .atMost(PATIENCE)
+                        .untilAsserted(() -> assertThat(ask(nodes.getLast()))
+                                .hasValueSatisfying(
+                                        findings -> assertThat(findings).noneMatch(Checkups::isAlarm)));
+            }
+            drill.run(nodes.getFirst(), nodes.getLast());
+        });
+    }
+
+    private void freeze(TestNode victim, TestNode other) throws Exception {
+        victim.pause();
+        try {
+            repeatUntilNamed(() -> stage.pass(100, 200), other, victim);
+        } finally {
+            victim.resume();
+        }
+    }
+
+    private void stutter(TestNode victim, TestNode other) throws Exception {
+        Fault.Happening once = () -> {
+            victim.pause();
+            stage.pass(300, 600);
+            victim.resume();
+            stage.pass(300, 900);
+        };
+        repeatUntilNamed(once, other, victim);
+    }
+
+    private void stallDisk(TestNode victim, TestNode other) throws Exception {
+        repeatUntilNamed(() -> stage.disks().stall(victim, () -> stage.pass(2_000, 3_000)), other, victim);
+    }
+
+    private void breakLink(TestNode victim, TestNode other) throws Exception {
+        stage.network()
+                .lose(stage.network().hostOf(victim.id()), stage.network().hostOf(other.id()));
+        try {
+            repeatUntilNamed(() -> stage.pass(100, 200), other, victim, other);
+        } finally {
+            stage.network().heal();
+        }
+    }
+
+    /** Repeats a step until one finding blames exactly the culprits. */
+    private void repeatUntilNamed(Fault.Happening step, TestNode asked, TestNode... culprits) throws Exception {
+        List<String> names = Stream.of(culprits).map(TestNode::id).sorted().toList();
+        CompletableFuture<Void> named = CompletableFuture.runAsync(
+                () -> Awaitility.await("the doctor names " + names)
+                        .pollInterval(Duration.ofSeconds(1))
+                        .atMost(limit())
+                        .untilAsserted(() -> assertThat(ask(asked).orElse(List.of()))
+                                .anyMatch(finding -> isAlarm(finding)
+                                        && blames(finding)
+                                        && finding.nodes().equals(names))),
+                Thread::startVirtualThread);
+        while (!named.isDone()) {
+            step.happen();
+        }
+        named.join();
+    }
+
+    /** @throws AssertionError if clients have suffered without an explanation */
+    @Override
+    public void close() {
+        timer.close();
+        if (watching.state() == Future.State.FAILED) {
+            throw new AssertionError("the doctor has missed a fault", watching.exceptionNow());
+        }
+    }
+}
