@@ -21,7 +21,7 @@ public final class AttemptHeader {
     /**
      * Returns null if there is no such header.
      *
-     * @throws ProblemException if it is not valid, or if some member would ignore it
+     * @throws dev.gramme.http.ProblemException if it is not valid, or if some member would ignore it
      */
     public static @Nullable AttemptTimes of(MultiMap headers, Buckets buckets) {
         String text = headers.get(NAME);

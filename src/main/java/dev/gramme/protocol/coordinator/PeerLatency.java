@@ -7,7 +7,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one data loop knows about each peer: how fast it has answered lately, and how many messages to it are
+ * Tracks for one data loop how fast each peer has answered lately, and how many messages to it are
  * unanswered. Reads ask the replicas in the order of their exponentially weighted mean latency.
  */
 public final class PeerLatency {

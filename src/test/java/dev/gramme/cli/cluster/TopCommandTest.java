@@ -100,10 +100,10 @@ class TopCommandTest {
 
     @Test
     void others_see_no_keys() {
-        server.client = client("users", Permission.METRICS, Permission.ADMIN, Permission.READ);
+        server.client = client("carts", Permission.METRICS, Permission.ADMIN, Permission.READ);
 
         assertThat(top("--all")).contains("key names are hidden", "carts/…");
-        assertThat(top("--json")).doesNotContain("ann", "Base64");
+        assertThat(top("--json")).doesNotContain("ann", "Base64", "bank");
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gramme.model.item.ItemWrite.Returned;
 import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.table.StoredItems;
@@ -22,6 +23,8 @@ import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.Vote;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -200,6 +203,12 @@ class ItemCallTest {
     @Test
     void older_owners_get_only_messages_that_they_understand() {
         hasOlderOwners = true;
+        ClusterView view = five.view();
+        SortedMap<NodeId, Integer> formats = new TreeMap<>();
+        five.ids.forEach(id -> formats.put(id, Formats.ITEM_CHANGES - 1));
+        ClusterView older = new ClusterView(
+                view.topology(), view.liveness(), view.nonMembers(), formats, view.bootIds(), true, view.sites());
+        five.ids.forEach(id -> five.setView(id, older));
         five.refused = flight -> MessageCodec.formatOf(flight.message()) >= Formats.ITEM_CHANGES;
         other("PUT");
         afterNextRead = () -> other(ADD);
