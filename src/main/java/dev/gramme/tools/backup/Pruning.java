@@ -10,6 +10,7 @@ import dev.gramme.tools.location.Location;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -85,10 +86,15 @@ public final class Pruning {
         all.add(made.describe(made.isSound(files)));
         Retention.Verdict verdict = retention.judge(all, beingRead(made.name()));
         if (!verdict.beforeLoss().isEmpty()) {
+            String largest = all.reversed().stream()
+                    .filter(each -> verdict.beforeLoss().contains(each.name()))
+                    .max(Comparator.comparingLong(each -> each.size().states()))
+                    .orElseThrow()
+                    .name();
             System.err.println("gramme: warning: keeping "
                     + Units.count(verdict.beforeLoss().size(), "old backup")
-                    + " of another cluster, or with far more keys than this one has." + " If data was lost, restore "
-                    + verdict.beforeLoss().getLast() + " or a later one. Otherwise, back up once with --prune-lost");
+                    + " of another cluster, or with far more keys than this one has." + " The largest is " + largest
+                    + ". If you no longer need them, back up once with --prune-lost");
         }
         List<String> expired = new ArrayList<>(verdict.expired());
         if (retention.acceptsLoss()) {
