@@ -1321,7 +1321,7 @@ paths:
           content:
             application/json:
               schema: {$ref: "#/components/schemas/BackupOverview"}
-              example: {cluster: gramme, node: n1, hash: MD5, partitions: 4, replicas: 3, ringVersion: 1, format: 1, roots: true, leaves: true, pages: true, hints: 0, stamps: {"3": 2891301443}, restoreStamps: {}, keptKeys: true, owns: [0, 1, 3], buckets: [{bucket: photos, conflictPolicy: siblings, n: 3, r: 2, w: 2, ttlSeconds: 0, resolve: siblings, consistency: eventual, records: false}]}
+              example: {cluster: gramme, node: n1, hash: MD5, partitions: 4, replicas: 3, ringVersion: 1, format: 1, roots: true, leaves: true, pages: true, hints: 0, stamps: {"3": 2891301443}, restoreStamps: {}, keptKeys: true, filters: true, timeMillis: 1798761600000, keyBytes: 1024, valueBytes: 1048576, owns: [0, 1, 3], buckets: [{bucket: photos, conflictPolicy: siblings, n: 3, r: 2, w: 2, ttlSeconds: 0, resolve: siblings, consistency: eventual, records: false}]}
         "503": {$ref: "#/components/responses/unavailable"}
   /v1/backup/{partition}:
     get:

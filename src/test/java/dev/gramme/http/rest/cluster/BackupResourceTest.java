@@ -181,7 +181,7 @@ class BackupResourceTest {
         get("/v1/backup/" + owned() + "?befor=x", 400, "befor");
         get("/v1/backup/pages", 400, "page must be given 1 to 64 times, not 0");
         get("/v1/backup/pages?" + "&page=1/root".repeat(65).substring(1), 400, "not 65");
-        get("/v1/backup/pages?page=" + owned() + "/states/1/2/3", 400, "PARTITION/PART/LEAVES/AFTER");
+        get("/v1/backup/pages?page=" + owned() + "/states/1/2/3/4", 400, "PARTITION/PART/LEAVES/AFTER");
         get("/v1/backup/pages?page=16/root", 400, "from 0 to 15");
         get("/v1/backup/pages?part=root", 400, "unknown parameter 'part'");
         get("/v1/backup/" + foreign(), 409, "does not own partition " + foreign());
