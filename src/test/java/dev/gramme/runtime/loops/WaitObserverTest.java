@@ -126,6 +126,8 @@ class WaitObserverTest {
     void a_write_waits_for_this_nodes_disk(ConflictPolicy policy) {
         cluster.bucket(KEY.bucket(), policy);
         cluster.stuckDisk = owners.getFirst()::equals;
+        // With two healthy owners, a proposer would resign.
+        cluster.down(owners.getLast());
         put(owners.getFirst());
         pass(50);
 

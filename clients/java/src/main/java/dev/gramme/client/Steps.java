@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  * a step that the application's executor has not begun by the call's timeout. Thread-safe.
  */
 final class Steps {
-    private static final int THREADS = Math.max(16, 2 * Runtime.getRuntime().availableProcessors());
     private static final long WATCH_NANOS = 50_000_000;
 
     private record Queued(Runnable step, long sinceNanos) implements Runnable {
@@ -43,7 +42,7 @@ final class Steps {
         AtomicInteger started = new AtomicInteger();
         ClassLoader application = Thread.currentThread().getContextClassLoader();
         ThreadPoolExecutor pool = new ThreadPoolExecutor(
-                THREADS, Integer.MAX_VALUE, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), work -> {
+                usualThreads(), Integer.MAX_VALUE, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), work -> {
                     Thread thread = new Thread(null, work, "gramme-client-" + started.incrementAndGet(), 0, false);
                     thread.setDaemon(true);
                     thread.setContextClassLoader(application);
@@ -98,8 +97,12 @@ final class Steps {
         long waitedNanos = pool.getQueue().peek() instanceof Queued oldest ? System.nanoTime() - oldest.sinceNanos : 0;
         boolean isStuck = waitedNanos > 0 && pool.getCompletedTaskCount() == completedBefore;
         int busy = pool.getActiveCount();
-        pool.setCorePoolSize(Math.max(THREADS, isStuck || waitedNanos > timeoutNanos / 10 ? 2 * busy : busy));
+        pool.setCorePoolSize(Math.max(usualThreads(), isStuck || waitedNanos > timeoutNanos / 10 ? 2 * busy : busy));
         isWatched.set(false);
         watch();
+    }
+
+    private static int usualThreads() {
+        return Math.max(16, 2 * Runtime.getRuntime().availableProcessors());
     }
 }

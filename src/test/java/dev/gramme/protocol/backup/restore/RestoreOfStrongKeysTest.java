@@ -82,7 +82,8 @@ class RestoreOfStrongKeysTest {
         ClusterView now = five.view();
         TreeMap<NodeId, Integer> formats = new TreeMap<>();
         owners.forEach(owner -> formats.put(owner, Formats.STRONG_BUCKETS));
-        five.setView(outsider, Views.of(now.topology(), now.liveness(), new TreeSet<>(), formats, new TreeMap<>()));
+        ClusterView mixed = Views.of(now.topology(), now.liveness(), new TreeSet<>(), formats, new TreeMap<>());
+        five.ids.forEach(node -> five.setView(node, mixed));
         five.refused = flight ->
                 MessageCodec.formatOf(flight.message()) > formats.getOrDefault(flight.to(), MessageCodec.FORMAT);
     }
