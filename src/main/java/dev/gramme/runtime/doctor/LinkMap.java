@@ -113,7 +113,7 @@ final class LinkMap {
         List<Link> bad = map.badPairs().stream()
                 .filter(link -> Collections.disjoint(blamed, link.ends()))
                 .toList();
-        String remedy = " Check firewalls, routes and packet loss between the nodes.";
+        String remedy = " Check firewalls, routes and packet loss, and whether the nodes get enough CPU.";
         if (bad.size() > MAX_FINDINGS) {
             List<String> nodes = bad.stream()
                     .flatMap(link -> link.ends().stream())
