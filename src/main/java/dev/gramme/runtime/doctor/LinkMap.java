@@ -18,7 +18,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Who reaches whom, and how well. A member that has bad links with most others is blamed for them, and the remaining
+ * The links between all nodes. A member that has bad links with most others is blamed for them, and the remaining
  * bad links are findings of their own. Links with members that are down or restarting are not judged.
  */
 final class LinkMap {
@@ -95,7 +95,7 @@ final class LinkMap {
         return pairs.values();
     }
 
-    /** The blamed members with their bad links. If half of the nodes would be blamed, the network is at fault instead. */
+    /** The blamed members with their bad links. If half of the nodes would be blamed, the network is at fault. */
     Map<String, List<Link>> blamed() {
         Map<String, List<Link>> byNode = new TreeMap<>();
         for (Link link : badPairs()) {

@@ -77,7 +77,7 @@ public final class LoadMeters {
                 .sum();
     }
 
-    /** The number of single-key and DynamoDB requests that took over a second. Those that end meanwhile may count too. */
+    /** The number of single-key and DynamoDB requests that took over a second. It may briefly be too high. */
     public long slowRequests() {
         long slow = 0;
         for (Timer timer : registry.find("gramme.request").timers()) {

@@ -33,7 +33,7 @@ public final class NodeSensors {
     private static final String CHECK_DISK = "Check the device, its I/O limits and the kernel log.";
     private static final String ADD_CPU = "Give the node more CPU, or look for a hot key with `gramme top`.";
 
-    /** What a data loop knew when it was last probed. */
+    /** The state of a data loop when it was last probed. */
     private record LoopState(List<NodeId> avoided, int missedPurges) {}
 
     private final Sensors sensors = new Sensors();
