@@ -12,4 +12,7 @@ public interface OwnDisk {
      * Whether the disk {@linkplain #isStalled is stalled} and the key is not in memory, so that reading it would block.
      */
     boolean isBypassed(Key key, ClusterState cluster);
+
+    /** Whether a read has taken so long that the loop no longer reads from the disk itself. */
+    boolean isHung();
 }

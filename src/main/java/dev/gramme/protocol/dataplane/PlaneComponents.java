@@ -143,6 +143,7 @@ final class PlaneComponents {
 
         // The two sides of a request.
         this.replica = new Replica(self, store, hints, dots, incompletePartitions);
+        replica.stateView().failReadsWhile(loads::isHung);
         Acceptor acceptor = new Acceptor(self, replica.stateView(), incompletePartitions, dots);
         this.coordinator = new Coordinator(
                 coordinatorLimits(settings),

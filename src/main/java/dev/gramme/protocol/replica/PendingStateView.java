@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +53,8 @@ public final class PendingStateView {
 
     private boolean tooManyFailedWrites;
 
+    private BooleanSupplier isDiskHung = () -> false;
+
     PendingStateView(ReplicaStore store, HintedStates hints) {
         this.store = store;
         this.hints = hints;
@@ -85,9 +88,20 @@ public final class PendingStateView {
         return store.takesDeletes();
     }
 
+    /** A read from a hung disk would stop the whole loop, so it fails instead, as after an I/O error. */
+    public void failReadsWhile(BooleanSupplier isHung) {
+        isDiskHung = isHung;
+    }
+
     /** @throws StoreBrokenException if the store can't be read */
     public VersionSet owned(int partition, Key key) {
         VersionSet written = thisEvent.isEmpty() ? null : thisEvent.get(new Location(key, null));
+        if (written == null
+                && isDiskHung.getAsBoolean()
+                && !store.isInMemory(partition, key)
+                && store.hasFile(partition)) {
+            throw new StoreBrokenException("reads from the disk hang");
+        }
         return written != null ? written : store.read(partition, key);
     }
 

@@ -78,7 +78,7 @@ class HalfBrokenNodeIT {
 
     @Test
     @Order(1)
-    void a_node_whose_reads_hang_is_named() throws Exception {
+    void a_node_whose_reads_hang_still_serves_and_is_named() throws Exception {
         String value = Fixture.noise(1, 20_000);
         soon(() -> assertThat(healthy.put("/v1/kv/users/ann?w=3", value, "Idempotency-Key", "first")
                         .statusCode())
@@ -87,7 +87,8 @@ class HalfBrokenNodeIT {
         sick.start().awaitReady();
         Path hanging = Files.createFile(directory.resolve("hanging"));
         try {
-            sick.status("/v1/kv/users/ann", Duration.ofSeconds(5));
+            soon(() -> assertThat(sick.status("/v1/kv/users/ann", Duration.ofSeconds(5)))
+                    .isEqualTo(200));
             awaitFinding("n3 is degraded[^}]*reads from its disk were overdue");
         } finally {
             Files.delete(hanging);

@@ -98,6 +98,18 @@ class DiskReadsTest {
     }
 
     @Test
+    void a_silent_peer_does_not_make_the_loop_read_a_hung_disk() {
+        get(COLD);
+        nodes.pass(1_100);
+        nodes.silentlyDown(peer);
+
+        long read = get(COLD);
+        nodes.pass(RequestOptions.DEFAULT_TIMEOUT_MILLIS + 100);
+
+        assertThat(nodes.gets.get(read)).isInstanceOf(GetOutcome.Failed.class);
+    }
+
+    @Test
     void a_put_whose_client_has_given_up_is_never_written() {
         nodes.down(peer);
         PutOutcome outcome = nodes.put(self, nodes.command(COLD, CausalContext.EMPTY, "late"));

@@ -250,7 +250,8 @@ public final class GetOperation extends Operation {
             return true;
         }
         if (replicas.isNextStalled(event)) {
-            return schedule.isFallbackTime(event.nanos());
+            // A hung disk fails at once, which clears the way to the fallbacks.
+            return context.ownDisk().isHung() && schedule.isFallbackTime(event.nanos());
         }
         if (!replicas.isNextOwner(event)) {
             return context.hedging().mayAskFallback(RequestKind.READ, silent.askedNanos, event.nanos());

@@ -29,6 +29,8 @@ public final class KeyLoads implements OwnDisk {
     /** A larger state is read by the threads of {@link ReadLane#LARGE}, so that it does not delay the small reads. */
     public static final int MAX_SMALL_BYTES = 128 << 10;
 
+    static final int HUNG_MILLIS = 1_000;
+
     interface Listener {
         boolean hasEnded();
 
@@ -44,6 +46,7 @@ public final class KeyLoads implements OwnDisk {
     private final Map<Key, Load> inFlight = new LinkedHashMap<>();
 
     private boolean isStalled;
+    private boolean isHung;
 
     public KeyLoads(NodeId self, LoopPartitions loopPartitions, ReplicaStore store) {
         this.self = self;
@@ -61,19 +64,25 @@ public final class KeyLoads implements OwnDisk {
     }
 
     /**
-     * Decides whether the disk is stalled, and returns the age of the overdue read, or 0. Reads are timed from the
+     * Decides whether the disk is stalled or hung. Reads are timed from the
      * first call that sees them.
      */
-    long checkForStall(long patienceNanos, long nowNanos) {
+    void checkForStall(long patienceNanos, long nowNanos) {
         isStalled = false;
+        isHung = false;
         for (Load load : inFlight.values()) {
             load.sinceNanos = Math.min(load.sinceNanos, nowNanos);
             if (load.lane == ReadLane.SMALL && nowNanos - load.sinceNanos >= patienceNanos) {
                 isStalled = true;
-                return nowNanos - load.sinceNanos;
+                isHung = nowNanos - load.sinceNanos >= HUNG_MILLIS * EventContext.NANOS_PER_MILLI;
+                return;
             }
         }
-        return 0;
+    }
+
+    @Override
+    public boolean isHung() {
+        return isHung;
     }
 
     int inFlight() {
@@ -186,6 +195,7 @@ public final class KeyLoads implements OwnDisk {
                 fetched.keep().run();
             }
             inFlight.remove(key);
+            isHung = false;
             int sizeBytes = fetched == null ? 0 : fetched.sizeBytes();
             listeners.forEach(listener -> listener.loaded(sizeBytes, event.cluster(), out));
         }

@@ -50,8 +50,6 @@ public final class ParkedEvents {
      */
     static final int MAX_WAIT_MILLIS = RequestOptions.DEFAULT_TIMEOUT_MILLIS;
 
-    private static final int HUNG_MILLIS = 1_000;
-
     private static final String TOO_MANY =
             "more than " + MAX_EVENTS + " requests already wait for this node's disk: try again later";
     private static final String TOO_SLOW =
@@ -99,9 +97,6 @@ public final class ParkedEvents {
     /** By key, the wait of the last request that has not resumed yet. Used only for lookups. */
     private final Map<Key, KeyWait> lastOfKey = new HashMap<>();
 
-    /** Whether a read has taken so long that the loop drops messages rather than read their keys itself. */
-    private boolean isHung;
-
     private long lastId;
     private long messageBytes;
 
@@ -123,7 +118,7 @@ public final class ParkedEvents {
                 // A request that bypasses the disk still follows a parked one for its key, with the next tick.
                 return bypassesDisk(event, keys.get(i), cluster)
                         ? lastOfKey.containsKey(keys.get(i)) && !isFullFor(event)
-                        : hasBytesFor(event) || isHung;
+                        : hasBytesFor(event) || loads.isHung();
             }
         }
         return false;
@@ -135,7 +130,7 @@ public final class ParkedEvents {
 
     /** Hung reads outlive their events, so they count too. */
     private boolean isFullFor(DataEvent event) {
-        return byId.size() >= MAX_EVENTS || !hasBytesFor(event) || (isHung && loads.inFlight() >= MAX_EVENTS);
+        return byId.size() >= MAX_EVENTS || !hasBytesFor(event) || (loads.isHung() && loads.inFlight() >= MAX_EVENTS);
     }
 
     private boolean hasBytesFor(DataEvent event) {
@@ -217,10 +212,10 @@ public final class ParkedEvents {
     }
 
     public void tick(EventContext context, PlaneEffects out) {
-        long patienceNanos = Math.max(Hedging.MIN_PATIENCE_NANOS, hedging.patienceNanos(RequestKind.READ, HUNG_MILLIS));
+        long patienceNanos =
+                Math.max(Hedging.MIN_PATIENCE_NANOS, hedging.patienceNanos(RequestKind.READ, KeyLoads.HUNG_MILLIS));
         long farNanos = context.cluster().sites().roundTripMillis() * EventContext.NANOS_PER_MILLI;
-        isHung = loads.checkForStall(patienceNanos + farNanos, context.nanos())
-                >= HUNG_MILLIS * EventContext.NANOS_PER_MILLI;
+        loads.checkForStall(patienceNanos + farNanos, context.nanos());
         for (Parked parked : byId.values()) {
             expireIfDue(parked, context);
             if (parked.event == null || bypassesDisk(parked.event, parked.firstKey, context.cluster())) {
