@@ -113,6 +113,7 @@ class AdministrationAnswersTest {
         return json.replaceAll("\"2[0-9]{3}-[0-9]{2}-[0-9T:.-]+Z\"", "\"TIME\"")
                 .replaceAll("\"context\":\"[^\"]+\"", "\"context\":\"CONTEXT\"")
                 .replaceAll("\"format\":[0-9]+", "\"format\":NUMBER")
+                .replaceAll("\"timeMillis\":[0-9]+,\"keyBytes", "\"timeMillis\":NUMBER,\"keyBytes")
                 .replaceAll("ace0(\":|:)[0-9]+", "ace0$1COUNTER");
     }
 }

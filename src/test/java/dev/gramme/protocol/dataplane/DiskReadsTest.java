@@ -103,7 +103,7 @@ class DiskReadsTest {
         nodes.pass(1_100);
         nodes.silentlyDown(peer);
 
-        long read = get(COLD);
+        long read = nodes.send(self, new GetCommand(COLD, RequestOptions.DEFAULT));
         nodes.pass(RequestOptions.DEFAULT_TIMEOUT_MILLIS + 100);
 
         assertThat(nodes.gets.get(read)).isInstanceOf(GetOutcome.Failed.class);
