@@ -116,7 +116,7 @@ final class PodLauncher {
     private static String relocated(String value, Map<String, Path> mounts) {
         return mounts.entrySet().stream()
                 .filter(mount -> value.startsWith(mount.getKey()))
-                .map(mount -> mount.getValue() + value.substring(mount.getKey().length()))
+                .map(mount -> value.replace(mount.getKey(), mount.getValue().toString()))
                 .findFirst()
                 .orElse(value);
     }
