@@ -18,6 +18,7 @@ public final class PeerLatency {
         final UsualLatency writes = new UsualLatency();
 
         int inFlight;
+        long proposedBytes;
         double meanNanos;
     }
 
@@ -34,6 +35,13 @@ public final class PeerLatency {
     /** The delay of the writes that this peer stores. */
     public UsualLatency writesOf(NodeId node) {
         return of(node).writes;
+    }
+
+    /** Adjusts the size of the strong writes that this peer has yet to answer, and returns the new total. */
+    public long addProposedBytes(NodeId node, int bytes) {
+        Peer peer = of(node);
+        peer.proposedBytes += bytes;
+        return peer.proposedBytes;
     }
 
     private Peer of(NodeId node) {

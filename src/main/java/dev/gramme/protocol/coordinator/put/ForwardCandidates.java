@@ -24,6 +24,10 @@ final class ForwardCandidates {
     private final PutCommand command;
     private final CoordinatorContext context;
     private final boolean isHedgeable;
+
+    /** The size of the value if the key is strong; otherwise 0. */
+    private final int proposedBytes;
+
     private final List<ForwardAttempt> silent = new ArrayList<>(2);
 
     /** Candidates that were sent the put, and this node if it has tried to coordinate it. */
@@ -46,6 +50,7 @@ final class ForwardCandidates {
         this.command = (PutCommand) request.write();
         this.context = context;
         this.isHedgeable = Offers.suit(request, context);
+        this.proposedBytes = request.isStrong() ? Offers.valueBytes(command.action()) : 0;
         this.freshUntilNanos = request.isStrong() && !request.isRead()
                 ? beganNanos + Proposer.FRESH_MILLIS * EventContext.NANOS_PER_MILLI
                 : Operation.NEVER;
@@ -77,6 +82,7 @@ final class ForwardCandidates {
     void stopWaitingFor(ForwardAttempt attempt) {
         silent.remove(attempt);
         context.latency().ended(attempt.node);
+        context.latency().addProposedBytes(attempt.node, -proposedBytes);
     }
 
     void triedHere() {
@@ -121,7 +127,10 @@ final class ForwardCandidates {
         long id = isRepeated ? context.operations().furtherId(put, event) : put.id;
         ForwardAttempt attempt = new ForwardAttempt(candidate, id, request, event, context);
         ClusterView view = event.cluster().view();
-        boolean isOffer = isHedgeable && !isRepeated && view.understands(candidate, Formats.OFFERS);
+        // A burst delays a healthy proposer as one large value does, and a rival would multiply its traffic.
+        boolean isInBurst = request.isStrong()
+                && context.latency().addProposedBytes(candidate, proposedBytes) > Offers.MAX_HEDGED_BYTES;
+        boolean isOffer = isHedgeable && !isInBurst && !isRepeated && view.understands(candidate, Formats.OFFERS);
         long offerEndMillis = isOffer ? attempt.offer(event) : 0;
         tried.add(candidate);
         silent.add(attempt);
