@@ -111,6 +111,13 @@ public final class TestNode implements AutoCloseable {
         return command;
     }
 
+    /** Returns a command that reaches this node from outside its namespace, as the test's clients do. */
+    public List<String> commandAtUrl(String... arguments) {
+        List<String> command = new ArrayList<>(Program.command(arguments));
+        command.addAll(List.of("--url", url()));
+        return command;
+    }
+
     public Path data() {
         return data;
     }

@@ -33,7 +33,7 @@ record Backups(Stage stage) {
         List<TestNode> nodes = stage.shuffledNodes();
         Path files = Files.createDirectories(backup().resolve("data"));
         long before = files.toFile().lastModified();
-        Process first = start(nodes.get(0).commandBeside("backup", "--to", backup().toString(), "--concurrency", "1"));
+        Process first = start(nodes.get(0).commandAtUrl("backup", "--to", backup().toString(), "--concurrency", "1"));
         killWhen(() -> files.toFile().lastModified() != before, first, nodes.get(1), Probe.KILLED_IN_BACKUP);
         backUp();
     }
@@ -43,7 +43,7 @@ record Backups(Stage stage) {
         backUp();
         stage.last();
         List<String> restore =
-                nodes.get(0).commandBeside("restore", "--from", backup().toString(), "--concurrency", "1");
+                nodes.get(0).commandAtUrl("restore", "--from", backup().toString(), "--concurrency", "1");
         long before = backup().toFile().lastModified();
         killWhen(
                 () -> backup().toFile().lastModified() != before,
@@ -75,7 +75,7 @@ record Backups(Stage stage) {
     }
 
     private void backUp() throws IOException, InterruptedException {
-        assertSucceeds(stage.cluster().node(1).commandBeside("backup", "--to", backup().toString()));
+        assertSucceeds(stage.cluster().node(1).commandAtUrl("backup", "--to", backup().toString()));
     }
 
     /** Makes a last backup, and restores it into a new cluster of one node. */
@@ -89,7 +89,7 @@ record Backups(Stage stage) {
             copy.start();
             backUp();
             copy.awaitReady();
-            assertSucceeds(copy.commandBeside("restore", "--from", backup().toString()));
+            assertSucceeds(copy.commandAtUrl("restore", "--from", backup().toString()));
             return copy;
         } catch (Throwable e) {
             copy.close();
