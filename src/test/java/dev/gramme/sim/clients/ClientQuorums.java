@@ -54,13 +54,7 @@ public record ClientQuorums(SimCluster cluster) {
             case 3 -> RequestOptions.ALL_OWNERS;
             default -> asked.r();
         };
-        return new RequestOptions(
-                r,
-                asked.w() == 1 ? 1 : 0,
-                asked.quorum(),
-                asked.timeoutMillis(),
-                asked.ttlSeconds(),
-                asked.preferred());
+        return asked.withR(r).withW(asked.w() == 1 ? 1 : 0);
     }
 
     /** Returns the W of a write for the history. A sloppy write at N = 1 may stay a single hint when N rises. */
