@@ -8,6 +8,7 @@ import dev.gramme.model.version.Register;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.Event;
 import dev.gramme.protocol.dataplane.DataEvent;
+import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.Vote;
 import dev.gramme.protocol.replica.ReplicaStore;
 import dev.gramme.sim.Tampering;
@@ -66,6 +67,15 @@ final class StrongMutants {
         @Override
         public long unnoticedNanos(long pauseNanos) {
             return pauseNanos - 2 * Timeline.SECOND;
+        }
+
+        /** An offer would end during the pause. The rule protects the other puts, such as large ones. */
+        @Override
+        public Event event(NodeId self, Event event) {
+            return event instanceof DataEvent.Received(NodeId from, Message.CoordinatePut put)
+                    ? new DataEvent.Received(
+                            from, new Message.CoordinatePut(put.id(), put.command(), put.fence(), put.bootId()))
+                    : event;
         }
     }
 
