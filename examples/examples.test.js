@@ -1,4 +1,4 @@
-// Tests the examples with the given nodes. Install gramme-client first (docs/typescript-client.md).
+// Tests the examples with the given nodes. Install gramme-client first (docs/develop/typescript-client.md).
 // node examples/examples.test.js http://127.0.0.1:8081 http://127.0.0.1:8082
 import assert from "node:assert/strict";
 import { setTimeout as pause } from "node:timers/promises";

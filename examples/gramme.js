@@ -1,5 +1,5 @@
 // Asks a Gramme cluster with failover. All attempts of a write have the same idempotency key, so it is applied once.
-// This is a single file to copy. The package gramme-client does much more: see docs/typescript-client.md.
+// This is a single file to copy. The package gramme-client does much more: see docs/develop/typescript-client.md.
 
 import { randomUUID } from "node:crypto";
 import { setTimeout as pause } from "node:timers/promises";

@@ -18,7 +18,7 @@ main() {
   join_images "${2,,}" native
   join_images "${2,,}" jvm
   gh release create "$1" "$files"/* --verify-tag --title "Gramme $version" \
-    --notes "See docs/deployment.md for which file to download, and read docs/upgrade.md before you upgrade."
+    --notes "See docs/operate/deployment.md for which file to download, and read docs/operate/upgrade.md before you upgrade."
   # This comes last, because nothing on Maven Central can be withdrawn.
   if [ -n "${CENTRAL_TOKEN-}" ]; then
     upload_clients

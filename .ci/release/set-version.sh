@@ -8,10 +8,10 @@ cd "$root"
 sed -i -E -e "s|<gramme.version>[^<]*|<gramme.version>$1|" \
   -e "/^ *<artifactId>[a-z-]*gramme[a-z-]*<\/artifactId>$/ { n; s|<version>$version<|<version>$1<| }" \
   pom.xml clients/{,*/,quarkus/*/}pom.xml examples/*/pom.xml src/test/applications/*/pom.xml \
-  docs/{java-client,quarkus,spring-boot}.md
+  docs/develop/{java-client,quarkus,spring-boot}.md
 sed -i "s|\"gramme $version\"|\"gramme $1\"|" src/main/java/dev/gramme/cli/Main.java
 sed -i -E "s/^(version|appVersion): .*/\1: ${1%-SNAPSHOT}/" deploy/helm/gramme/Chart.yaml
 sed -i -E "/\"name\": \"gramme-client\"/ { n; s|$version|$1| }" clients/typescript/package{,-lock}.json
 if [[ $1 != *-SNAPSHOT ]]; then
-  sed -i "s|^This version is not released yet.*|Tag \`v$1\`.|" docs/upgrade.md
+  sed -i "s|^This version is not released yet.*|Tag \`v$1\`.|" docs/operate/upgrade.md
 fi

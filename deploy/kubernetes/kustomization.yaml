@@ -1,4 +1,4 @@
-# kubectl apply -k deploy/kubernetes   (create the secret first: see deploy/kubernetes.md)
+# kubectl apply -k deploy/kubernetes   (create the secret first: see docs/operate/kubernetes.md)
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

@@ -20,7 +20,7 @@ cluster:
   # the cluster grows. A lower number deletes copies.
   wantedReplicas: null
 
-# Further settings of the nodes (docs/configuration.md), such as GRAMME_DYNAMODB: true.
+# Further settings of the nodes (docs/reference/configuration.md), such as GRAMME_DYNAMODB: true.
 env:
   GRAMME_DURABILITY: sync
   GRAMME_DRAIN_TIMEOUT: 20000
@@ -29,7 +29,7 @@ ports:
   http: 8080
   bridge: 7800
 
-# Kubernetes does not let an upgrade change these. To enlarge the volumes, see deploy/kubernetes.md.
+# Kubernetes does not let an upgrade change these. To enlarge the volumes, see docs/operate/kubernetes.md.
 storage:
   size: 10Gi
   # Empty for the default class.
@@ -97,7 +97,7 @@ networkPolicy: true
 # Others that may reach it, such as the nodes of a second site: [{ipBlock: {cidr: 10.2.0.0/16}}].
 networkPolicyPeers: []
 
-# Scheduled backups: docs/scheduled-backups.md.
+# Scheduled backups: docs/operate/scheduled-backups.md.
 backup:
   # An s3:// URL, or a directory below /backups on the volume of existingClaim. Empty for no backups.
   to: ""
@@ -123,7 +123,7 @@ backup:
     requests: {cpu: 200m, memory: 1Gi}
     limits: {memory: 1Gi}
 
-# See docs/monitoring.md. The pod monitor and the alerts need the Prometheus Operator.
+# See docs/operate/monitoring.md. The pod monitor and the alerts need the Prometheus Operator.
 monitoring:
   podMonitor: false
   # A secret whose entry "key" is an access key with the permission "metrics". By default NAME-metrics.

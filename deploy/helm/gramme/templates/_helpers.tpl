@@ -24,7 +24,7 @@
 {{- define "gramme.requireLookups" -}}
 {{- if not (or .Values.generateSecretsOffline (lookup "v1" "Secret" .Release.Namespace "")) -}}
 {{- $problem := "helm template and Argo CD can't see the secrets in use, and would replace them with each rendering" -}}
-{{- $remedy := "set keys.existingSecret and tls.existingSecret (see deploy/kubernetes.md), or use --dry-run=server" -}}
+{{- $remedy := "set keys.existingSecret and tls.existingSecret (see docs/operate/kubernetes.md), or use --dry-run=server" -}}
 {{- fail (printf "%s: %s. For a single rendering, set generateSecretsOffline=true" $problem $remedy) -}}
 {{- end -}}
 {{- end -}}

@@ -9,7 +9,7 @@ import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.context.annotation.Bean;
 
-/** The example of docs/spring-boot.md, behind the login form of Spring Security. */
+/** The example of docs/develop/spring-boot.md, behind the login form of Spring Security. */
 @EnableCaching
 @SpringBootApplication
 public class Application {

@@ -35,7 +35,7 @@ class GeneralCommandsTest {
         String version = Terminal.run("version").out().strip().substring("gramme ".length());
         assertThat(Path.of("pom.xml")).content().contains("\n  <version>" + version + "</version>");
         assertThat(Path.of("examples/shop/pom.xml")).content().contains("<gramme.version>" + version + "<");
-        assertThat(Path.of("docs/java-client.md")).content().contains("<version>" + version + "<");
+        assertThat(Path.of("docs/develop/java-client.md")).content().contains("<version>" + version + "<");
     }
 
     @Test
@@ -80,8 +80,8 @@ class GeneralCommandsTest {
         Map<String, Set<String>> used = new TreeMap<>();
         addShortFlags(Main.commandLine(), used);
         Map<String, Set<String>> listed = new TreeMap<>();
-        Matcher row =
-                Pattern.compile("(?m)^\\| `(-\\w)` \\| ([^|]+) \\|").matcher(Files.readString(Path.of("docs/cli.md")));
+        Matcher row = Pattern.compile("(?m)^\\| `(-\\w)` \\| ([^|]+) \\|")
+                .matcher(Files.readString(Path.of("docs/reference/cli.md")));
         while (row.find()) {
             listed.put(
                     row.group(1),

@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Checks the answers of all probes while a node is killed, paused, cut off or draining. docs/monitoring.md has the same
- * table.
+ * Checks the answers of all probes while a node is killed, paused, cut off or draining. docs/operate/monitoring.md has
+ * the same table.
  */
 @Tag("native-in-ci")
 @Tag("mostly-waits")

@@ -77,12 +77,12 @@ class FreshClusterIT {
     private static void runExamples(Path directory, TestCluster cluster) throws IOException, InterruptedException {
         DocumentedExamples examples = new DocumentedExamples(directory, cluster);
         Files.createDirectory(directory.resolve("demo"));
-        assertThat(examples.run(Path.of("docs/quickstart.md"))).isEqualTo(11);
-        assertThat(examples.run(Path.of("docs/http-api.md"))).isEqualTo(16);
-        assertThat(examples.run(Path.of("docs/documents.md"))).isEqualTo(10);
-        assertThat(examples.run(Path.of("docs/strong-buckets.md"))).isEqualTo(7);
-        assertThat(examples.run(Path.of("docs/records.md"))).isEqualTo(6);
-        assertThat(examples.run(Path.of("docs/indexes.md"))).isEqualTo(9);
-        assertThat(examples.run(Path.of("docs/cli.md"))).isEqualTo(2);
+        assertThat(examples.run(Path.of("docs/start/quickstart.md"))).isEqualTo(11);
+        assertThat(examples.run(Path.of("docs/reference/http-api.md"))).isEqualTo(16);
+        assertThat(examples.run(Path.of("docs/develop/documents.md"))).isEqualTo(10);
+        assertThat(examples.run(Path.of("docs/develop/strong-buckets.md"))).isEqualTo(7);
+        assertThat(examples.run(Path.of("docs/develop/records.md"))).isEqualTo(6);
+        assertThat(examples.run(Path.of("docs/develop/indexes.md"))).isEqualTo(9);
+        assertThat(examples.run(Path.of("docs/reference/cli.md"))).isEqualTo(2);
     }
 }

@@ -33,8 +33,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * An open cluster of five nodes gets TLS and access keys one node at a time, renews its certificates, and refuses nodes
- * without a certificate of its own, by the steps in docs/security.md. Each request succeeds, if need be at the next
- * node.
+ * without a certificate of its own, by the steps in docs/operate/security.md. Each request succeeds, if need be at the
+ * next node.
  */
 @Tag("native-in-ci")
 class TlsIT {

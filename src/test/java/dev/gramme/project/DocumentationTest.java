@@ -12,7 +12,9 @@ import java.nio.file.PathMatcher;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -29,6 +31,8 @@ class DocumentationTest {
 
     private static final Pattern TYPESCRIPT_CLASS = Pattern.compile("(?:class|new) (\\w+)");
     private static final Pattern LINK = Pattern.compile("\\]\\(([^)#:]+)(?:#[^)]*)?\\)");
+    private static final Pattern ANY_LINK = Pattern.compile("\\]\\(([^):]+)\\)");
+    private static final Pattern PAGE = Pattern.compile("docs/[\\w/-]+\\.md(?:#[\\w-]+)?");
 
     private final Map<String, String> sources = new HashMap<>();
 
@@ -58,11 +62,7 @@ class DocumentationTest {
     private static List<Path> pages() throws IOException {
         try (Stream<Path> files = Files.walk(Path.of("docs"))) {
             return Stream.concat(
-                            Stream.of(
-                                    Path.of("README.md"),
-                                    Path.of("CONTRIBUTING.md"),
-                                    Path.of("deploy/README.md"),
-                                    Path.of("deploy/kubernetes.md")),
+                            Stream.of(Path.of("README.md"), Path.of("CONTRIBUTING.md"), Path.of("deploy/README.md")),
                             files)
                     .filter(file -> file.toString().endsWith(".md"))
                     .toList();
@@ -73,7 +73,9 @@ class DocumentationTest {
     void classes_and_members_that_the_manual_names_exist() throws IOException {
         List<String> missing = new ArrayList<>();
         for (Path page : pages()) {
-            if (page.startsWith("deploy") || page.endsWith("dynamodb.md")) {
+            if (page.startsWith("deploy")
+                    || page.endsWith("kubernetes.md")
+                    || page.toString().contains("dynamodb")) {
                 continue; // These name the features of Kubernetes and DynamoDB.
             }
             Matcher name = NAME.matcher(read(page));
@@ -99,7 +101,10 @@ class DocumentationTest {
 
     /** {@code ClientsIT} builds and runs these applications. */
     @ParameterizedTest
-    @CsvSource({"docs/quarkus.md, examples/shop/src", "docs/spring-boot.md, src/test/applications/spring-boot/java"})
+    @CsvSource({
+        "docs/develop/quarkus.md, examples/shop/src",
+        "docs/develop/spring-boot.md, src/test/applications/spring-boot/java"
+    })
     void the_examples_for_frameworks_are_quoted_from_tested_applications(Path page, Path application)
             throws IOException {
         String code;
@@ -120,14 +125,55 @@ class DocumentationTest {
     void links_within_the_repository_lead_somewhere() throws IOException {
         List<String> broken = new ArrayList<>();
         for (Path page : pages()) {
-            Matcher link = LINK.matcher(read(page));
-            while (link.find()) {
-                if (!Files.exists(page.resolveSibling(link.group(1)))) {
-                    broken.add(page + ": " + link.group(1));
-                }
-            }
+            ANY_LINK.matcher(read(page))
+                    .results()
+                    .map(link -> link.group(1))
+                    .filter(link -> !exists(page, link))
+                    .forEach(link -> broken.add(page + ": " + link));
         }
         assertEquals(List.of(), broken);
+    }
+
+    /** Installed alert rules, older command lines and the files in /etc/gramme go on showing these links. */
+    @Test
+    void links_in_released_alerts_and_messages_still_lead_somewhere() {
+        assertThat(read(Path.of("src/test/resources/released-links.txt")).lines())
+                .isNotEmpty()
+                .allMatch(link -> exists(Path.of("README.md"), link));
+    }
+
+    @Test
+    void pages_that_code_and_deployment_files_name_exist() throws IOException {
+        List<String> texts = new ArrayList<>(sources.values());
+        for (String folder : List.of("deploy", "src/main/packages", ".ci/release")) {
+            try (Stream<Path> files = Files.walk(Path.of(folder))) {
+                files.filter(Files::isRegularFile).map(DocumentationTest::read).forEach(texts::add);
+            }
+        }
+        assertThat(texts.stream()
+                        .flatMap(text -> PAGE.matcher(text).results())
+                        .map(MatchResult::group)
+                        .distinct())
+                .isNotEmpty()
+                .allMatch(link -> exists(Path.of("README.md"), link));
+    }
+
+    /** Follows a link on a page to its file and, if it names one, to its heading. */
+    private static boolean exists(Path page, String link) {
+        String[] parts = link.split("#", 2);
+        Path file = parts[0].isEmpty() ? page : page.resolveSibling(parts[0]);
+        return Files.exists(file) && (parts.length == 1 || anchors(file).anyMatch(parts[1]::equals));
+    }
+
+    /** Derives anchors from headings as GitHub does. */
+    private static Stream<String> anchors(Path page) {
+        return read(page)
+                .lines()
+                .filter(line -> line.startsWith("#"))
+                .map(line -> line.toLowerCase(Locale.ROOT)
+                        .replaceAll("[^\\w -]", "")
+                        .strip()
+                        .replace(' ', '-'));
     }
 
     @Test

@@ -25,7 +25,7 @@ public final class KubernetesTools {
         for (String program : programs) {
             boolean isInstalled = Stream.of(System.getenv("PATH").split(":"))
                     .anyMatch(folder -> Files.isExecutable(Path.of(folder, program)));
-            Prerequisites.require(isInstalled, "needs " + program + " (see docs/testing.md)");
+            Prerequisites.require(isInstalled, "needs " + program + " (see docs/internals/testing.md)");
         }
     }
 

@@ -22,7 +22,7 @@ public final class Prerequisites {
         for (String program : programs) {
             boolean isInstalled = Stream.of(System.getenv("PATH").split(":"))
                     .anyMatch(folder -> Files.isExecutable(Path.of(folder, program)));
-            require(isInstalled, "needs " + program + " (see docs/testing.md)");
+            require(isInstalled, "needs " + program + " (see docs/internals/testing.md)");
         }
     }
 }

@@ -86,7 +86,7 @@ final class OtlpExport {
                 .filter(ExporterSettings::isIgnored)
                 .sorted()
                 .forEach(name -> LOG.warnf(
-                        "%s has no effect: traces go to --otlp-endpoint, as protobuf over HTTP. docs/top-and-tracing.md lists the settings",
+                        "%s has no effect: traces go to --otlp-endpoint, as protobuf over HTTP. docs/operate/top-and-tracing.md lists the settings",
                         name));
     }
 

@@ -31,7 +31,7 @@ import java.util.Optional;
  * <p>To add a setting, declare a constant here, at the place where the help should list it, and read it with {@code
  * config.get(Settings.NAME)} from an injected {@link NodeConfig}. The flag, the variable, the property, the name in the
  * settings file and the lines in the help follow from the declaration. Then run {@code ConfigurationPageTest} with
- * {@code -Dwrite=true}, which writes the table in docs/configuration.md.
+ * {@code -Dwrite=true}, which writes the table in docs/reference/configuration.md.
  */
 public final class Settings {
     private static final List<Setting<?>> ALL = new ArrayList<>();

@@ -66,7 +66,7 @@ class DocumentedJavaTest {
             }
             """;
 
-    /** The text around the example of docs/transactions.md. */
+    /** The text around the example of docs/develop/transactions.md. */
     private static final String TRANSFER = """
             Gramme gramme = Gramme.connect("http://127.0.0.1:8081");
             record Account(int sum) {}
@@ -77,7 +77,7 @@ class DocumentedJavaTest {
             bank.getAll(List.of("ann", "bob")); // => {ann=Account[sum=2], bob=Account[sum=5]}
             """;
 
-    /** The text around the example of docs/changes.md. */
+    /** The text around the example of docs/develop/changes.md. */
     private static final String COPY = """
             Gramme gramme = Gramme.connect("http://127.0.0.1:8081");
             record Order(String state) {}
@@ -96,10 +96,10 @@ class DocumentedJavaTest {
         try (RestServer server = new RestServer(directory.resolve("data"))) {
             Path classes = compile(
                     program("README.md", "Readme", "%s", server),
-                    program("docs/java-client.md", "Manual", "%s", server),
-                    program("docs/locks.md", "Locking", "%s", server),
-                    program("docs/transactions.md", "Transfer", TRANSFER, server),
-                    program("docs/changes.md", "Copy", COPY, server));
+                    program("docs/develop/java-client.md", "Manual", "%s", server),
+                    program("docs/develop/locks.md", "Locking", "%s", server),
+                    program("docs/develop/transactions.md", "Transfer", TRANSFER, server),
+                    program("docs/develop/changes.md", "Copy", COPY, server));
             try (URLClassLoader loader =
                     new URLClassLoader(new URL[] {classes.toUri().toURL()}, Gramme.class.getClassLoader())) {
                 assertThat(run(loader, "Readme")).isEqualTo(1);

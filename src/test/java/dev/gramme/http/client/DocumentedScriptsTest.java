@@ -17,8 +17,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Runs the examples of docs/other-languages.md while their first node is down. A comment {@code => x} is a line of
- * output.
+ * Runs the examples of docs/develop/other-languages.md while their first node is down. A comment {@code => x} is a line
+ * of output.
  */
 @Tag("slow")
 class DocumentedScriptsTest {
@@ -26,7 +26,9 @@ class DocumentedScriptsTest {
     @CsvSource({"js,node", "python,python3"})
     void the_example_prints_what_it_says(String language, String program, @TempDir Path directory) throws Exception {
         Prerequisites.requirePrograms(program);
-        String code = matches("(?s)```" + language + "\n(.*?)```", Files.readString(Path.of("docs/other-languages.md")))
+        String code = matches(
+                        "(?s)```" + language + "\n(.*?)```",
+                        Files.readString(Path.of("docs/develop/other-languages.md")))
                 .getFirst();
         for (String file : List.of("gramme.js", "package.json")) {
             Files.copy(Path.of("examples", file), directory.resolve(file));

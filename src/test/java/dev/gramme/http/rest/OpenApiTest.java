@@ -82,7 +82,9 @@ class OpenApiTest {
         assertEquals(Set.of(), released);
     }
 
-    /** Patterns for the differences between the releases themselves, each of which docs/upgrade.md describes. */
+    /**
+     * Patterns for the differences between the releases themselves, each of which docs/operate/upgrade.md describes.
+     */
     private static Set<String> documentedChangesSince(Release release) {
         String quorum = ".* with query quorum defaults to \"sloppy\"";
         String values = "get /v1/kv/\\S+ with query values has the types \\[boolean]";

@@ -55,7 +55,8 @@ class DisasterIT {
 
     @Test
     void after_the_loss_of_a_cluster_both_apis_work_with_their_old_secrets() throws Exception {
-        String[] page = Files.readString(Path.of("docs/disaster-recovery.md")).split("## After the loss");
+        String[] page =
+                Files.readString(Path.of("docs/operate/disaster-recovery.md")).split("## After the loss");
         Path before = Files.createDirectory(directory.resolve("before"));
         try (TestCluster lost = found(before, TestNode.SECRET)) {
             fill(lost.node(1));

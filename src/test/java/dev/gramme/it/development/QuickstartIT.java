@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("native-in-ci")
 class QuickstartIT {
     private static final Path README = Path.of("README.md");
-    private static final Path QUICKSTART = Path.of("docs/quickstart.md");
+    private static final Path QUICKSTART = Path.of("docs/start/quickstart.md");
     private static final Duration LIMIT = Duration.ofMinutes(3);
     private static final int PORTS = 6;
 

@@ -50,8 +50,8 @@ class TypeScriptClientIT {
         workspace = new Workspace(directory);
         client = workspace.copy("clients/typescript");
         express = workspace.copy("examples").resolve("express");
-        manual =
-                String.join("", matches("(?s)```ts\n(.*?)```", Files.readString(Path.of("docs/typescript-client.md"))));
+        manual = String.join(
+                "", matches("(?s)```ts\n(.*?)```", Files.readString(Path.of("docs/develop/typescript-client.md"))));
         Files.writeString(express.resolve("manual.ts"), manual.replaceFirst("http://[^\"]*", cluster.urls()));
         workspace.run(new ProcessBuilder(".ci/release/npm.sh", express.toString()));
         run(express, INSTALL + " ./gramme-*-client-npm.tgz && npm run build");

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tries to lose data. Clients record what they do at five nodes while nodes, disks, clocks and the network fail at
- * random, and the simulator's checkers judge that history: see {@code docs/torture.md}.
+ * random, and the simulator's checkers judge that history: see {@code docs/internals/torture.md}.
  *
  * <p>{@code ./gramme torture --minutes M --seed N} runs it for longer. From five minutes on, the nodes begin as the
  * last release and are upgraded one by one. The same seed draws the same faults, but processes differ in their timing.

@@ -154,7 +154,7 @@ class DeployFilesTest {
                     "https://127.0.0.1:" + http + health + "/ready",
                     service.at("healthcheck", "test").texts().getLast());
         }
-        String manual = Files.readString(Path.of("docs/monitoring.md"));
+        String manual = Files.readString(Path.of("docs/operate/monitoring.md"));
         for (String probe : List.of("/started", "/live", "/ready")) {
             assertTrue(manual.contains("`" + health + probe + "`"), probe);
         }
@@ -221,7 +221,7 @@ class DeployFilesTest {
                 .with("name", "tls")
                 .at("secret", "secretName")
                 .text();
-        assertTrue(Files.readString(Path.of("deploy/kubernetes.md"))
+        assertTrue(Files.readString(Path.of("docs/operate/kubernetes.md"))
                 .contains("create secret generic " + secretName + " --from-file="));
         assertEquals(
                 names.stream().map(name -> name + ":/etc/gramme/tls/" + name).toList(),
@@ -356,6 +356,6 @@ class DeployFilesTest {
     @Test
     void the_service_may_write_the_audit_log_of_the_manual() throws IOException {
         assertEquals(List.of("gramme"), Deployment.settings("LogsDirectory"));
-        assertTrue(Files.readString(Path.of("docs/access-keys.md")).contains("audit.path=/var/log/gramme/"));
+        assertTrue(Files.readString(Path.of("docs/operate/access-keys.md")).contains("audit.path=/var/log/gramme/"));
     }
 }

@@ -137,7 +137,8 @@ class KubernetesFilesTest {
     /** OpenSSL accepts a wildcard only if two labels follow it. */
     @Test
     void the_certificate_of_the_manual_has_the_names_of_the_namespace() throws IOException {
-        Matcher hosts = Pattern.compile("--hosts '(.*?)'").matcher(Files.readString(Path.of("deploy/kubernetes.md")));
+        Matcher hosts =
+                Pattern.compile("--hosts '(.*?)'").matcher(Files.readString(Path.of("docs/operate/kubernetes.md")));
         assertTrue(hosts.find());
         assertThat(hosts.group(1).split("[+]"))
                 .contains(

@@ -69,7 +69,7 @@ class ReleaseScriptsTest {
         assertThat(
                         run(
                                 "grep -rL 99.0.0 --exclude-dir spring-boot --include pom.xml --include Chart.yaml"
-                                        + " && grep -rL 99.0.0 clients/typescript/package*.json src/main/java docs/java-client.md docs/quarkus.md"))
+                                        + " && grep -rL 99.0.0 clients/typescript/package*.json src/main/java docs/develop/java-client.md docs/develop/quarkus.md"))
                 .isEmpty();
     }
 

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 
 /**
  * Measures how fast crashes are detected, how often healthy members are suspected, and what that costs, in a simulated
- * cluster. {@link #main} prints the figures for docs/performance.md. All times are in protocol periods.
+ * cluster. {@link #main} prints the figures for docs/reference/performance.md. All times are in protocol periods.
  *
  * <p>SWIM's paper (Das et al. 2002) expects 1.58 periods for the first suspicion at any size, without the time that a
  * ping takes (1.6 periods here), and about two messages per period, as measured. Each row of the false alarms watches

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /** Compares the manual's table of settings with their declarations. With {@code -Dwrite=true} it writes the table. */
 class ConfigurationPageTest {
-    private static final Path PAGE = Path.of("docs/configuration.md");
+    private static final Path PAGE = Path.of("docs/reference/configuration.md");
     private static final String HEAD = "| flag | variable | default | meaning |\n|---|---|---|---|\n";
 
     private static final Pattern CODE = Pattern.compile("'gramme [^']+'|--[a-z-]+|id=\\S+]|Gramme-Meta-\\*");

@@ -341,7 +341,8 @@ public final class BankClient {
                 timeline.runUntil(timeline.nowNanos() + 50 * Timeline.MILLI);
             }
         }
-        // On slow links that the nodes were not told about, the sweep may abort every attempt (docs/transactions.md).
+        // On slow links that the nodes were not told about, the sweep may abort every attempt
+        // (docs/develop/transactions.md).
         if (!answers.contains(true) && !cluster.scenario().faults().contains(Fault.HIGH_LATENCY)) {
             history.report("without faults, no transaction could read " + keys);
         }

@@ -10,7 +10,7 @@ import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Writes {@code docs/paper.md} and its plots. {@code ./gramme paper} runs it. */
+/** Writes {@code docs/internals/paper.md} and its plots. {@code ./gramme paper} runs it. */
 class PaperPage {
     private static final Path DOCS = Path.of("docs");
 
@@ -38,7 +38,7 @@ class PaperPage {
             System.out.println("done: " + figure.heading());
             add(figure, page);
         }
-        Files.writeString(DOCS.resolve("paper.md"), page);
+        Files.writeString(DOCS.resolve("internals/paper.md"), page);
     }
 
     private static void add(Figure figure, StringBuilder page) throws IOException {
@@ -48,7 +48,7 @@ class PaperPage {
             Files.writeString(DOCS.resolve("figures").resolve(plot.getKey()), plot.getValue());
             page.append("\n![")
                     .append(figure.heading())
-                    .append("](figures/")
+                    .append("](../figures/")
                     .append(plot.getKey())
                     .append(")\n");
         }

@@ -20,7 +20,7 @@ public record NumberedWrites(int acknowledged, boolean isNextUnknown) {
         if (siblings.stream().noneMatch(this::mayBeLast)) {
             return Optional.of("the last write is undone: " + this + " left " + siblings);
         }
-        // A node that is cut off may keep a copy until the key has forgotten its write: see docs/guarantees.md.
+        // A node that is cut off may keep a copy until the key has forgotten its write: see docs/start/guarantees.md.
         int oldestRemembered = acknowledged + (isNextUnknown ? 1 : 0) - ReplacedWrites.MAX_REPLACED;
         return siblings.stream().allMatch(number -> mayBeLast(number) || number < oldestRemembered)
                 ? Optional.empty()

@@ -53,7 +53,9 @@ record Plan(double seconds, double rate) {
         return Math.max(2, seconds / 240);
     }
 
-    /** The formula of {@code docs/limits.md} for one replica of all three workloads, while every member is up. */
+    /**
+     * The formula of {@code docs/reference/limits.md} for one replica of all three workloads, while every member is up.
+     */
     double dataBytes() {
         double reclaimDelay = 2.5 * Math.clamp(collectAfter() / 4.0, 2, 120);
         int valueBytes = Sessions.VALUE_BYTES + Jobs.VALUE_BYTES + Events.VALUE_BYTES;

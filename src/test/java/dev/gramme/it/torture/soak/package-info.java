@@ -1,6 +1,6 @@
 /**
  * The soak test: three nodes under a constant load that deletes as much as it writes must reach a steady state. Start
- * with {@code Soak}, and see {@code docs/torture.md}.
+ * with {@code Soak}, and see {@code docs/internals/torture.md}.
  */
 @NullMarked
 package dev.gramme.it.torture.soak;
