@@ -23,8 +23,9 @@ public record KeyPage(List<ListedKey> keys, @Nullable FullName last) {
     /**
      * @param certain whether all siblings are values ({@link dev.gramme.model.version.Visibility#VISIBLE}); otherwise
      *     only a read tells whether the key is there
-     * @param digest a hash of a record's siblings, by which the replicas' answers are compared; 0 for other keys
-     * @param state the siblings of a record, if they were asked for
+     * @param digest a hash of the state, by which the replicas' answers are compared; 0 if unknown, as is usual for
+     *     keys that are not records
+     * @param state null unless it was asked for and has a digest
      */
     public record ListedKey(
             FullName name,
@@ -33,6 +34,10 @@ public record KeyPage(List<ListedKey> keys, @Nullable FullName last) {
             @Nullable VersionSet state) {
         public ListedKey(FullName name, boolean certain) {
             this(name, certain, 0, null);
+        }
+
+        public ListedKey nameOnly() {
+            return new ListedKey(name, certain);
         }
     }
 
@@ -45,5 +50,9 @@ public record KeyPage(List<ListedKey> keys, @Nullable FullName last) {
     public boolean hasRecords() {
         return (last != null && last.isRecord())
                 || keys.stream().anyMatch(key -> key.name().isRecord());
+    }
+
+    public boolean hasDigestsOfPlainKeys() {
+        return keys.stream().anyMatch(key -> key.digest() != 0 && !key.name().isRecord());
     }
 }

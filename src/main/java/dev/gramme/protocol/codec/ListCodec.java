@@ -12,6 +12,7 @@ import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.message.ListReply;
 import dev.gramme.protocol.message.ListRequest;
+import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * dots</i> (the ids of its latest writes). Each {@code write} method has a {@code read} method that must mirror it.
  *
  * <p>Since wire format {@link Formats#RECORDS}, a listing can include records. Names then have two parts, and a page
- * has the digest and possibly the state of each record.
+ * has the digest and possibly the state of each record. Since {@link Formats#STRONG_PAGES}, other keys can have them too.
  */
 public final class ListCodec {
     /** An empty name, and a flag. */
@@ -74,6 +75,37 @@ public final class ListCodec {
                 hasRecords && in.flag("states"));
     }
 
+    /** Writes a request as a part of a message whose format does not tell whether the range has records. */
+    private static void writeNestedKeys(ByteWriter out, ListRequest.Keys m) {
+        boolean hasRecords = m.range().hasRecords();
+        writeKeys(out.flag(hasRecords), hasRecords ? Formats.RECORDS : Formats.LISTINGS, m);
+    }
+
+    private static ListRequest.Keys readNestedKeys(ByteReader in) {
+        return readKeys(in, in.flag("records") ? Formats.RECORDS : Formats.LISTINGS);
+    }
+
+    static void writeSteady(ByteWriter out, ListRequest.Steady m) {
+        writeNestedKeys(out, m.keys());
+    }
+
+    static ListRequest.Steady readSteady(ByteReader in) {
+        return new ListRequest.Steady(readNestedKeys(in));
+    }
+
+    static void writeForward(ByteWriter out, Message.CoordinatePage m) {
+        out.varint(m.id()).count(m.partition()).flag(m.range().hasRecords());
+        writeRange(out, m.range()).count(m.maxKeys() - 1);
+    }
+
+    static Message.CoordinatePage readForward(ByteReader in) {
+        return new Message.CoordinatePage(
+                FieldCodec.readId(in),
+                FieldCodec.readPartition(in),
+                readRange(in, in.flag("records")),
+                1 + in.count("further keys", Integer.MAX_VALUE - 1));
+    }
+
     /**
      * Writes a range, except for {@link KeyRange#hasRecords}, which the reader must know by other means. A range
      * without records keeps the layout that older versions read.
@@ -109,7 +141,7 @@ public final class ListCodec {
         out.varint(m.id()).u8(m.status().ordinal()).count(m.page().keys().size());
         for (KeyPage.ListedKey key : m.page().keys()) {
             writeName(out, key.name(), hasRecords).flag(key.certain());
-            if (key.name().isRecord()) {
+            if (key.name().isRecord() || format >= Formats.STRONG_PAGES) {
                 out.int64(key.digest()).optional(key.state(), state -> StateCodec.write(out, state));
             }
         }
@@ -138,8 +170,9 @@ public final class ListCodec {
                 }
             }
             boolean certain = in.flag("certain");
-            long digest = name.isRecord() ? in.int64("digest") : 0;
-            VersionSet state = name.isRecord() && in.flag("state") ? StateCodec.read(in) : null;
+            boolean hasDigest = name.isRecord() || format >= Formats.STRONG_PAGES;
+            long digest = hasDigest ? in.int64("digest") : 0;
+            VersionSet state = hasDigest && in.flag("state") ? StateCodec.read(in) : null;
             keys.add(new KeyPage.ListedKey(name, certain, digest, state));
         }
         KeyPage page = new KeyPage(keys, readNameOrNone(in, hasRecords));

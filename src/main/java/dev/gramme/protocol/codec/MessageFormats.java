@@ -112,7 +112,10 @@ final class MessageFormats {
     }
 
     static int of(ListReply.Keys m) {
-        return max(ofStatus(m.status()), when(!m.fence().isNone() || m.page().hasRecords(), Formats.RECORDS));
+        return max(
+                ofStatus(m.status()),
+                when(!m.fence().isNone() || m.page().hasRecords(), Formats.RECORDS),
+                when(m.page().hasDigestsOfPlainKeys(), Formats.STRONG_PAGES));
     }
 
     private static int when(boolean isNeeded, int format) {

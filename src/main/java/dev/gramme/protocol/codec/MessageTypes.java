@@ -95,6 +95,10 @@ final class MessageTypes {
                 .codec(ListCodec::writeKeyPage, ListCodec::readKeyPage)
                 .withSize(ListCodec::sizeHint)
                 .withLaterFormats(MessageFormats::of),
+        row(117, ListRequest.Steady.class, Formats.STRONG_PAGES, BY_SIZE)
+                .codec(ListCodec::writeSteady, ListCodec::readSteady),
+        row(118, Message.CoordinatePage.class, Formats.STRONG_PAGES, BY_SIZE)
+                .codec(ListCodec::writeForward, ListCodec::readForward),
         row(32, ListRequest.Buckets.class, Formats.LISTINGS, BY_SIZE)
                 .codec(ListCodec::writeBuckets, ListCodec::readBuckets),
         row(33, ListReply.Buckets.class, Formats.LISTINGS, BY_SIZE)

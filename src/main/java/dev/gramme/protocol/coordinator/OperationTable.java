@@ -105,6 +105,14 @@ public final class OperationTable {
         coordinated += operation.isCoordinatedHere() ? 1 : 0;
     }
 
+    /** Adds the next stage of a request, for which a ring change waits as it did for the finished stage. */
+    public void addAfter(Operation finished, Operation next) {
+        stepped(finished);
+        add(next);
+        next.epoch = finished.epoch;
+        underEarlierTopology += next.isCoordinatedHere() && next.epoch != epoch ? 1 : 0;
+    }
+
     /**
      * Starts a request that is to take the place of {@code operation}, which does not count meanwhile.
      *

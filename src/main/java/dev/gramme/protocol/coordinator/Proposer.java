@@ -2,6 +2,8 @@ package dev.gramme.protocol.coordinator;
 
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.version.Version;
+import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.message.ShardMessage;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +40,13 @@ public interface Proposer {
      */
     PutOutcome.@Nullable Failed propose(
             PutRequest request, boolean mayHaveActed, EventContext event, CoordinatorContext context);
+
+    /** Returns what a read finds if a majority holds this state; null if that still takes a round. */
+    @Nullable
+    Version versionAtRest(VersionSet state, long wallMillis);
+
+    /** This node's identity in ballots. It changes whenever the node may have forgotten a vote. */
+    long actor();
 
     /** Returns the refusal for a key of this partition when too many of its owners are down. */
     PutOutcome.Failed noMajority(int partition, EventContext event);

@@ -109,6 +109,13 @@ final class DataMessageHandler {
                     out.send(from, request.refusal(ReplicaStatus.NOT_OWNER));
                 }
             }
+            case Message.CoordinatePage request -> {
+                if (ringAccess.admits(from, context.cluster().view())) {
+                    coordinator.coordinatePage(from, request, context);
+                } else {
+                    out.send(from, request.refusal());
+                }
+            }
             case RepairRequest request -> exchanges.responder().handle(from, request, context);
             case IntactRequest request -> exchanges.initiator().lossCheck().answer(from, request, context);
             case Message.TransferRequest request -> handoffs.transferSource().handle(from, request, context);

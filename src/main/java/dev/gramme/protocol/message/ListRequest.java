@@ -36,6 +36,28 @@ public sealed interface ListRequest extends Message.PartitionRequest {
     }
 
     /**
+     * Asks for a page of a strong bucket in which only <em>steady</em> states have a digest, whether they are of
+     * records or of other keys. A state is steady if it was durable when the request arrived, has not changed since,
+     * and its owner may vote on it.
+     */
+    record Steady(Keys keys) implements ListRequest {
+        @Override
+        public long id() {
+            return keys.id();
+        }
+
+        @Override
+        public int partition() {
+            return keys.partition();
+        }
+
+        @Override
+        public ListReply refusal(ReplicaStatus status) {
+            return keys.refusal(status);
+        }
+    }
+
+    /**
      * Asks for the names and sizes of buckets.
      *
      * @param after the last bucket of the page before; empty at the beginning

@@ -2,6 +2,8 @@ package dev.gramme.protocol.message;
 
 import dev.gramme.model.access.AccessKeyTable;
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.request.KeyPage;
+import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.Key;
@@ -75,11 +77,22 @@ public sealed interface Message
                     WitnessRequest,
                     RepairRequest,
                     PurgeRequest,
+                    CoordinatePage,
                     ListRequest {
 
         long id();
 
         int partition();
+    }
+
+    /**
+     * Asks an owner to merge a majority's pages of a strong bucket. The answer is a {@link ListReply.Keys} in which
+     * the decided keys have a state.
+     */
+    record CoordinatePage(long id, int partition, KeyRange range, int maxKeys) implements PartitionRequest {
+        public ListReply refusal() {
+            return new ListReply.Keys(id, ReplicaStatus.NOT_OWNER, KeyPage.EMPTY, PurgeFence.NONE);
+        }
     }
 
     /** A request from a new owner of a partition to an owner that holds it. */

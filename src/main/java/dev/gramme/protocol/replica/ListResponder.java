@@ -32,13 +32,20 @@ import java.util.function.Supplier;
 final class ListResponder {
     private final NodeId self;
     private final ReplicaStore store;
+    private final PendingStateView stateView;
     private final DotSource dots;
     private final IncompletePartitions incompletePartitions;
     private final FormerMembers formerMembers = new FormerMembers();
 
-    ListResponder(NodeId self, ReplicaStore store, DotSource dots, IncompletePartitions incompletePartitions) {
+    ListResponder(
+            NodeId self,
+            ReplicaStore store,
+            PendingStateView stateView,
+            DotSource dots,
+            IncompletePartitions incompletePartitions) {
         this.self = self;
         this.store = store;
+        this.stateView = stateView;
         this.dots = dots;
         this.incompletePartitions = incompletePartitions;
     }
@@ -67,6 +74,10 @@ final class ListResponder {
                                 fence),
                         event,
                         then);
+            }
+            case ListRequest.Steady(ListRequest.Keys keys) -> {
+                SteadyPage steady = new SteadyPage(keys, store, stateView, incompletePartitions, event.cluster());
+                answer(keys, event, (listed, at) -> steady.complete((ListReply.Keys) listed, at, then));
             }
             case ListRequest.Buckets buckets ->
                 read(

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PendingStateView {
     private static final int MAX_FAILED_WRITES = 16_384;
+    private static final int WRITE_SLOTS = 4_096;
 
     /** Where a state is stored: as an owner's if {@code hintFor} is null, else as a hint. */
     private record Location(Key key, @Nullable NodeId hintFor) {}
@@ -52,6 +53,11 @@ public final class PendingStateView {
     private final Map<Location, WriteId> failedWrites = new HashMap<>();
 
     private boolean tooManyFailedWrites;
+
+    private long endedWrites;
+
+    /** By the hash of a key, the value of {@link #endedWrites} when its last write ended. Keys may share a slot. */
+    private final long[] lastEnded = new long[WRITE_SLOTS];
 
     private BooleanSupplier isDiskHung = () -> false;
 
@@ -209,7 +215,22 @@ public final class PendingStateView {
         }
         for (Location location : locations) {
             latestWrite.remove(location, writeId);
+            lastEnded[slotOf(location.key())] = ++endedWrites;
         }
         return locations;
+    }
+
+    /** Names the present moment for {@link #isDurableSince}. */
+    long mark() {
+        return endedWrites;
+    }
+
+    /** Whether the key's state was durable at {@code mark}, and has not been written since. May wrongly say no. */
+    boolean isDurableSince(long mark, Key key) {
+        return lastEnded[slotOf(key)] <= mark && pendingWrite(key, null) == null && isStored(key, null);
+    }
+
+    private static int slotOf(Key key) {
+        return Math.floorMod(key.hashCode(), WRITE_SLOTS);
     }
 }

@@ -80,7 +80,7 @@ public final class Replica implements LocalReplica {
         this.hints = new HintWriter(self, stateView, stateMerger, hintFences);
         this.minter = new VersionMinter(dots, clock, currentRunDots);
         this.versionWriter = new VersionWriter(stateView, hints, stateMerger, minter, new DocumentWriter(minter));
-        this.listResponder = new ListResponder(self, store, dots, incompletePartitions);
+        this.listResponder = new ListResponder(self, store, stateView, dots, incompletePartitions);
     }
 
     /** Returns the states of this replica, with the writes that are not durable yet. */

@@ -9,6 +9,9 @@ import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Register;
+import dev.gramme.model.version.Version;
+import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.coordinator.Admission;
 import dev.gramme.protocol.coordinator.CoordinatorContext;
@@ -74,6 +77,21 @@ public final class LocalProposer implements Proposer {
         this.pacedWrites = new PacedWrites(this, loopPartitions);
         this.acceptor = acceptor;
         this.laggingOwners = new LaggingOwners(acceptor);
+    }
+
+    @Override
+    public @Nullable Version versionAtRest(VersionSet state, long wallMillis) {
+        Version version = StrongKeyMachine.versionOf(state);
+        // Clocks differ, so an expired value must be deleted before a client hears that it is gone.
+        boolean needsRound = !Register.of(state).isAtRest()
+                || Register.hasPlainValue(state)
+                || version.content().isExpired(wallMillis);
+        return needsRound ? null : version;
+    }
+
+    @Override
+    public long actor() {
+        return acceptor.actor();
     }
 
     Acceptor acceptor() {

@@ -160,13 +160,7 @@ final class StrongRead extends Operation {
         NodeId self = context.self();
         Acceptor.Cast cast = acceptor.vote(self, lookRequest(), event);
         own = cast.vote().state();
-        // Clocks differ, so an expired value must be deleted before a client hears that it is gone.
-        if (!cast.vote().isGranted()
-                || !Register.of(own).isAtRest()
-                || Register.hasPlainValue(own)
-                || StrongKeyMachine.versionOf(own)
-                        .content()
-                        .isExpired(event.now().wallMillis())) {
+        if (!cast.vote().isGranted() || proposer.versionAtRest(own, event.now().wallMillis()) == null) {
             return false;
         }
         ownDigest = StateDigest.of(own);

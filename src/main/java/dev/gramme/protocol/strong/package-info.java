@@ -24,7 +24,7 @@
  *
  * <p>A read goes to any owner, which compares states without changing them. If a majority of the owners, including
  * itself, holds the same state, and has promised nothing higher, that is the answer. Otherwise the read goes to the
- * proposer, as a write that changes nothing.
+ * proposer, as a write that changes nothing. A listing compares a whole page of states in this way.
  *
  * <p>The state remembers its {@linkplain RecentRequests recent requests}, also those that it has
  * refused. So a request that two owners carry out, or that a client repeats, has one result.

@@ -89,7 +89,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Creates random messages of every type, with small and extreme values, from a seed. */
 final class RandomMessages {
-    static final int TYPES = 56;
+    static final int TYPES = 58;
 
     private final RandomGenerator random;
 
@@ -221,11 +221,9 @@ final class RandomMessages {
                 random.nextBoolean()
                         ? new PurgeReply.Testimony(number(), PurgeReply.Knowledge.values()[random.nextInt(4)])
                         : new PurgeReply.Done(number(), status(), PurgeFence.of(number()), random.nextBoolean());
-            case 27 -> {
-                KeyRange range = range();
-                yield new ListRequest.Keys(
-                        number(), count() % 64, fence(), range, count(), range.hasRecords() && random.nextBoolean());
-            }
+            case 27 -> keysRequest();
+            case 56 -> new ListRequest.Steady(keysRequest());
+            case 57 -> new Message.CoordinatePage(number(), count() % 64, range(), 1 + random.nextInt(1_000));
             case 28 -> new ListReply.Keys(number(), status(), keyPage(), PurgeFence.of(fence()));
             case 29 -> new ListRequest.Buckets(number(), count() % 64, text());
             case 30 ->
@@ -387,6 +385,12 @@ final class RandomMessages {
 
     private FullName name() {
         return new FullName(bytes(9), random.nextInt(4) == 0 ? bytes(3) : Bytes.EMPTY);
+    }
+
+    private ListRequest.Keys keysRequest() {
+        KeyRange range = range();
+        return new ListRequest.Keys(
+                number(), count() % 64, fence(), range, count(), range.hasRecords() && random.nextBoolean());
     }
 
     private KeyPage keyPage() {

@@ -9,6 +9,7 @@ import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.antientropy.MerkleTrees;
+import dev.gramme.protocol.changes.Page;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.core.Mutation;
@@ -44,7 +45,7 @@ public final class MemoryDisk implements SearchingStore, DotSource {
     public boolean broken;
 
     /** The keys that are not in memory. While there are any, pages are read beside the loop too. */
-    final Set<Key> onDisk = new HashSet<>();
+    public final Set<Key> onDisk = new HashSet<>();
 
     /** Whether the hints can't be read for now. */
     public boolean hintsUnreadable;

@@ -67,7 +67,7 @@ public final class MiniCluster {
     public final Map<NodeId, DataPlane> planes = new HashMap<>();
     public final Map<Long, PutOutcome> puts = new HashMap<>();
     public final Map<Long, GetOutcome> gets = new HashMap<>();
-    final Map<Long, ListOutcome> lists = new HashMap<>();
+    public final Map<Long, ListOutcome> lists = new HashMap<>();
     final Map<Long, Explanation> explanations = new HashMap<>();
     final Map<Long, BackupReply> backups = new HashMap<>();
     public final Map<Long, RestoreOutcome> restores = new HashMap<>();
@@ -166,7 +166,7 @@ public final class MiniCluster {
     }
 
     /** Ends the reads that are in flight now. */
-    void endReads() {
+    public void endReads() {
         queue.addAll(heldReads);
         heldReads.clear();
         run();
@@ -292,11 +292,14 @@ public final class MiniCluster {
         return lastRequest;
     }
 
+    public long send(NodeId at, ListCommand command) {
+        handle(at, new DataEvent.ListPage(++lastRequest, command));
+        return lastRequest;
+    }
+
     /** Sends the request, and returns the answer if it came within the request's deadline. */
     public ListOutcome list(NodeId at, ListCommand.Page command) {
-        queue.add(new Delivery(at, new DataEvent.ListPage(++lastRequest, command)));
-        long request = lastRequest;
-        run();
+        long request = send(at, command);
         pass(command.options().timeoutMillis() + 10);
         return lists.get(request);
     }

@@ -8,6 +8,9 @@ import dev.gramme.model.request.Actions;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.KeyRange;
+import dev.gramme.model.request.ListCommand;
+import dev.gramme.model.request.ListOutcome;
 import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
@@ -30,6 +33,9 @@ import dev.gramme.sim.history.Bucket;
 import dev.gramme.sim.history.Read;
 import dev.gramme.sim.history.StrongOperation;
 import io.vertx.core.json.JsonObject;
+import jakarta.ws.rs.DELETE;
+import jakarta.ws.rs.PATCH;
+import jakarta.ws.rs.PUT;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
@@ -66,6 +72,7 @@ public final class StrongClient {
     private final SimCluster cluster;
     private final Timeline timeline;
     private final Randomness random;
+    private final Randomness pages;
     private final String name;
     private final RequestOptions options;
     private final long thinkNanos;
@@ -82,6 +89,7 @@ public final class StrongClient {
         this.timeline = cluster.timeline();
         this.name = name;
         this.random = cluster.random().fork(name);
+        this.pages = cluster.random().fork(name + " pages");
         this.thinkNanos = thinkNanos;
         this.patienceMillis = random.chance(0.5) ? 700 : LONG_TIMEOUT_MILLIS;
         this.hasLongPauses = cluster.scenario().faults().contains(Fault.LONG_PAUSE);
@@ -148,7 +156,9 @@ public final class StrongClient {
         Known last = known.get(key);
         int dice = random.below(isHot ? 20 : 26);
         StrongOperation.Kind put = random.chance(0.1) ? StrongOperation.Kind.PUT_BRIEF : StrongOperation.Kind.PUT;
-        if (dice < 6) {
+        if (dice < 6 && pages.chance(0.4)) {
+            list(process, key);
+        } else if (dice < 6) {
             read(process, key);
         } else if (dice < 8) {
             write(
@@ -216,6 +226,30 @@ public final class StrongClient {
                     begin();
                 })
                 .run(reply -> process.get(new GetCommand(key, options), reply));
+    }
+
+    /** Reads the key as a part of a page. Its value must be linearizable, whereas its absence need not be. */
+    private void list(NodeProcess process, Key key) {
+        StrongOperation read = record(key, StrongOperation.Kind.READ, StrongOperation.Condition.NONE);
+        KeyRange range = Lister.keys(key.bucket(), Bytes.EMPTY, cluster).from(key.fullName());
+        ListCommand command = new ListCommand.Keys(cluster.partitionOf(key), range, 1 + pages.below(3), true, options);
+        read.sent();
+        new ReplyOrTimeout<ListOutcome>(timeline, patienceNanos(), outcome -> {
+                    if (outcome instanceof ListOutcome.Keys page
+                            && !page.entries().isEmpty()
+                            && page.entries().getFirst().name().equals(key.fullName())) {
+                        Version version = StrongKeyMachine.versionOf(
+                                page.entries().getFirst().value().visible());
+                        read.answered(
+                                StrongOperation.Result.DONE,
+                                learn(key, version.dot(), version.content()),
+                                timeline.nowNanos());
+                    } else {
+                        read.answered(StrongOperation.Result.FAILED, null, timeline.nowNanos());
+                    }
+                    begin();
+                })
+                .run(reply -> process.list(command, reply));
     }
 
     /** @param test the conditions of a patch, as JSON before its operations */

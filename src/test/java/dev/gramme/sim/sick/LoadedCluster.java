@@ -28,6 +28,8 @@ import dev.gramme.sim.Tampering;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.history.Bucket;
+import jakarta.ws.rs.GET;
+import jakarta.ws.rs.PUT;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -40,6 +42,7 @@ final class LoadedCluster {
         PUT,
         DOCUMENT,
         PAGE,
+        STRONG_PAGE,
         STRONG_GET,
         STRONG_PUT,
         TRANSACTION
@@ -120,15 +123,8 @@ final class LoadedCluster {
             case GET -> process.get(new GetCommand(plain, RequestOptions.DEFAULT), then::accept);
             case PUT -> process.put(put(plain, "v"), then::accept);
             case DOCUMENT -> process.put(increment(key(ConflictPolicy.MERGE, number)), then::accept);
-            case PAGE ->
-                process.list(
-                        new ListCommand.Keys(
-                                cluster.partitionOf(plain),
-                                KeyRange.all(plain.bucket()),
-                                2,
-                                true,
-                                RequestOptions.DEFAULT),
-                        then::accept);
+            case PAGE -> process.list(page(plain), then::accept);
+            case STRONG_PAGE -> process.list(page(strong), then::accept);
             case STRONG_GET -> process.get(new GetCommand(strong, RequestOptions.DEFAULT), then::accept);
             case STRONG_PUT -> process.put(put(strong, "v"), then::accept);
             case TRANSACTION ->
@@ -138,6 +134,11 @@ final class LoadedCluster {
                                 Catalogue.of(node.buckets()),
                                 then::accept);
         }
+    }
+
+    private ListCommand.Keys page(Key key) {
+        return new ListCommand.Keys(
+                cluster.partitionOf(key), KeyRange.all(key.bucket()), 2, true, RequestOptions.DEFAULT);
     }
 
     static Key key(ConflictPolicy policy, int number) {

@@ -8,6 +8,8 @@ import dev.gramme.sim.Tampering;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.sick.LoadedCluster.Request;
 import dev.gramme.sim.sick.LoadedCluster.Sample;
+import jakarta.ws.rs.GET;
+import jakarta.ws.rs.PUT;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -25,7 +27,7 @@ class SickNodeTest {
     private static long boundMillis(Request request) {
         return switch (request) {
             case GET, PUT, DOCUMENT -> 50;
-            case PAGE, STRONG_GET, STRONG_PUT -> 100;
+            case PAGE, STRONG_PAGE, STRONG_GET, STRONG_PUT -> 100;
             case TRANSACTION -> 200;
         };
     }

@@ -31,7 +31,7 @@ import dev.gramme.protocol.coordinator.StoredSize;
 import dev.gramme.protocol.coordinator.Wait;
 import dev.gramme.protocol.coordinator.get.GetOperation;
 import dev.gramme.protocol.coordinator.list.DotsOperation;
-import dev.gramme.protocol.coordinator.list.ListOperation;
+import dev.gramme.protocol.coordinator.list.Pages;
 import dev.gramme.protocol.coordinator.put.ForwardedPut;
 import dev.gramme.protocol.coordinator.put.ForwardedPutFilter;
 import dev.gramme.protocol.coordinator.put.Offers;
@@ -107,10 +107,15 @@ public final class Coordinator {
      */
     public void list(long client, ListCommand command, EventContext event) {
         switch (command) {
-            case ListCommand.Page page -> ListOperation.start(client, page, event, context);
+            case ListCommand.Page page -> Pages.start(client, page, event, context);
             case ListCommand.ExpiredItems items -> context.local().listExpired(client, items, event);
             case ListCommand.Dots dots -> DotsOperation.start(client, dots, event, context);
         }
+    }
+
+    /** Another node has forwarded a page of a strong bucket. */
+    public void coordinatePage(NodeId from, Message.CoordinatePage request, EventContext event) {
+        Pages.serve(from, request, event, context);
     }
 
     /**

@@ -1,12 +1,10 @@
 package dev.gramme.protocol.coordinator.list;
 
 import dev.gramme.model.request.Failure;
-import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.KeyPage;
 import dev.gramme.model.request.ListCommand;
 import dev.gramme.model.request.ListOutcome;
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.coordinator.Admission;
 import dev.gramme.protocol.coordinator.CoordinatorContext;
@@ -14,6 +12,7 @@ import dev.gramme.protocol.coordinator.Operation;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.RequestOrigin;
+import dev.gramme.protocol.core.hedge.RequestKind;
 import dev.gramme.protocol.message.ListReply;
 import dev.gramme.protocol.message.ListRequest;
 import dev.gramme.protocol.message.Message;
@@ -25,29 +24,27 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One page of a listing, in one partition, at the node that the client asked. {@link ListPlan} chooses the owners and
- * R.
+ * One page of a listing, in one partition. {@link ListPlan} chooses the owners and R.
  *
  * <ol>
  *   <li>Ask R owners for their pages, and others in place of those that are slow, suspects last. A strict listing
  *       asks so many that one of them has each acknowledged write.
  *   <li>Merge the pages, as far as the shortest one reaches ({@link KeyPageMerge}).
- *   <li>Get each key on which the owners differ ({@link ListedKeyReads}): one of them may have missed its last write or
- *       its delete. That also repairs the stale one.
+ *   <li>Hand the result to a {@link PageCompletion}, which gets each key on which the owners differ: one of them may
+ *       have missed its last write or its delete. That also repairs the stale one.
  * </ol>
  *
  * <p>So a listing shows what gets with the same quorum would find. If R owners all hold a key without any tombstone, it
  * needs no get: whatever their merged state is, it has a value.
  *
  * <p>If the client wants values, the first owner sends the states of records, and the others their digests. A record on
- * which they agree needs no get either, unless its bucket is strong: a page does not tell whether the owners have
- * decided on a state.
+ * which they agree needs no get either. Strong buckets have a stricter rule, in {@link StrongPage}.
  *
  * <p>The page of an owner with an incomplete partition does not count. If R others can't be reached, a sloppy listing
  * settles for the pages that it has. A strict one never does. Fallbacks are not asked, because hints are not listed.
  */
-public final class ListOperation extends Operation {
-    private final long client;
+final class ListOperation extends Operation {
+    private final MergedPage.Receiver receiver;
     private final ListCommand.Page command;
     private final CoordinatorContext context;
     private final int needed;
@@ -59,6 +56,9 @@ public final class ListOperation extends Operation {
     private final List<NodeId> candidates;
     private final long deadlineNanos;
     private final PageHedge hedge;
+
+    /** Null unless this node compares the values of a strong bucket. */
+    private final @Nullable StrongPage strong;
 
     /** The index of the first candidate that has not been asked. */
     private int next;
@@ -84,55 +84,53 @@ public final class ListOperation extends Operation {
 
     private long askAgainNanos;
 
-    /** Null while pages are being collected; set when they have been merged. */
-    private @Nullable ListedKeyReads reads;
-
     private boolean isAnswered;
 
-    private ListOperation(long client, ListPlan.Admitted plan, EventContext event, CoordinatorContext context) {
+    ListOperation(
+            MergedPage.Receiver receiver,
+            ListPlan.Admitted plan,
+            long deadlineNanos,
+            EventContext event,
+            CoordinatorContext context) {
         // A purge of tombstones waits for the requests with a lower fence, so the highest one holds up no purge. That
         // is safe because a page is never written anywhere. The gets have fences of their own.
         super(event.out().nextId(RequestOrigin.COORDINATOR), plan.command().partition(), PurgeFence.HIGHEST);
-        this.client = client;
+        this.receiver = receiver;
         this.command = plan.command();
         this.context = context;
-        this.hedge = new PageHedge(context);
+        this.hedge = new PageHedge(RequestKind.PAGE, context);
+        this.strong = plan.beginsAt(context.self()) && StrongPage.isPossible(command, event.cluster())
+                ? new StrongPage(context.proposer())
+                : null;
         this.needed = plan.needed();
         this.strict = command.options().strict();
         this.strictRing = strict ? event.cluster().view().ring().version() : 0;
         this.candidates = plan.candidates();
-        this.deadlineNanos = event.nanosIn(command.options().timeoutMillis());
+        this.deadlineNanos = deadlineNanos;
         this.patienceNanos = (context.limits().replicaTimeoutMillis()
                         + event.cluster().sites().roundTripMillis())
                 * EventContext.NANOS_PER_MILLI;
         this.askAgainNanos = event.nanos() + patienceNanos;
     }
 
-    /** Begins a listing, or refuses it. Either way, {@code client} gets exactly one answer. */
-    public static void start(long client, ListCommand.Page command, EventContext event, CoordinatorContext context) {
-        switch (ListPlan.of(command, event, context)) {
-            case ListPlan.Refused(GetOutcome.Failed reason) ->
-                event.out().listDone(client, new ListOutcome.Failed(reason.failure(), reason.detail()));
-            case ListPlan.Admitted plan -> {
-                ListOperation listing = new ListOperation(client, plan, event, context);
-                context.operations().add(listing);
-                listing.askUntilEnough(event);
-                listing.mergeIfEnough(event);
-                context.operations().stepped(listing);
-            }
-        }
+    void start(EventContext event) {
+        context.operations().add(this);
+        takeFirstStep(event);
     }
 
-    int needed() {
-        return needed;
+    void startAfter(Operation finished, EventContext event) {
+        context.operations().addAfter(finished, this);
+        takeFirstStep(event);
     }
 
-    long deadlineNanos() {
-        return deadlineNanos;
+    private void takeFirstStep(EventContext event) {
+        askUntilEnough(event);
+        mergeIfEnough(event);
+        context.operations().stepped(this);
     }
 
     /** Whether R owners with a complete copy of the partition have sent their pages. */
-    boolean hasEnoughPages() {
+    private boolean hasEnoughPages() {
         return complete.size() >= needed;
     }
 
@@ -154,6 +152,10 @@ public final class ListOperation extends Operation {
         hedge.asked(node, event);
         long ring = event.cluster().strictRing(strictRing, node);
         ListRequest request = switch (command) {
+            case ListCommand.Keys keys
+            when strong != null ->
+                new ListRequest.Steady(new ListRequest.Keys(
+                        id, partition, ring, keys.range(), keys.limit(), node.equals(context.self())));
             case ListCommand.Keys keys ->
                 new ListRequest.Keys(id, partition, ring, keys.range(), keys.limit(), sendsStates(node, keys, event));
             case ListCommand.Buckets buckets -> new ListRequest.Buckets(id, partition, buckets.after());
@@ -192,12 +194,12 @@ public final class ListOperation extends Operation {
         return keys.values()
                 && keys.range().hasRecords()
                 && (node.equals(candidates.getFirst()) || (next > needed && waiting.contains(candidates.getFirst())))
-                && event.cluster().bucket(keys.range().bucket()).policy() != ConflictPolicy.STRONG;
+                && !ListPlan.isStrong(keys, event.cluster());
     }
 
     @Override
     public void replied(NodeId from, Message.KeyReply message, EventContext event) {
-        if (message instanceof ListReply reply && waiting.remove(from) && reads == null) {
+        if (message instanceof ListReply reply && waiting.remove(from)) {
             hedge.answered(from, waiting, event);
             take(from, reply, event);
             askUntilEnough(event);
@@ -237,7 +239,7 @@ public final class ListOperation extends Operation {
     public void viewChanged(EventContext event) {
         waiting.removeIf(
                 node -> !node.equals(context.self()) && !event.cluster().view().mayAnswer(node));
-        if (reads == null) {
+        if (!isAnswered) {
             askUntilEnough(event);
             mergeIfEnough(event);
         }
@@ -248,7 +250,7 @@ public final class ListOperation extends Operation {
      * silent, or when the listing may settle for fewer pages and only suspects are silent.
      */
     private void mergeIfEnough(EventContext event) {
-        if (reads != null || isAnswered) {
+        if (isAnswered) {
             return;
         }
         if (hasEnoughPages()) {
@@ -313,33 +315,18 @@ public final class ListOperation extends Operation {
             }
         }
         KeyPage merged = KeyPageMerge.merge(pages, keys.range().order(), keys.limit());
-        if (!keys.memory().take(merged.nameBytes())) {
-            answer(new ListOutcome.Failed(Failure.NO_MEMORY, GetOutcome.NO_MEMORY.detail()), event);
-            return;
-        }
-        // After half of the remaining time no further get begins, so that a shorter page still arrives in time.
-        long halfTimeNanos = event.nanos() + (deadlineNanos - event.nanos()) / 2;
-        ListedKeyGetter getter = new ListedKeyGetter(this, keys, oldestFence, context);
-        reads = new ListedKeyReads(merged, keys.values(), keys.memory(), halfTimeNanos, getter);
-        continueGets(event);
+        List<KeyPage.ListedKey> listed =
+                merged.keys().stream().map(key -> withAgreedState(key, event)).toList();
+        isAnswered = true;
+        receiver.merged(
+                new MergedPage(new KeyPage(listed, merged.last()), needed, oldestFence, strong != null), this, event);
     }
 
-    /** Starts further gets, and answers the client when all have ended. Runs again after each get. */
-    private void continueGets(EventContext event) {
-        ListedKeyReads reading = reads;
-        if (reading == null || isAnswered) {
-            return;
+    private KeyPage.ListedKey withAgreedState(KeyPage.ListedKey merged, EventContext event) {
+        if (!hasEnoughPages()) {
+            return merged.nameOnly();
         }
-        reading.startGets(
-                (ignored, at) -> {
-                    continueGets(at);
-                    context.operations().stepped(this);
-                },
-                event);
-        ListOutcome outcome = reading.outcome();
-        if (outcome != null && !isAnswered) {
-            answer(outcome, event);
-        }
+        return strong == null ? merged : strong.decide(merged, event.now().wallMillis());
     }
 
     @Override
@@ -347,9 +334,9 @@ public final class ListOperation extends Operation {
         if (event.nanos() >= deadlineNanos) {
             event.out().count(MetricEvent.REQUEST_TIMED_OUT);
             answerFailed(Failure.TIMEOUT, " owners answered before the deadline", event);
-        } else if (reads == null && event.nanos() >= askAgainNanos) {
+        } else if (event.nanos() >= askAgainNanos) {
             askAgain(event);
-        } else if (reads == null && event.nanos() >= hedge.dueNanos()) {
+        } else if (event.nanos() >= hedge.dueNanos()) {
             hedge.cancel();
             if (next < candidates.size() && hedge.take(waiting, event)) {
                 ask(candidates.get(next++), event);
@@ -384,12 +371,12 @@ public final class ListOperation extends Operation {
 
     private void answer(ListOutcome outcome, EventContext event) {
         isAnswered = true;
-        event.out().listDone(client, outcome);
+        receiver.ended(outcome, event);
     }
 
     @Override
     public long wakeNanos() {
-        return reads == null ? Math.min(Math.min(hedge.dueNanos(), askAgainNanos), deadlineNanos) : deadlineNanos;
+        return Math.min(Math.min(hedge.dueNanos(), askAgainNanos), deadlineNanos);
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.gramme.protocol.coordinator.list;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.ListCommand;
+import dev.gramme.model.request.ListOutcome;
 import dev.gramme.model.request.Quorum;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.NodeId;
@@ -32,9 +33,17 @@ sealed interface ListPlan {
      * @param needed how many owners' pages to merge
      * @param candidates the owners that can be asked, best first
      */
-    record Admitted(ListCommand.Page command, int needed, List<NodeId> candidates) implements ListPlan {}
+    record Admitted(ListCommand.Page command, int needed, List<NodeId> candidates) implements ListPlan {
+        boolean beginsAt(NodeId node) {
+            return !candidates.isEmpty() && candidates.getFirst().equals(node);
+        }
+    }
 
-    record Refused(GetOutcome.Failed reason) implements ListPlan {}
+    record Refused(GetOutcome.Failed reason) implements ListPlan {
+        ListOutcome outcome() {
+            return new ListOutcome.Failed(reason.failure(), reason.detail());
+        }
+    }
 
     static ListPlan of(ListCommand.Page page, EventContext event, CoordinatorContext context) {
         ClusterState cluster = event.cluster();
@@ -76,9 +85,13 @@ sealed interface ListPlan {
         };
     }
 
+    static boolean isStrong(ListCommand.Keys keys, ClusterState cluster) {
+        return cluster.bucket(keys.range().bucket()).policy() == ConflictPolicy.STRONG;
+    }
+
     /** Like a get, a listing of a strong bucket needs more than half of the owners, whatever quorum it asks for. */
     private static ListCommand.Keys withMajorityIfStrong(ListCommand.Keys keys, ClusterState cluster) {
-        if (cluster.bucket(keys.range().bucket()).policy() != ConflictPolicy.STRONG) {
+        if (!isStrong(keys, cluster)) {
             return keys;
         }
         RequestOptions asked = keys.options();

@@ -31,7 +31,7 @@ final class ListedKeyReads {
     /** After this time the page ends early, so that the client has it before its deadline. */
     private final long untilNanos;
 
-    private final ListedKeyGetter getter;
+    private final PageCompletion getter;
     private final Reservation memory;
 
     /**
@@ -64,7 +64,7 @@ final class ListedKeyReads {
 
     private GetOutcome.@Nullable Failed failure;
 
-    ListedKeyReads(KeyPage page, boolean withValues, Reservation memory, long untilNanos, ListedKeyGetter getter) {
+    ListedKeyReads(KeyPage page, boolean withValues, Reservation memory, long untilNanos, PageCompletion getter) {
         this.page = page;
         this.withValues = withValues;
         this.untilNanos = untilNanos;

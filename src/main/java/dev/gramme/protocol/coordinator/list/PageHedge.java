@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Times the owners that one listing asks, and says when it should ask one more. */
 final class PageHedge {
+    private final RequestKind kind;
     private final CoordinatorContext context;
     private final SortedMap<NodeId, Long> askedNanos = new TreeMap<>();
 
@@ -22,7 +23,8 @@ final class PageHedge {
     /** The owner for whose silence another was asked. */
     private @Nullable NodeId overdue;
 
-    PageHedge(CoordinatorContext context) {
+    PageHedge(RequestKind kind, CoordinatorContext context) {
+        this.kind = kind;
         this.context = context;
         context.hedging().earn();
     }
@@ -30,13 +32,12 @@ final class PageHedge {
     void asked(NodeId owner, EventContext event) {
         askedNanos.putIfAbsent(owner, event.nanos());
         dueNanos = event.nanosIn(event.cluster().sites().extraMillis(owner))
-                + context.hedging()
-                        .patienceNanos(RequestKind.PAGE, context.limits().replicaTimeoutMillis());
+                + context.hedging().patienceNanos(kind, context.limits().replicaTimeoutMillis());
     }
 
     void answered(NodeId owner, Set<NodeId> silent, EventContext event) {
         if (!owner.equals(context.self())) {
-            context.hedging().answered(RequestKind.PAGE, owner, askedNanos.getOrDefault(owner, event.nanos()), event);
+            context.hedging().answered(kind, owner, askedNanos.getOrDefault(owner, event.nanos()), event);
         }
         if (overdue != null && silent.size() == 1 && silent.contains(overdue)) {
             context.hedging().overtaken(overdue, event.nanos());

@@ -6,6 +6,8 @@ public enum RequestKind {
     READ,
     /** A replica reads a page of a listing. */
     PAGE,
+    /** An owner merges the pages of a strong bucket. */
+    FORWARDED_PAGE,
     /** A replica stores a version. */
     STORE,
     /** An owner coordinates a put. */

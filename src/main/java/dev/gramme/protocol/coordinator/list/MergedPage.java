@@ -1,0 +1,25 @@
+package dev.gramme.protocol.coordinator.list;
+
+import dev.gramme.model.request.KeyPage;
+import dev.gramme.model.request.ListOutcome;
+import dev.gramme.model.version.PurgeFence;
+import dev.gramme.protocol.coordinator.Operation;
+import dev.gramme.protocol.core.EventContext;
+
+/**
+ * The pages of several owners as one. A key that has a state here needs no get. In a strong bucket, that state is just
+ * the decided version.
+ *
+ * @param owners the R of the listing
+ * @param fence the lowest of the pages' fences
+ */
+record MergedPage(KeyPage page, int owners, PurgeFence fence, boolean isStrong) {
+    /** Gets exactly one call. */
+    interface Receiver {
+        /** @param source has produced the page, and is finished */
+        void merged(MergedPage page, Operation source, EventContext event);
+
+        /** Takes a failure or a page of buckets. */
+        void ended(ListOutcome outcome, EventContext event);
+    }
+}
