@@ -489,13 +489,8 @@ public class MemoryNode
             return Uni.createFrom().failure(failure);
         }
         ListOutcome forced = nextList;
-        nextList = null;
-        SortedMap<Key, VersionSet> partition = new TreeMap<>();
-        store.forEach((key, state) -> {
-            if (ring.partitionOf(key) == command.partition()) {
-                partition.put(key, state);
-            }
-        });
+        nextList = command instanceof ListCommand.Survey ? forced : null;
+        SortedMap<Key, VersionSet> partition = statesIn(command.partition());
         return Uni.createFrom()
                 .item(
                         forced != null
@@ -513,9 +508,28 @@ public class MemoryNode
                                                 partition);
                                     case ListCommand.Buckets buckets ->
                                         new ListOutcome.Buckets(StatePages.buckets(partition, buckets.after()));
+                                    case ListCommand.Survey survey -> survey(survey);
                                     case ListCommand.Dots dots ->
                                         new ListOutcome.Dots(CausalContext.of(new Dot(ACTOR, ++counter)));
                                 });
+    }
+
+    private SortedMap<Key, VersionSet> statesIn(int partition) {
+        SortedMap<Key, VersionSet> states = new TreeMap<>(store);
+        states.keySet().removeIf(key -> ring.partitionOf(key) != partition);
+        return states;
+    }
+
+    private ListOutcome survey(ListCommand.Survey survey) {
+        SortedMap<Integer, ListOutcome> pages = new TreeMap<>();
+        for (int partition = survey.partition(); partition < survey.end(); partition++) {
+            if (survey.first() instanceof ListCommand.Keys keys
+                    && keys(keys, statesIn(partition)) instanceof ListOutcome.Keys page
+                    && page.last() == null) {
+                pages.put(partition, page);
+            }
+        }
+        return new ListOutcome.Survey(pages);
     }
 
     private ListOutcome keys(ListCommand.Keys command, SortedMap<Key, VersionSet> partition) {

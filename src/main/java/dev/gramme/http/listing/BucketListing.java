@@ -16,16 +16,22 @@ import java.util.TreeMap;
 
 /**
  * Collects one page of the list of buckets, with their estimated sizes. Any partition may hold keys of any bucket, so
- * it asks all partitions, a few at a time, and adds up their answers. An instance serves one call of {@link #read}.
+ * it surveys all partitions, asks singly where that leaves something out, and adds up the answers.
+ * An instance serves one call of {@link #read}.
  */
 public final class BucketListing {
     private static final int MAX_BUCKETS = 1_000;
     /** Few, because a partition handles one request at a time, so clients' reads and writes wait behind these. */
     private static final int MAX_PARTITIONS_AT_ONCE = 4;
 
+    private static final int PARTITIONS_PER_SURVEY = 256;
+
     private final RequestCoordinator coordinator;
     private final TreeMap<String, BucketSize> sizes = new TreeMap<>();
     private final ArrayDeque<ListCommand.Buckets> toAsk = new ArrayDeque<>();
+    private final int partitions;
+    private final String after;
+    private int surveyEnd;
     private boolean isCut;
 
     /**
@@ -36,10 +42,8 @@ public final class BucketListing {
     public BucketListing(RequestCoordinator coordinator, int partitions, Set<String> withProperties, String after) {
         this.coordinator = coordinator;
         // The first page begins after the hidden buckets, which hold the store's own data and sort first.
-        for (int partition = 0; partition < partitions; partition++) {
-            toAsk.add(new ListCommand.Buckets(
-                    partition, after.isEmpty() ? Entries.AFTER_HIDDEN : after, RequestOptions.DEFAULT));
-        }
+        this.after = after.isEmpty() ? Entries.AFTER_HIDDEN : after;
+        this.partitions = partitions;
         withProperties.stream()
                 .filter(bucket -> bucket.compareTo(after) > 0)
                 .forEach(bucket -> add(new BucketSize(bucket, 0, 0)));
@@ -56,7 +60,9 @@ public final class BucketListing {
 
     public Uni<BucketListing> read() {
         if (toAsk.isEmpty()) {
-            return Uni.createFrom().item(this);
+            return surveyEnd < partitions
+                    ? survey().chain(this::read)
+                    : Uni.createFrom().item(this);
         }
         List<ListCommand.Buckets> commands = new ArrayList<>();
         List<Uni<ListOutcome>> asked = new ArrayList<>();
@@ -71,6 +77,27 @@ public final class BucketListing {
             }
             return read();
         });
+    }
+
+    private Uni<?> survey() {
+        int first = surveyEnd;
+        surveyEnd = Math.min(partitions, first + PARTITIONS_PER_SURVEY);
+        return coordinator
+                .list(new ListCommand.Survey(firstPageOf(first), surveyEnd))
+                .invoke(outcome -> {
+                    for (int partition = first; partition < surveyEnd; partition++) {
+                        if (outcome instanceof ListOutcome.Survey found
+                                && found.pages().get(partition) instanceof ListOutcome page) {
+                            take(firstPageOf(partition), page);
+                        } else {
+                            toAsk.add(firstPageOf(partition));
+                        }
+                    }
+                });
+    }
+
+    private ListCommand.Buckets firstPageOf(int partition) {
+        return new ListCommand.Buckets(partition, after, RequestOptions.DEFAULT);
     }
 
     private void take(ListCommand.Buckets command, ListOutcome outcome) {
@@ -90,6 +117,7 @@ public final class BucketListing {
             case ListOutcome.Failed failed ->
                 throw ProblemReply.of(failed.failure(), failed.detail()).toException();
             case ListOutcome.Keys other -> throw new IllegalStateException("not a page of buckets: " + other);
+            case ListOutcome.Survey other -> throw new IllegalStateException("not a page of buckets: " + other);
             case ListOutcome.Dots other -> throw new IllegalStateException("not a page of buckets: " + other);
         }
     }

@@ -10,7 +10,10 @@ import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.runtime.beans.RequestCoordinator;
 import io.smallrye.mutiny.Uni;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -19,10 +22,18 @@ import java.util.concurrent.TimeUnit;
  * {@link #read}.
  *
  * <p>Keys are spread by their hash, so a listing goes through the partitions one after the other, and is sorted only
- * within each. It begins with one partition, and asks several at once if they turn out to hold few keys.
+ * within each. It begins with one partition, and asks several at once if they turn out to hold few keys. If they hold
+ * hardly any, it first {@linkplain ListCommand.Survey surveys} them, and asks only those that the survey leaves out.
  */
 public final class KeyListing {
     private static final int MAX_PARTITIONS_AT_ONCE = 32;
+
+    private static final int MIN_SURVEYED_PARTITIONS = 4;
+    private static final int MAX_SURVEYED_PARTITIONS = 1_024;
+
+    /** Partitions that have yielded nothing are taken to be this many times too few for one key. */
+    private static final int ASSUMED_RARITY = 32;
+
     /** A page ends early when its values have this size. */
     private static final int MAX_VALUE_BYTES = 1 << 20;
 
@@ -39,6 +50,14 @@ public final class KeyListing {
     /** How many partitions the next step asks. */
     private int atOnce = 1;
 
+    /** The first partition that this page lists from its beginning. The rest of an earlier one may be of any size. */
+    private final int firstWholePartition;
+
+    /** The pages from the last survey, by partition. */
+    private Map<Integer, ListOutcome> surveyed = Map.of();
+
+    private int surveyEnd;
+
     /** Whether the page must end here, because an entry did not fit or a partition has failed. */
     private boolean isCut;
 
@@ -47,6 +66,7 @@ public final class KeyListing {
         this.memory = memory;
         this.coordinator = coordinator;
         this.position = position;
+        this.firstWholePartition = position.partition() + (position.isWithinPartition() ? 1 : 0);
         long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(position.options().timeoutMillis());
         this.deadlineNanos = System.nanoTime() + timeoutNanos;
         this.untilNanos = deadlineNanos - timeoutNanos / 2;
@@ -66,25 +86,71 @@ public final class KeyListing {
         if (isOver()) {
             return Uni.createFrom().item(this);
         }
+        int toSurvey = partitionsToSurvey();
+        return (toSurvey >= MIN_SURVEYED_PARTITIONS ? survey(toSurvey) : listPartitions()).chain(this::read);
+    }
+
+    /** Returns twice as many partitions as are likely to fill the page; 0 if a survey would not help now. */
+    private int partitionsToSurvey() {
+        // A survey brings a few names of each partition, but no values.
+        boolean isSparse = entries.size() < (position.values() ? 1 : 4) * partitionsRead;
+        if (!isSparse
+                || position.isWithinPartition()
+                || position.partition() <= firstWholePartition
+                || position.partition() < surveyEnd) {
+            return 0;
+        }
+        long likely = (long) entriesLeft() * partitionsRead;
+        likely = entries.isEmpty() ? likely * ASSUMED_RARITY : likely / entries.size();
+        return (int) Math.min(2 * likely, Math.min(MAX_SURVEYED_PARTITIONS, position.end() - position.partition()));
+    }
+
+    private Uni<?> survey(int partitions) {
+        surveyEnd = position.partition() + partitions;
+        atOnce = Math.min(atOnce, entriesLeft());
+        // If it comes to nothing, there must be time left to list the partitions one by one.
+        ListCommand.Keys first = pageOf(position.partition(), (untilNanos - System.nanoTime()) / 2, memory);
+        return coordinator
+                .list(new ListCommand.Survey(first, surveyEnd))
+                .invoke(outcome -> surveyed = outcome instanceof ListOutcome.Survey found ? found.pages() : Map.of());
+    }
+
+    private Uni<?> listPartitions() {
         int first = position.partition();
-        int count = Math.min(atOnce, position.end() - first);
-        long leftMillis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
-        List<Uni<ListOutcome>> asked = new ArrayList<>(count);
+        int end = first < surveyEnd ? surveyEnd : position.end();
+        List<Uni<ListOutcome>> asked = new ArrayList<>();
         // The later partitions are read in advance and may not be needed, so their values share a limited reservation.
         Reservation ahead = memory.part(ReadWindow.MAX_BYTES);
-        for (int partition = first; partition < first + count; partition++) {
-            asked.add(coordinator.list(new ListCommand.Keys(
-                    partition,
-                    position.rangeIn(partition),
-                    position.limit() - entries.size(),
-                    position.values(),
-                    position.options().withTimeoutMillis((int) Math.max(1, leftMillis)),
-                    partition == first ? memory : ahead)));
+        int knownEntries = 0;
+        int next = first;
+        for (; next < end && asked.size() < atOnce && knownEntries < entriesLeft(); next++) {
+            if (surveyed.get(next) instanceof ListOutcome.Keys known) {
+                knownEntries += known.entries().size();
+            } else {
+                asked.add(coordinator.list(
+                        pageOf(next, deadlineNanos - System.nanoTime(), asked.isEmpty() ? memory : ahead)));
+            }
         }
-        return Uni.join().all(asked).andFailFast().chain(outcomes -> {
-            take(first, outcomes);
-            return read();
-        });
+        int reached = next;
+        Uni<List<ListOutcome>> answers = asked.isEmpty()
+                ? Uni.createFrom().item(List.of())
+                : Uni.join().all(asked).andFailFast();
+        return answers.invoke(outcomes -> take(first, reached, outcomes.iterator()));
+    }
+
+    private ListCommand.Keys pageOf(int partition, long timeoutNanos, Reservation charged) {
+        int timeoutMillis = (int) Math.max(1, TimeUnit.NANOSECONDS.toMillis(timeoutNanos));
+        return new ListCommand.Keys(
+                partition,
+                position.rangeIn(partition),
+                entriesLeft(),
+                position.values(),
+                position.options().withTimeoutMillis(timeoutMillis),
+                charged);
+    }
+
+    private int entriesLeft() {
+        return position.limit() - entries.size();
     }
 
     private boolean isOver() {
@@ -100,10 +166,9 @@ public final class KeyListing {
      * dropped, because the position can only advance without gaps. If all were complete, it estimates how many
      * partitions the next step needs to fill the page.
      */
-    private void take(int first, List<ListOutcome> outcomes) {
-        for (int i = 0; i < outcomes.size() && !isOver(); i++) {
-            int partition = first + i;
-            switch (outcomes.get(i)) {
+    private void take(int first, int end, Iterator<ListOutcome> unsurveyed) {
+        for (int partition = first; partition < end && !isOver(); partition++) {
+            switch (Objects.requireNonNullElseGet(surveyed.get(partition), unsurveyed::next)) {
                 case ListOutcome.Keys page -> {
                     partitionsRead++;
                     if (!takeAll(partition, page)) {
@@ -120,12 +185,12 @@ public final class KeyListing {
                     return;
                 }
                 case ListOutcome.Buckets other -> throw new IllegalStateException("not a page of keys: " + other);
+                case ListOutcome.Survey other -> throw new IllegalStateException("not a page of keys: " + other);
                 case ListOutcome.Dots other -> throw new IllegalStateException("not a page of keys: " + other);
             }
         }
         long wanted = Math.min(
-                partitionsFor(position.limit() - entries.size(), entries.size()),
-                partitionsFor(MAX_VALUE_BYTES - valueBytes, valueBytes));
+                partitionsFor(entriesLeft(), entries.size()), partitionsFor(MAX_VALUE_BYTES - valueBytes, valueBytes));
         atOnce = (int) Math.max(1, Math.min(MAX_PARTITIONS_AT_ONCE, wanted));
     }
 

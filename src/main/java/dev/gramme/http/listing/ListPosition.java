@@ -66,6 +66,10 @@ public record ListPosition(
         return new ListPosition(range, limit, values, options, first, last, rest);
     }
 
+    boolean isWithinPartition() {
+        return !next.equals(range);
+    }
+
     public boolean isAtEnd() {
         return partition >= end;
     }

@@ -13,6 +13,20 @@ public sealed interface ListCommand {
     }
 
     /**
+     * Asks for the same page of many partitions, with one message to each node. A <em>survey</em> is a shortcut for
+     * partitions that hold little or nothing: it may leave out any of them, and the caller lists those one by one.
+     *
+     * @param first the page of the first partition
+     * @param end the partition before which the survey ends
+     */
+    record Survey(Page first, int end) implements ListCommand {
+        @Override
+        public int partition() {
+            return first.partition();
+        }
+    }
+
+    /**
      * Asks all members how far they have numbered their writes: the last dot of each of their actors. A background
      * delete uses the answer to tell the versions that exist now from those that are written later.
      *

@@ -3,6 +3,7 @@ package dev.gramme.model.request;
 import dev.gramme.model.ring.FullName;
 import dev.gramme.model.version.CausalContext;
 import java.util.List;
+import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +25,9 @@ public sealed interface ListOutcome {
 
     /** @param value what a read has found; null if the client did not ask for values */
     record Entry(FullName name, GetOutcome.@Nullable Read value) {}
+
+    /** @param pages by partition. Each page of keys reaches the end of the range */
+    record Survey(SortedMap<Integer, ListOutcome> pages) implements ListOutcome {}
 
     record Buckets(BucketPage page) implements ListOutcome {}
 

@@ -76,6 +76,11 @@ public record Topology(
         return settled.owns(node, partition) || (target != null && target.owns(node, partition));
     }
 
+    /** Whether {@code node} owns the partition in both rings. */
+    public boolean keeps(NodeId node, int partition) {
+        return settled.owns(node, partition) && latest().owns(node, partition);
+    }
+
     /** Whether {@code node} owns the partition in the proposed ring only. */
     public boolean gains(NodeId node, int partition) {
         return latest().owns(node, partition) && !settled.owns(node, partition);

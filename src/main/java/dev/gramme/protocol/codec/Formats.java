@@ -139,6 +139,9 @@ public final class Formats {
     /** The messages by which a node learns that its disk was rolled back. */
     public static final int DISK_MARKS = 16;
 
+    /** Listings of many partitions in one message. */
+    public static final int SURVEYS = 16;
+
     /** Pages of strong buckets whose values need no gets. */
     public static final int STRONG_PAGES = 16;
 

@@ -16,6 +16,8 @@ import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +37,7 @@ public final class ListCodec {
 
     private ListCodec() {}
 
-    static int sizeHint(ListReply reply) {
+    public static int sizeHint(ListReply reply) {
         return switch (reply) {
             case ListReply.Keys m -> {
                 int size = SMALL_BYTES;
@@ -51,6 +53,11 @@ public final class ListCodec {
             }
             case ListReply.Buckets m ->
                 SMALL_BYTES + SMALL_BYTES * m.page().buckets().size();
+            case ListReply.Survey m ->
+                SMALL_BYTES
+                        + m.pages().values().stream()
+                                .mapToInt(ListCodec::sizeHint)
+                                .sum();
             case ListReply.Dots m -> SMALL_BYTES;
         };
     }
@@ -197,6 +204,47 @@ public final class ListCodec {
                     in.text("bucket"), in.varint("number of keys"), in.varint("number of bytes")));
         }
         return new ListReply.Buckets(id, status, new BucketPage(buckets, in.flag("complete")));
+    }
+
+    static void writeSurvey(ByteWriter out, ListRequest.Survey m) {
+        switch (m.first()) {
+            case ListRequest.Keys keys -> writeNestedKeys(out.flag(true), keys);
+            case ListRequest.Buckets buckets -> writeBuckets(out.flag(false), buckets);
+        }
+        out.list(m.partitions(), out::count);
+    }
+
+    static ListRequest.Survey readSurvey(ByteReader in) {
+        return new ListRequest.Survey(
+                in.flag("keys") ? readNestedKeys(in) : readBuckets(in),
+                in.list("partitions", 1, () -> FieldCodec.readPartition(in)));
+    }
+
+    static void writeSurveyed(ByteWriter out, ListReply.Survey m) {
+        out.varint(m.id())
+                .u8(m.status().ordinal())
+                .count(m.first())
+                .count(m.pages().size());
+        m.pages().forEach((partition, page) -> {
+            out.count(partition);
+            switch (page) {
+                case ListReply.Keys keys -> writeKeyPage(out.flag(true), Formats.RECORDS, keys);
+                case ListReply.Buckets buckets -> writeBucketPage(out.flag(false), buckets);
+            }
+        });
+    }
+
+    static ListReply.Survey readSurveyed(ByteReader in) {
+        long id = FieldCodec.readId(in);
+        ReplicaStatus status = FieldCodec.readStatus(in);
+        int first = FieldCodec.readPartition(in);
+        SortedMap<Integer, ListReply.Page> pages = new TreeMap<>();
+        for (int left = in.items("pages", 1); left > 0; left--) {
+            pages.put(
+                    FieldCodec.readPartition(in),
+                    in.flag("keys") ? readKeyPage(in, Formats.RECORDS) : readBucketPage(in));
+        }
+        return new ListReply.Survey(id, status, first, pages);
     }
 
     static void writeDots(ByteWriter out, ListRequest.Dots m) {

@@ -99,6 +99,12 @@ final class MessageTypes {
                 .codec(ListCodec::writeSteady, ListCodec::readSteady),
         row(118, Message.CoordinatePage.class, Formats.STRONG_PAGES, BY_SIZE)
                 .codec(ListCodec::writeForward, ListCodec::readForward),
+        row(119, ListRequest.Survey.class, Formats.SURVEYS, BY_SIZE)
+                .codec(ListCodec::writeSurvey, ListCodec::readSurvey)
+                .withSize(m -> SMALL_BYTES + Short.BYTES * m.partitions().size()),
+        row(120, ListReply.Survey.class, Formats.SURVEYS, BY_SIZE)
+                .codec(ListCodec::writeSurveyed, ListCodec::readSurveyed)
+                .withSize(ListCodec::sizeHint),
         row(32, ListRequest.Buckets.class, Formats.LISTINGS, BY_SIZE)
                 .codec(ListCodec::writeBuckets, ListCodec::readBuckets),
         row(33, ListReply.Buckets.class, Formats.LISTINGS, BY_SIZE)

@@ -96,7 +96,7 @@ public final class PeerLatency {
     }
 
     /** 0 if {@code node} never answered a read, which makes it worth a try. */
-    double meanNanos(NodeId node) {
+    public double meanNanos(NodeId node) {
         return of(node).meanNanos;
     }
 }

@@ -218,6 +218,7 @@ public final class BackgroundDeletes {
                     then.accept(new DeleteAnswer.Failed(failed.failure(), failed.detail(), false));
                 case ListOutcome.Keys other -> throw new IllegalStateException("not the last dots: " + other);
                 case ListOutcome.Buckets other -> throw new IllegalStateException("not the last dots: " + other);
+                case ListOutcome.Survey other -> throw new IllegalStateException("not the last dots: " + other);
             }
         });
     }

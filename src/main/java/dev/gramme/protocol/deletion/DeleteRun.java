@@ -115,6 +115,7 @@ final class DeleteRun {
             case ListOutcome.Keys page -> deleteAll(page, now);
             case ListOutcome.Failed failed -> tryAgain(failed.detail());
             case ListOutcome.Buckets other -> throw new IllegalStateException("not a page of keys: " + other);
+            case ListOutcome.Survey other -> throw new IllegalStateException("not a page of keys: " + other);
             case ListOutcome.Dots other -> throw new IllegalStateException("not a page of keys: " + other);
         }
     }

@@ -4,6 +4,7 @@ import dev.gramme.model.request.BucketPage;
 import dev.gramme.model.request.KeyPage;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.PurgeFence;
+import java.util.SortedMap;
 
 /** One node's answer to a {@link ListRequest}: a page of its keys or buckets in one partition, or its last dots. */
 public sealed interface ListReply extends Message.KeyReply {
@@ -20,9 +21,17 @@ public sealed interface ListReply extends Message.KeyReply {
      *     a purge and could bring a deleted value back. It is 0 in a refusal, and if the request did not ask for
      *     records, because such a page has no states
      */
-    record Keys(long id, ReplicaStatus status, KeyPage page, PurgeFence fence) implements ListReply {}
+    record Keys(long id, ReplicaStatus status, KeyPage page, PurgeFence fence) implements Page {}
 
-    record Buckets(long id, ReplicaStatus status, BucketPage page) implements ListReply {}
+    record Buckets(long id, ReplicaStatus status, BucketPage page) implements Page {}
+
+    sealed interface Page extends ListReply {}
+
+    /**
+     * @param first the first partition of the request, since one survey may ask a node again for others
+     * @param pages by partition, only from intact copies. Their ids are 0
+     */
+    record Survey(long id, ReplicaStatus status, int first, SortedMap<Integer, Page> pages) implements ListReply {}
 
     /**
      * Tells which writes the node has coordinated so far. Counters only rise, so the <i>last dot</i> of an actor

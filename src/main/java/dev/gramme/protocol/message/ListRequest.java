@@ -5,6 +5,8 @@ import dev.gramme.model.request.KeyPage;
 import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.PurgeFence;
+import java.util.List;
+import java.util.TreeMap;
 
 /**
  * Asks an owner of a partition for a page of a listing, or a member for its last dots. With these, a background delete
@@ -22,13 +24,37 @@ public sealed interface ListRequest extends Message.PartitionRequest {
     /** A reply without a page. */
     ListReply refusal(ReplicaStatus status);
 
+    /** A page that needs nothing but the store, so any data loop can read it. */
+    sealed interface Page extends ListRequest {}
+
+    /**
+     * Asks for the same page of many partitions, without states.
+     *
+     * @param first the request for the first of the {@code partitions}
+     */
+    record Survey(Page first, List<Integer> partitions) implements ListRequest {
+        @Override
+        public long id() {
+            return first.id();
+        }
+
+        @Override
+        public int partition() {
+            return first.partition();
+        }
+
+        @Override
+        public ListReply refusal(ReplicaStatus status) {
+            return new ListReply.Survey(id(), status, partition(), new TreeMap<>());
+        }
+    }
+
     /**
      * Asks for keys of one bucket.
      *
      * @param withStates whether to send the states of records, and not only their hashes
      */
-    record Keys(long id, int partition, long ring, KeyRange range, int maxKeys, boolean withStates)
-            implements ListRequest {
+    record Keys(long id, int partition, long ring, KeyRange range, int maxKeys, boolean withStates) implements Page {
         @Override
         public ListReply refusal(ReplicaStatus status) {
             return new ListReply.Keys(id, status, KeyPage.EMPTY, PurgeFence.NONE);
@@ -62,7 +88,7 @@ public sealed interface ListRequest extends Message.PartitionRequest {
      *
      * @param after the last bucket of the page before; empty at the beginning
      */
-    record Buckets(long id, int partition, String after) implements ListRequest {
+    record Buckets(long id, int partition, String after) implements Page {
         @Override
         public ListReply refusal(ReplicaStatus status) {
             return new ListReply.Buckets(id, status, BucketPage.EMPTY);

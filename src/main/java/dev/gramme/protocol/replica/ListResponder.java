@@ -79,6 +79,8 @@ final class ListResponder {
                 SteadyPage steady = new SteadyPage(keys, store, stateView, incompletePartitions, event.cluster());
                 answer(keys, event, (listed, at) -> steady.complete((ListReply.Keys) listed, at, then));
             }
+            case ListRequest.Survey survey ->
+                new SurveyRead(self, survey, store, incompletePartitions, then).start(event);
             case ListRequest.Buckets buckets ->
                 read(
                         request,

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The storage engine as the protocol sees it: the state of each key that this node owns. Calls may wait for the disk.
- * Only a partition's data loop calls the store for it, but any thread may call {@link #readUncached}, {@link #fetch}
- * and the methods that return pages.
+ * Only a partition's data loop calls the store for it, but any thread may call {@link #readUncached}, {@link #fetch},
+ * {@link #hasFile}, {@link #generation} and the methods that return pages.
  *
  * <p>The interface only reads. To write, a loop hands a {@code Mutation} to the runtime, which makes it visible here
  * before the loop's next event, and reports with a later {@code Persisted} event that it is durable.

@@ -66,6 +66,9 @@ final class TracedRequest<T> implements Consumer<T> {
     }
 
     private static @Nullable Target listedBy(DataEvent request) {
+        if (request instanceof DataEvent.ListPage(long number, ListCommand.Survey survey)) {
+            return listedBy(new DataEvent.ListPage(number, survey.first()));
+        }
         return request instanceof DataEvent.ListPage(long number, ListCommand.Keys keys)
                 ? Target.of(keys.range())
                 : null;

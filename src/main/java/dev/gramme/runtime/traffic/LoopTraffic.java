@@ -58,6 +58,8 @@ public final class LoopTraffic {
             batch.puts().forEach(put -> count(target, put.command().action()));
         } else if (request instanceof DataEvent.Renew) {
             add(target, true, 0);
+        } else if (outcome instanceof ListOutcome.Survey survey) {
+            survey.pages().values().forEach(page -> count(target, request, page));
         } else if (outcome instanceof ListOutcome.Keys page && !page.entries().isEmpty()) {
             add(target, false, valueBytes(page));
         } else if (!target.key().isEmpty()) {

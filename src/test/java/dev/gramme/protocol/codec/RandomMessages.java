@@ -80,6 +80,7 @@ import dev.gramme.protocol.message.WitnessRequest;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -89,7 +90,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Creates random messages of every type, with small and extreme values, from a seed. */
 final class RandomMessages {
-    static final int TYPES = 58;
+    static final int TYPES = 60;
 
     private final RandomGenerator random;
 
@@ -224,6 +225,15 @@ final class RandomMessages {
             case 27 -> keysRequest();
             case 56 -> new ListRequest.Steady(keysRequest());
             case 57 -> new Message.CoordinatePage(number(), count() % 64, range(), 1 + random.nextInt(1_000));
+            case 58 ->
+                new ListRequest.Survey(
+                        (ListRequest.Page) next(random.nextBoolean() ? 27 : 29), List.of(count() % 64, 300));
+            case 59 ->
+                new ListReply.Survey(
+                        number(),
+                        status(),
+                        count() % 64,
+                        new TreeMap<>(Map.of(1, (ListReply.Page) next(28), 300, (ListReply.Page) next(30))));
             case 28 -> new ListReply.Keys(number(), status(), keyPage(), PurgeFence.of(fence()));
             case 29 -> new ListRequest.Buckets(number(), count() % 64, text());
             case 30 ->

@@ -37,6 +37,9 @@ public record ClientQuorums(SimCluster cluster) {
     }
 
     public ListCommand sent(ListCommand list) {
+        if (list instanceof ListCommand.Survey survey) {
+            return new ListCommand.Survey((ListCommand.Page) sent(survey.first()), survey.end());
+        }
         return !areNumbers() && list instanceof ListCommand.Keys keys
                 ? new ListCommand.Keys(
                         keys.partition(),

@@ -34,6 +34,7 @@ public final class Lister {
     private final SimCluster cluster;
     private final Timeline timeline;
     private final Randomness random;
+    private final Randomness surveys;
     private int listings;
     private boolean finished;
     private @Nullable String gaveUp;
@@ -42,6 +43,7 @@ public final class Lister {
         this.cluster = cluster;
         this.timeline = cluster.timeline();
         this.random = cluster.random().fork("lister");
+        this.surveys = cluster.random().fork("surveys");
     }
 
     public void begin() {
@@ -115,10 +117,13 @@ public final class Lister {
         RequestOptions options = isLocal ? asked.withQuorum(Quorum.LOCAL) : asked;
         int r = cluster.sites().quorumOf(options, listing.r());
         cluster.sites().recordStart(process.node(), options);
-        ListCommand command = new ListCommand.Keys(
+        ListCommand.Keys command = new ListCommand.Keys(
                 partition, range, listing.limit(), random.chance(range.hasRecords() ? 0.6 : 0.1), options);
         long aheadAtStart = cluster.node(process.node()).clock().aheadMillis();
         long invoked = timeline.nowNanos();
+        if (!range.isOfOneKey() && surveys.chance(0.2)) {
+            survey(process, command, r, listing.strict());
+        }
         new ReplyOrTimeout<ListOutcome>(timeline, TIMEOUT_MILLIS * Timeline.MILLI + GRACE_NANOS, outcome -> {
                     if (outcome instanceof ListOutcome.Keys page) {
                         cluster.history()
@@ -161,6 +166,30 @@ public final class Lister {
                     }
                 })
                 .run(reply -> process.list(command, reply));
+    }
+
+    /** A survey counts as a listing of its own, whose pages are checked like all others. */
+    private void survey(NodeProcess process, ListCommand.Keys first, int r, boolean strict) {
+        long invoked = timeline.nowNanos();
+        int number = ++listings;
+        process.list(new ListCommand.Survey(first, cluster.partitions()), outcome -> {
+            if (outcome instanceof ListOutcome.Survey survey) {
+                survey.pages()
+                        .forEach((partition, page) -> cluster.history()
+                                .add(new ListedPage(
+                                        number,
+                                        false,
+                                        partition,
+                                        cluster.partitions(),
+                                        first.range(),
+                                        process.node(),
+                                        r,
+                                        strict,
+                                        invoked,
+                                        timeline.nowNanos(),
+                                        (ListOutcome.Keys) page)));
+            }
+        });
     }
 
     private void goOn(Listing listing, int partition, KeyRange range, @Nullable FullName last) {

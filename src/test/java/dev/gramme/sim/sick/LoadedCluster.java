@@ -42,6 +42,7 @@ final class LoadedCluster {
         PUT,
         DOCUMENT,
         PAGE,
+        SURVEY,
         STRONG_PAGE,
         STRONG_GET,
         STRONG_PUT,
@@ -107,10 +108,12 @@ final class LoadedCluster {
         }
     }
 
-    private static boolean isSuccess(Object outcome) {
+    private boolean isSuccess(Object outcome) {
         return outcome instanceof PutOutcome.Written
                 || outcome instanceof GetOutcome.Read
                 || outcome instanceof ListOutcome.Keys
+                || (outcome instanceof ListOutcome.Survey survey
+                        && survey.pages().size() == cluster.partitions())
                 || (outcome instanceof Transaction.Decided decided && decided.isCommitted());
     }
 
@@ -124,6 +127,12 @@ final class LoadedCluster {
             case PUT -> process.put(put(plain, "v"), then::accept);
             case DOCUMENT -> process.put(increment(key(ConflictPolicy.MERGE, number)), then::accept);
             case PAGE -> process.list(page(plain), then::accept);
+            case SURVEY ->
+                process.list(
+                        new ListCommand.Survey(
+                                new ListCommand.Keys(0, KeyRange.all("empty"), 2, false, RequestOptions.DEFAULT),
+                                cluster.partitions()),
+                        then::accept);
             case STRONG_PAGE -> process.list(page(strong), then::accept);
             case STRONG_GET -> process.get(new GetCommand(strong, RequestOptions.DEFAULT), then::accept);
             case STRONG_PUT -> process.put(put(strong, "v"), then::accept);

@@ -27,7 +27,7 @@ class SickNodeTest {
     private static long boundMillis(Request request) {
         return switch (request) {
             case GET, PUT, DOCUMENT -> 50;
-            case PAGE, STRONG_PAGE, STRONG_GET, STRONG_PUT -> 100;
+            case PAGE, SURVEY, STRONG_PAGE, STRONG_GET, STRONG_PUT -> 100;
             case TRANSACTION -> 200;
         };
     }

@@ -32,6 +32,7 @@ import dev.gramme.protocol.coordinator.Wait;
 import dev.gramme.protocol.coordinator.get.GetOperation;
 import dev.gramme.protocol.coordinator.list.DotsOperation;
 import dev.gramme.protocol.coordinator.list.Pages;
+import dev.gramme.protocol.coordinator.list.SurveyOperation;
 import dev.gramme.protocol.coordinator.put.ForwardedPut;
 import dev.gramme.protocol.coordinator.put.ForwardedPutFilter;
 import dev.gramme.protocol.coordinator.put.Offers;
@@ -109,6 +110,7 @@ public final class Coordinator {
         switch (command) {
             case ListCommand.Page page -> Pages.start(client, page, event, context);
             case ListCommand.ExpiredItems items -> context.local().listExpired(client, items, event);
+            case ListCommand.Survey survey -> SurveyOperation.start(client, survey, event, context);
             case ListCommand.Dots dots -> DotsOperation.start(client, dots, event, context);
         }
     }

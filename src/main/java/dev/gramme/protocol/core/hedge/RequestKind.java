@@ -8,6 +8,10 @@ public enum RequestKind {
     PAGE,
     /** An owner merges the pages of a strong bucket. */
     FORWARDED_PAGE,
+    /** A node lists keys in many partitions. */
+    KEY_SURVEY,
+    /** A node estimates the sizes of buckets in many partitions. */
+    BUCKET_SURVEY,
     /** A replica stores a version. */
     STORE,
     /** An owner coordinates a put. */
