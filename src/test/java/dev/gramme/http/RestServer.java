@@ -5,6 +5,7 @@ import dev.gramme.http.access.IdentityProvider;
 import dev.gramme.http.listing.IndexBuilds;
 import dev.gramme.http.rest.batch.BatchResource;
 import dev.gramme.http.rest.batch.TransactionResource;
+import dev.gramme.http.rest.bucket.BucketListings;
 import dev.gramme.http.rest.bucket.BucketResource;
 import dev.gramme.http.rest.bucket.StrongBuckets;
 import dev.gramme.http.rest.changes.ChangesResource;
@@ -22,6 +23,8 @@ import dev.gramme.http.rest.kv.KvResource;
 import dev.gramme.http.rest.kv.KvWrites;
 import dev.gramme.http.rest.listing.KeyListings;
 import dev.gramme.runtime.InProcessNode;
+import dev.gramme.runtime.ServingNode;
+import dev.gramme.runtime.beans.BulkDeletes;
 import dev.gramme.runtime.settings.NodeConfig;
 import dev.gramme.testing.FreePorts;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -84,11 +87,27 @@ public final class RestServer implements AutoCloseable {
         addRoutes(router, config);
     }
 
-    /** Connects the beans as CDI does in a server. */
     private void addRoutes(Router router, NodeConfig config) {
-        RestLimits limits = new RestLimits(config, node.ring());
         AuditLog audit = new AuditLog();
         RequestRunner runner = new RequestRunner(meters, audit, new BodyMemory(256 << 20));
+        router.route().handler(http -> {
+            Optional.ofNullable(client).ifPresent(sender -> sender.sent(http));
+            http.next();
+        });
+        addDataRoutes(router, config, node, node.bulkDeletes(), runner, audit);
+        router.get("/v1/cluster/top").handler(answer(new TopResource(node.traffic(), runner)::top));
+        addBackupRoutes(router, runner, new RestLimits(config, node.ring()));
+    }
+
+    /** Connects the beans as CDI does in a server. */
+    public static void addDataRoutes(
+            Router router,
+            NodeConfig config,
+            ServingNode node,
+            @Nullable BulkDeletes bulkDeletes,
+            RequestRunner runner,
+            AuditLog audit) {
+        RestLimits limits = new RestLimits(config, node.ring());
         IdempotencyKeys ids = new IdempotencyKeys();
         var coordinator = node.coordinator();
         var buckets = node.buckets();
@@ -97,21 +116,24 @@ public final class RestServer implements AutoCloseable {
         KvWrites writes = new KvWrites(buckets, node.contexts(), limits, ids, documents);
         KeyListings listings =
                 new KeyListings(coordinator, buckets, new IndexBuilds(coordinator, buckets), node.contexts(), limits);
-        var deletes = new BulkDeleteRequests(node.bulkDeletes(), buckets, node.ring(), ids, limits, audit);
+        var deletes = new BulkDeleteRequests(bulkDeletes, buckets, node.ring(), ids, limits, audit);
         var deleteResource = new BulkDeleteResource(runner, deletes);
         KvResource kv =
                 new KvResource(runner, coordinator, buckets, reads, writes, documents, listings, deletes, ids, limits);
         BatchResource batch = new BatchResource(runner, reads, writes, coordinator, ids, limits, buckets, audit);
         StrongBuckets strong = new StrongBuckets(buckets, coordinator, node.accessKeys(), node.changes());
-        BucketResource bucket = new BucketResource(buckets, node.accessKeys(), strong, null, runner, limits);
+        BucketResource bucket = new BucketResource(
+                buckets,
+                node.accessKeys(),
+                strong,
+                new BucketListings(coordinator, node.ring(), buckets),
+                runner,
+                limits);
 
         Filters filters = new Filters();
         new KeyPathFilter(limits).registerFilter(filters);
         router.route().handler(filters.getFilters().getFirst().getHandler());
-        router.route().handler(http -> {
-            Optional.ofNullable(client).ifPresent(sender -> sender.sent(http));
-            http.next();
-        });
+        router.get("/v1/buckets").handler(answer(bucket::list));
         router.get("/v1/buckets/:bucket").handler(answer(http -> bucket.get(http.pathParam("bucket"), http)));
         router.put("/v1/buckets/:bucket").handler(answer(http -> bucket.put(http.pathParam("bucket"), http)));
         AccessFilter access = new AccessFilter(node.accessKeys(), new IdentityProvider(config), null, audit);
@@ -119,7 +141,6 @@ public final class RestServer implements AutoCloseable {
         router.get("/v1/changes/:bucket").handler(answer(http -> changes.read(http.pathParam("bucket"), http)));
         router.get("/v1/deletes/:bucket/:id")
                 .handler(answer(http -> deleteResource.progress(http.pathParam("bucket"), http.pathParam("id"), http)));
-        router.get("/v1/cluster/top").handler(answer(new TopResource(node.traffic(), runner)::top));
         router.post("/v1/batch").handler(answer(batch::run));
         var transactions = new TransactionResource(runner, node.transactions(), ids, limits, buckets, node.contexts());
         router.post("/v1/transactions").handler(answer(transactions::run));
@@ -130,7 +151,6 @@ public final class RestServer implements AutoCloseable {
         router.delete("/v1/kv/:bucket").handler(answer(kv::deleteMany));
         router.patch("/v1/kv/*").handler(answer(kv::patch));
         router.delete("/v1/kv/*").handler(answer(kv::delete));
-        addBackupRoutes(router, runner, limits);
     }
 
     private void addBackupRoutes(Router router, RequestRunner runner, RestLimits limits) {

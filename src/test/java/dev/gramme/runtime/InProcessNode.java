@@ -36,7 +36,7 @@ import java.util.function.Consumer;
 import org.awaitility.Awaitility;
 
 /** A real node in the test's JVM, without Quarkus. It offers the parts that {@link NodeBeans} offers in a server. */
-public final class InProcessNode implements LocalNode, AutoCloseable {
+public final class InProcessNode implements LocalNode, ServingNode, AutoCloseable {
     private final NodeConfig config;
     private final RunningNode node;
     private final long startedNanos = System.nanoTime();
@@ -82,6 +82,7 @@ public final class InProcessNode implements LocalNode, AutoCloseable {
                 .until(() -> state().recovered() && node.parts.antiEntropy.partitionsIncomplete() == 0);
     }
 
+    @Override
     public RequestCoordinator coordinator() {
         return node.parts.loops;
     }
@@ -90,6 +91,7 @@ public final class InProcessNode implements LocalNode, AutoCloseable {
         return new ClusterTop(node.parts.reports);
     }
 
+    @Override
     public RingAdmin ring() {
         return node.parts.control;
     }
@@ -98,14 +100,17 @@ public final class InProcessNode implements LocalNode, AutoCloseable {
         return node.parts.antiEntropy;
     }
 
+    @Override
     public Buckets buckets() {
         return node.buckets();
     }
 
+    @Override
     public AccessKeys accessKeys() {
         return node.accessKeys();
     }
 
+    @Override
     public VectorClocks contexts() {
         return node.vectorClocks();
     }
@@ -114,6 +119,7 @@ public final class InProcessNode implements LocalNode, AutoCloseable {
         return node.backups();
     }
 
+    @Override
     public TransactionCoordinator transactions() {
         return node.transactions();
     }
@@ -184,6 +190,7 @@ public final class InProcessNode implements LocalNode, AutoCloseable {
         return node.parts.storage.status().unavailableFiles();
     }
 
+    @Override
     public Changes changes() {
         return node.parts.changes;
     }

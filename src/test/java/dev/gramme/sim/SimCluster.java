@@ -258,6 +258,16 @@ public final class SimCluster {
                 .orElseThrow();
     }
 
+    /** Like {@link #forLatencies}, with 64 partitions. */
+    public static SimCluster forReadCosts(int nodes, Tampering tampering) {
+        Scenario scenario = Scenario.of(LATENCIES).withNodes(nodes, nodes);
+        return LongStream.iterate(1, seed -> seed + 1)
+                .mapToObj(seed -> new SimCluster(scenario, seed, tampering, new Trace(null)))
+                .filter(cluster -> !cluster.purging && cluster.partitions() == 64)
+                .findFirst()
+                .orElseThrow();
+    }
+
     public boolean measuresLatencies() {
         return scenario.name().endsWith(LATENCIES);
     }

@@ -34,7 +34,7 @@ public final class Answer {
         this.exchange = shortened(request) + "\n  answered " + status() + " " + shortened(response.body());
     }
 
-    static JsonNode parse(String json) {
+    public static JsonNode parse(String json) {
         try {
             return LENIENT.readTree(json);
         } catch (JsonProcessingException e) {
@@ -55,7 +55,7 @@ public final class Answer {
     }
 
     /** Returns a part of a successful answer, or a missing node. */
-    JsonNode at(String pointer) {
+    public JsonNode at(String pointer) {
         return isOk().json.at(pointer);
     }
 
@@ -67,7 +67,7 @@ public final class Answer {
                 .toList();
     }
 
-    Answer isOk() {
+    public Answer isOk() {
         assertThat(status()).as("%s", this).isEqualTo(200);
         return this;
     }

@@ -23,6 +23,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.controlplane.admin.ClusterCommandOutcome;
 import dev.gramme.protocol.controlplane.admin.KeyComparison;
 import dev.gramme.runtime.InProcessNode;
+import dev.gramme.runtime.ServingNode;
 import dev.gramme.runtime.beans.AccessKeys;
 import dev.gramme.runtime.security.NodeCertificates;
 import dev.gramme.runtime.settings.NodeConfig;
@@ -79,7 +80,7 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
  *
  * <p>No timer runs the upkeep of tables. A test calls {@link #runUpkeep} instead.
  */
-final class DynamoDbServer implements BeforeAllCallback, AfterEachCallback, AfterAllCallback {
+public final class DynamoDbServer implements BeforeAllCallback, AfterEachCallback, AfterAllCallback {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private final Map<String, String> settings = new HashMap<>(
@@ -160,7 +161,7 @@ final class DynamoDbServer implements BeforeAllCallback, AfterEachCallback, Afte
         node = new InProcessNode(config, address, vertx, meters);
         toClose.push(node::close);
         node.awaitReady();
-        endpoint(config).addRoute(router);
+        endpoint(config, node, new KeysWithSilentMembers()).addRoute(router);
         RestRoutes.add(router, node, new RestLimits(config, node.ring()), new RequestRunner(meters, auditLog, memory));
 
         HttpClient http =
@@ -174,12 +175,17 @@ final class DynamoDbServer implements BeforeAllCallback, AfterEachCallback, Afte
         }
     }
 
+    /** Serves the API from a node that the caller runs. */
+    public static void addRoute(Router router, NodeConfig config, ServingNode node) {
+        new DynamoDbServer().endpoint(config, node, node.accessKeys()).addRoute(router);
+    }
+
     /** Connects the beans as CDI does in a server. */
-    private Endpoint endpoint(NodeConfig config) {
+    private Endpoint endpoint(NodeConfig config, ServingNode node, AccessKeys keysOfTables) {
         IdempotencyKeys idempotencyKeys = new IdempotencyKeys();
         ItemStore items = new ItemStore(node.coordinator(), node.ring());
         IndexBuilds builds = new IndexBuilds(node.coordinator(), node.buckets());
-        tables = new Tables(node.buckets(), new KeysWithSilentMembers(), auditLog);
+        tables = new Tables(node.buckets(), keysOfTables, auditLog);
         DeclaredFeatures declared = new DeclaredFeatures(tables, config);
         ItemOperations single = new ItemOperations(tables, items);
         PageOperations pages = new PageOperations(tables, items, builds);

@@ -1,0 +1,115 @@
+package dev.gramme.http.cost;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.gramme.http.AuditLog;
+import dev.gramme.http.BodyMemory;
+import dev.gramme.http.RequestRunner;
+import dev.gramme.http.RestServer;
+import dev.gramme.http.dynamodb.Answer;
+import dev.gramme.http.dynamodb.DynamoDbServer;
+import dev.gramme.http.dynamodb.RawClient;
+import dev.gramme.runtime.settings.NodeConfig;
+import dev.gramme.sim.SimCluster;
+import dev.gramme.sim.SimNode;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
+import io.vertx.ext.web.Router;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A simulated cluster that serves both APIs on a loopback port. JSON may have single quotes and unquoted names. */
+final class MeteredCluster implements AutoCloseable {
+    private final Vertx vertx =
+            Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1).setMaxEventLoopExecuteTime(Long.MAX_VALUE));
+    private final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final CostMeter meter = new CostMeter();
+    private final SimulatedNode node;
+    private final String url;
+
+    MeteredCluster(int nodes) {
+        SimCluster cluster = SimCluster.forReadCosts(nodes, meter);
+        cluster.nodes().forEach(SimNode::start);
+        node = new SimulatedNode(cluster, vertx.getOrCreateContext());
+        for (int i = 0; i < 100 && !cluster.isFullyReplicated(); i++) {
+            node.pass(200);
+        }
+        NodeConfig config = new NodeConfig(
+                setting -> NodeConfig.Given.of(setting.name().equals("dynamodb") ? "true" : null, "test"));
+        AuditLog audit = new AuditLog();
+        RequestRunner runner = new RequestRunner(new SimpleMeterRegistry(), audit, new BodyMemory(256 << 20));
+        Router router = Router.router(vertx);
+        DynamoDbServer.addRoute(router, config, node);
+        RestServer.addDataRoutes(router, config, node, /* bulkDeletes= */ null, runner, audit);
+        url = "http://127.0.0.1:"
+                + vertx.createHttpServer()
+                        .requestHandler(router)
+                        .listen(0, "127.0.0.1")
+                        .toCompletionStage()
+                        .toCompletableFuture()
+                        .join()
+                        .actualPort();
+    }
+
+    /** Lets gossip, indexes and streams catch up. */
+    void settle() {
+        node.pass(3_000);
+    }
+
+    /**
+     * Returns the least cost of three attempts, which leaves out background work. An attempt counts only if its answer
+     * is complete: on a busy host, a page may end early.
+     */
+    Cost measure(Read read) {
+        List<Cost> costs = new ArrayList<>();
+        JsonNode answer = null;
+        for (int attempt = 0; attempt < 10 && costs.size() < 3; attempt++) {
+            meter.take();
+            answer = read.request().apply(this);
+            node.pass(2);
+            if (read.isAnsweredBy(answer)) {
+                costs.add(meter.take());
+            }
+        }
+        assertThat(costs).as("complete answers to %s, such as %s", read, answer).isNotEmpty();
+        return costs.stream().reduce(Cost::min).orElseThrow();
+    }
+
+    JsonNode rest(String method, String path, String json) {
+        HttpRequest request = HttpRequest.newBuilder(URI.create(url + path))
+                .timeout(Duration.ofMinutes(1))
+                .header("Content-Type", "application/json")
+                .method(
+                        method,
+                        HttpRequest.BodyPublishers.ofString(
+                                json.isEmpty() ? "" : Answer.parse(json).toString()))
+                .build();
+        HttpResponse<String> response =
+                http.sendAsync(request, HttpResponse.BodyHandlers.ofString()).join();
+        assertThat(response.statusCode())
+                .as("%s %s: %s", method, path, response.body())
+                .isLessThan(300);
+        return Answer.parse(response.body());
+    }
+
+    JsonNode dynamo(String operation, String json) {
+        return new RawClient(http, url, "any", "any")
+                .send(operation, json)
+                .isOk()
+                .at("");
+    }
+
+    @Override
+    public void close() {
+        http.close();
+        vertx.close().toCompletionStage().toCompletableFuture().join();
+    }
+}
