@@ -33,9 +33,18 @@ final class AdaptiveRate {
     }
 
     void lower() {
+        shrinkTo(0.5);
+    }
+
+    /** Latency is clearly above the usual, but not slow yet. Waiting until it is would double the 99th percentile. */
+    void ease() {
+        shrinkTo(0.8);
+    }
+
+    private void shrinkTo(double share) {
         isStarting &= bytesPerSecond < HARMLESS_BYTES_PER_SECOND;
         raise = FIRST_RAISE;
-        bytesPerSecond = Math.max(MIN_BYTES_PER_SECOND, bytesPerSecond / 2);
+        bytesPerSecond = Math.max(MIN_BYTES_PER_SECOND, bytesPerSecond * share);
     }
 
     /** @param isLatencyUsual whether latency is about the same as without background work */

@@ -87,6 +87,7 @@ public final class BackgroundController implements BackgroundAdmission {
 
     private int answers;
     private int unusualAnswers;
+    private int nearlySlowAnswers;
     private int slowAnswers;
     /** The number of consecutive windows without background work, up to {@link #QUIET_WINDOWS}. */
     private int quietWindows = QUIET_WINDOWS;
@@ -128,6 +129,7 @@ public final class BackgroundController implements BackgroundAdmission {
             lastClientNanos = nowNanos;
             answers++;
             unusualAnswers += signal.isUnusual(value) ? 1 : 0;
+            nearlySlowAnswers += signal.isNearlySlow(value) ? 1 : 0;
             slowAnswers += value > signal.limit() ? 1 : 0;
         }
         if (nowNanos - windowNanos >= WINDOW_NANOS) {
@@ -155,6 +157,9 @@ public final class BackgroundController implements BackgroundAdmission {
         if (isSlow) {
             lowered++;
             rate.lower();
+        } else if (isWorkHeldBack && nearlySlowAnswers > Math.max(1, answers / SlowSamples.JUDGED_SAMPLES)) {
+            lowered++;
+            rate.ease();
         } else if (isWorkHeldBack && answers > 0 && slowAnswers <= answers / SlowSamples.JUDGED_SAMPLES) {
             raised++;
             rate.raise(unusualAnswers <= answers / ANSWERS_PER_UNUSUAL);
@@ -162,6 +167,7 @@ public final class BackgroundController implements BackgroundAdmission {
         judgedNanos = windowNanos;
         answers = 0;
         unusualAnswers = 0;
+        nearlySlowAnswers = 0;
         slowAnswers = 0;
         isWorkHeldBack = false;
     }

@@ -93,6 +93,11 @@ final class SlowSamples {
         return sample > limit() / SLOW_FACTOR;
     }
 
+    /** Whether the sample is a third above a known usual 99th percentile. */
+    boolean isNearlySlow(long sample) {
+        return isKnown() && sample > limit() * 2 / 3;
+    }
+
     boolean isKnown() {
         return learnt == MIN_SAMPLES;
     }

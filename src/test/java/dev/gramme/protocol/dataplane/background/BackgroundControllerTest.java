@@ -33,13 +33,13 @@ class BackgroundControllerTest {
     @ParameterizedTest
     @ValueSource(doubles = {20, 200, 5_000})
     @Tag("slow")
-    void beside_any_load_the_99th_percentile_hardly_more_than_doubles(double clients) {
+    void beside_any_load_the_99th_percentile_does_not_double(double clients) {
         machine.clients(clients, 0.3).pass(60);
         long quiet = machine.p99();
         machine.pass(60, transfer);
         long bytes = machine.pass(120, transfer);
         double share = bytes / 120.0 / ROOM;
-        assertTrue(machine.p99() < 2.2 * quiet, "p99 " + machine.p99() + " instead of " + quiet);
+        assertTrue(machine.p99() < 2 * quiet, "p99 " + machine.p99() + " instead of " + quiet);
         assertTrue(share > 0.02 && share < 0.6, "its share of the machine is " + share);
     }
 
