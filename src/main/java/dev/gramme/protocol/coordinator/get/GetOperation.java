@@ -149,7 +149,7 @@ public final class GetOperation extends Operation {
 
     /** Sets when to ask one more replica. A fallback is asked only when the owners have had time to answer. */
     private void armHedge(EventContext event) {
-        if (replicas.isAnyLeft()) {
+        if (replicas.isAnyLeft() && !attempts.tracker().isEnough()) {
             long nearNanos = context.hedging()
                     .patienceNanos(RequestKind.READ, context.limits().hedgeCapMillis());
             boolean isFallback = replicas.isNextFallback(event);
@@ -221,9 +221,14 @@ public final class GetOperation extends Operation {
     public void wake(EventContext event) {
         if (event.nanos() >= deadlineNanos) {
             if (!isAnswered) {
+                answerIfDecided(event);
+            }
+            if (!isAnswered) {
                 answerFailed(Failure.TIMEOUT, " replicas answered before the deadline", event);
             }
-            finish(event);
+            if (!isFinished) {
+                finish(event);
+            }
             return;
         }
         if (schedule.isRepeatDue(event.nanos())) {
@@ -286,7 +291,11 @@ public final class GetOperation extends Operation {
                     answerFailed(whyAbsenceIsInDoubt(), event);
                 }
             } else if (tracker.isEnough() || isEnoughWithIncomplete(event)) {
-                answerRead(event);
+                // The owners may be merely slow. If they stay silent until the deadline, the fallbacks' answer stands.
+                if (event.nanos() >= deadlineNanos
+                        || !attempts.isAbsenceUnconfirmed(event.cluster().view())) {
+                    answerRead(event);
+                }
             } else if (tracker.verdict() == GetTracker.Verdict.UNAVAILABLE) {
                 answerFailed(
                         Failure.UNAVAILABLE, " replicas answered" + Admission.whyNoMore(tracker.incomplete()), event);

@@ -85,6 +85,17 @@ final class ReadAttempts {
         return isInDoubt;
     }
 
+    /** Whether only fallbacks have answered, with nothing, while an owner that counts as up is still silent. */
+    boolean isAbsenceUnconfirmed(ClusterView view) {
+        if (fastest != null || !tracker.merged().isEmpty()) {
+            return false;
+        }
+        return all.stream()
+                .anyMatch(attempt -> attempt.isWaiting()
+                        && view.isReadable(attempt.node)
+                        && view.ring().owns(attempt.node, partition));
+    }
+
     boolean isAnyDamaged() {
         return all.stream().anyMatch(attempt -> attempt.status == ReplicaStatus.DAMAGED);
     }
