@@ -54,7 +54,7 @@ public record AttemptTimes(long firstMillis, long hedgeMillis, long deadlineMill
                 && deadlineMillis - firstMillis <= MAX_SPAN_MILLIS;
     }
 
-    private boolean isFirst() {
+    boolean isFirst() {
         return deadlineMillis == hedgeMillis;
     }
 

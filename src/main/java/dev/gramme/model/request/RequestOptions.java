@@ -23,7 +23,16 @@ public record RequestOptions(
         int timeoutMillis,
         int ttlSeconds,
         @Nullable NodeId preferred,
-        @Nullable AttemptTimes attempt) {
+        @Nullable AttemptTimes attempt,
+        Copy copy) {
+    /** Says whether the node that forwards a put has sent it to another coordinator too. */
+    public enum Copy {
+        FIRST,
+        FURTHER,
+        /** Tells a coordinator that has written the first copy of a further one. It never makes a version. */
+        REMINDER
+    }
+
     public static final int DEFAULT_TIMEOUT_MILLIS = 5_000;
     public static final int MAX_TIMEOUT_MILLIS = 60_000;
     /**
@@ -46,11 +55,20 @@ public record RequestOptions(
     public static final RequestOptions FROM_MAJORITY = STRICT.withR(MAJORITY);
 
     public RequestOptions(int r, int w, Quorum quorum, int timeoutMillis, int ttlSeconds, @Nullable NodeId preferred) {
-        this(r, w, quorum, timeoutMillis, ttlSeconds, preferred, null);
+        this(r, w, quorum, timeoutMillis, ttlSeconds, preferred, null, Copy.FIRST);
+    }
+
+    public RequestOptions withCopy(Copy other) {
+        return new RequestOptions(r, w, quorum, timeoutMillis, ttlSeconds, preferred, attempt, other);
+    }
+
+    /** Whether another coordinator may have this write too, from the client or from a node. */
+    public boolean isRepeated() {
+        return copy != Copy.FIRST || (attempt != null && !attempt.isFirst());
     }
 
     public RequestOptions withAttempt(@Nullable AttemptTimes times) {
-        return new RequestOptions(r, w, quorum, timeoutMillis, ttlSeconds, preferred, times);
+        return new RequestOptions(r, w, quorum, timeoutMillis, ttlSeconds, preferred, times, copy);
     }
 
     /** Whether only owners count, and no fallbacks. */
@@ -59,19 +77,19 @@ public record RequestOptions(
     }
 
     public RequestOptions withR(int replicas) {
-        return new RequestOptions(replicas, w, quorum, timeoutMillis, ttlSeconds, preferred, attempt);
+        return new RequestOptions(replicas, w, quorum, timeoutMillis, ttlSeconds, preferred, attempt, copy);
     }
 
     public RequestOptions withW(int replicas) {
-        return new RequestOptions(r, replicas, quorum, timeoutMillis, ttlSeconds, preferred, attempt);
+        return new RequestOptions(r, replicas, quorum, timeoutMillis, ttlSeconds, preferred, attempt, copy);
     }
 
     public RequestOptions withQuorum(Quorum other) {
-        return new RequestOptions(r, w, other, timeoutMillis, ttlSeconds, preferred, attempt);
+        return new RequestOptions(r, w, other, timeoutMillis, ttlSeconds, preferred, attempt, copy);
     }
 
     public RequestOptions withTimeoutMillis(int millis) {
-        return new RequestOptions(r, w, quorum, millis, ttlSeconds, preferred, attempt);
+        return new RequestOptions(r, w, quorum, millis, ttlSeconds, preferred, attempt, copy);
     }
 
     /** Returns the options with the timeout shortened by the time that the request has already taken. */
@@ -80,11 +98,11 @@ public record RequestOptions(
     }
 
     public RequestOptions withTtlSeconds(int seconds) {
-        return new RequestOptions(r, w, quorum, timeoutMillis, seconds, preferred, attempt);
+        return new RequestOptions(r, w, quorum, timeoutMillis, seconds, preferred, attempt, copy);
     }
 
     public RequestOptions withPreferred(@Nullable NodeId owner) {
-        return new RequestOptions(r, w, quorum, timeoutMillis, ttlSeconds, owner, attempt);
+        return new RequestOptions(r, w, quorum, timeoutMillis, ttlSeconds, owner, attempt, copy);
     }
 
     public RequestOptions withoutPreferred() {

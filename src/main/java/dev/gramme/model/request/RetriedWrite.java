@@ -2,6 +2,7 @@ package dev.gramme.model.request;
 
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.ReplacedWrite;
 import dev.gramme.model.version.Version;
@@ -52,8 +53,14 @@ public record RetriedWrite(PutCommand command, Dot dot, long time, CausalContext
     }
 
     /** Returns the command that stores what the read found: this write, or those that have replaced it since. */
-    public Renewal keeping(GetOutcome.Read read) {
-        return Renewal.replicateOnly(command.key(), read, command.options());
+    public Renewal keeping(GetOutcome.Read read, ConflictPolicy policy) {
+        Renewal found = Renewal.replicateOnly(command.key(), read, command.options());
+        if (policy != ConflictPolicy.SIBLINGS || !command.options().isRepeated()) {
+            return found;
+        }
+        VersionSet state =
+                found.replicaState().rememberingRepeated(command.action().idempotencyKey());
+        return new Renewal(found.key(), state, found.fence(), found.options());
     }
 
     /**

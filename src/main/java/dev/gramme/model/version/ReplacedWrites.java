@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  * replica recognise a late retry of a write whose version is already gone. Immutable.
  *
  * <p>There is at most one {@linkplain ReplacedWrite entry} for each write. Only the newest {@value #MAX_REPLACED} are
- * kept, and of these only those that are at most {@link #REPLACED_WINDOW_MILLIS} older than the newest.
+ * kept, and of these only those that are at most {@link #REPLACED_WINDOW_MILLIS} older than the newest. The
+ * {@link RepeatedWrites} come in addition: {@link #find} knows them, but {@link #size} and the indexes leave them out.
  *
  * <p>A join-semilattice under {@link #union}. The result depends only on the entries that were ever added: an entry
  * that a limit removes from a part of them would also be removed from the whole.
@@ -36,8 +37,15 @@ public final class ReplacedWrites {
 
     private final int size;
 
+    private final RepeatedWrites repeated;
+
     private ReplacedWrites(long[] fields) {
+        this(fields, RepeatedWrites.NONE);
+    }
+
+    private ReplacedWrites(long[] fields, RepeatedWrites repeated) {
         this.fields = fields;
+        this.repeated = repeated;
         this.size = fields.length / FIELDS;
     }
 
@@ -117,7 +125,27 @@ public final class ReplacedWrites {
     /** Returns the entry for this idempotency key; null if there is none, or if the key is empty. */
     public @Nullable ReplacedWrite find(Bytes idempotencyKey) {
         int index = indexOf(idempotencyKey);
-        return index < 0 ? null : get(index);
+        if (index >= 0) {
+            return get(index);
+        }
+        if (repeated.isEmpty() || size == 0 || idempotencyKey.isEmpty()) {
+            return null;
+        }
+        ReplacedWrite older = repeated.findReplaced(ReplacedWrite.hash(idempotencyKey));
+        return older == null || isTooOld(older.time(), Math.max(older.time(), time(size - 1))) ? null : older;
+    }
+
+    public RepeatedWrites repeated() {
+        return repeated;
+    }
+
+    public ReplacedWrites withRepeated(RepeatedWrites writes) {
+        return writes.equals(repeated) ? this : new ReplacedWrites(fields, writes);
+    }
+
+    /** Notes which repeated writes are replaced, before the ordinary entries that say so are pushed out. */
+    ReplacedWrites keepingRepeated() {
+        return repeated.isEmpty() ? this : withRepeated(repeated.notingReplaced(keyHash -> hasKeyFrom(0, keyHash)));
     }
 
     private int indexOf(Bytes idempotencyKey) {
@@ -138,6 +166,10 @@ public final class ReplacedWrites {
      * union, it is returned itself.
      */
     public ReplacedWrites union(ReplacedWrites other) {
+        return unionOfEntries(other).withRepeated(repeated.union(other.repeated));
+    }
+
+    private ReplacedWrites unionOfEntries(ReplacedWrites other) {
         if (isEmpty()) {
             return other;
         }
@@ -231,30 +263,36 @@ public final class ReplacedWrites {
         }
         long[] appended = Arrays.copyOfRange(fields, size == MAX_REPLACED ? FIELDS : 0, fields.length + FIELDS);
         System.arraycopy(one, 0, appended, appended.length - FIELDS, FIELDS);
-        return new ReplacedWrites(appended);
+        return new ReplacedWrites(appended, repeated);
     }
 
     /** Returns the same entries without the digests of values, which members with an older version do not know. */
     public ReplacedWrites withoutValueDigests() {
         long[] without = new long[fields.length];
         Arrays.setAll(without, at -> at % FIELDS == FIELDS - 1 ? 0 : fields[at]);
-        return new ReplacedWrites(without);
+        return new ReplacedWrites(without, repeated);
     }
 
     /** Returns the entries whose dots the context's vector covers. A state can be encoded only with these. */
     ReplacedWrites coveredBy(CausalContext context) {
-        return filtered(index -> context.contiguousCounterOf(actor(index)) >= counter(index));
+        return filtered(index -> context.contiguousCounterOf(actor(index)) >= counter(index))
+                .withRepeated(repeated.filtered(
+                        write -> context.contiguousCounterOf(write.dot().actor())
+                                >= write.dot().counter()));
     }
 
     /** Returns all entries except the one for this idempotency key. */
     ReplacedWrites without(Bytes idempotencyKey) {
         int found = indexOf(idempotencyKey);
-        return found < 0 ? this : filtered(index -> index != found);
+        ReplacedWrites others = found < 0 ? this : filtered(index -> index != found);
+        return others.withRepeated(repeated.filtered(write -> write.keyHash() != ReplacedWrite.hash(idempotencyKey)));
     }
 
     @Override
     public boolean equals(Object other) {
-        return other instanceof ReplacedWrites writes && Arrays.equals(fields, writes.fields);
+        return other instanceof ReplacedWrites writes
+                && Arrays.equals(fields, writes.fields)
+                && repeated.equals(writes.repeated);
     }
 
     @Override
@@ -265,6 +303,7 @@ public final class ReplacedWrites {
     @Override
     public String toString() {
         return "ReplacedWrites[entries="
-                + IntStream.range(0, size).mapToObj(this::get).toList() + "]";
+                + IntStream.range(0, size).mapToObj(this::get).toList() + (repeated.isEmpty() ? "" : ", " + repeated)
+                + "]";
     }
 }

@@ -199,6 +199,29 @@ public record VersionSet(
         return new VersionSet(context, siblings, replaced.with(ReplacedWrite.of(version, time)));
     }
 
+    /** Counts the write with this idempotency key among the {@link RepeatedWrites}, if the state knows it. */
+    public VersionSet rememberingRepeated(Bytes idempotencyKey) {
+        Version current = find(idempotencyKey);
+        ReplacedWrite write =
+                current == null ? replaced.find(idempotencyKey) : ReplacedWrite.of(current, current.time());
+        return write == null
+                ? this
+                : withReplaced(
+                        replaced.withRepeated(replaced.repeated().with(write)).keepingRepeated());
+    }
+
+    public boolean hasRepeatedWrites() {
+        return !replaced.repeated().isEmpty();
+    }
+
+    public VersionSet withoutRepeatedWrites() {
+        return withReplaced(replaced.withRepeated(RepeatedWrites.NONE));
+    }
+
+    private VersionSet withReplaced(ReplacedWrites writes) {
+        return writes.equals(replaced) ? this : new VersionSet(context, siblings, writes, register);
+    }
+
     /** Whether this state has seen all these versions, and holds none of them. */
     boolean hasReplaced(DotRange range) {
         return context.covers(range)
@@ -396,7 +419,7 @@ public record VersionSet(
             return this;
         }
         return switch (policy) {
-            case SIBLINGS, MERGE, STRONG -> ConflictRules.dropReplaced(this);
+            case SIBLINGS, MERGE, STRONG -> ConflictRules.dropReplaced(withReplaced(replaced.keepingRepeated()));
             case LAST_WRITE_WINS -> ConflictRules.keepLatest(this);
         };
     }

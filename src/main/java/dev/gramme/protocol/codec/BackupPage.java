@@ -93,7 +93,8 @@ public record BackupPage(boolean states, List<Message.KeyState> keyStates, boole
 
     /** Returns the oldest format that can express the states. */
     private int format() {
-        if (keyStates.stream().anyMatch(each -> each.state().hasStubs())) {
+        if (keyStates.stream()
+                .anyMatch(each -> each.state().hasStubs() || each.state().hasRepeatedWrites())) {
             return FORMAT;
         }
         int format = FORMAT_WITHOUT_DOTS;

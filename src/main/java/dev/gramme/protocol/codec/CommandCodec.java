@@ -21,6 +21,7 @@ import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Stub;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -63,6 +64,9 @@ public final class CommandCodec {
     static final Failure[] FAILURES =
             Arrays.stream(Failure.values()).map(Failure::reported).distinct().toArray(Failure[]::new);
     private static final Quorum[] QUORUMS = Quorum.values();
+
+    private static final List<RequestOptions.Copy> COPIES =
+            List.of(RequestOptions.Copy.FIRST, RequestOptions.Copy.FURTHER, RequestOptions.Copy.REMINDER);
 
     private CommandCodec() {}
 
@@ -113,6 +117,7 @@ public final class CommandCodec {
         }
         if (format >= Formats.HEDGED_WRITES) {
             writeAttempt(out, options.attempt());
+            out.count(COPIES.indexOf(options.copy()));
         }
     }
 
@@ -213,6 +218,9 @@ public final class CommandCodec {
         if (format >= Formats.HEDGED_WRITES && in.flag("whether the write may be hedged")) {
             options = options.withAttempt(
                     new AttemptTimes(in.int64("the first attempt"), in.int64("the hedge"), in.int64("the deadline")));
+        }
+        if (format >= Formats.HEDGED_WRITES) {
+            options = options.withCopy(COPIES.get(in.count("the kind of copy", COPIES.size() - 1)));
         }
         return new PutCommand(key, allSeen, seenTime, action, options, requestTime, mode);
     }

@@ -182,6 +182,9 @@ final class MessageFormats {
      * values. Nor must it get a key of a strong bucket, in which it would take plain writes.
      */
     private static int ofState(VersionSet state) {
+        if (state.hasRepeatedWrites()) {
+            return Formats.HEDGED_WRITES;
+        }
         for (Version sibling : state.siblings()) {
             if (sibling.content().isOfDocument()) {
                 return max(Formats.DOCUMENTS, ofLists(state), ofRegister(state));
@@ -227,7 +230,9 @@ final class MessageFormats {
                         ofContext(put.seen()),
                         when(put.options().quorum() == Quorum.LOCAL, Formats.SITES)),
                 ofAction,
-                max(ofMode, when(put.options().attempt() != null, Formats.HEDGED_WRITES)),
+                max(
+                        ofMode,
+                        when(put.options().attempt() != null || put.options().isRepeated(), Formats.HEDGED_WRITES)),
                 put.requestTime() != 0 ? Formats.DOTS : when(expires, Formats.EXPIRY));
     }
 

@@ -10,6 +10,8 @@ import dev.gramme.model.version.DotRange;
 import dev.gramme.model.version.Hashes;
 import dev.gramme.model.version.KeyLock;
 import dev.gramme.model.version.Register;
+import dev.gramme.model.version.RepeatedWrites;
+import dev.gramme.model.version.ReplacedWrite;
 import dev.gramme.model.version.ReplacedWrites;
 import dev.gramme.model.version.Stub;
 import dev.gramme.model.version.Version;
@@ -56,6 +58,10 @@ public final class StateDigest {
             hash = mix(hash ^ replaced.time(i));
             hash = mix(hash ^ replaced.actor(i));
             hash = mix(hash ^ replaced.counter(i));
+        }
+        for (RepeatedWrites.Entry entry : replaced.repeated().entries()) {
+            ReplacedWrite write = entry.write();
+            hash = with(mix(mix(hash ^ write.keyHash()) ^ write.time()), write.dot()) + (entry.isReplaced() ? 1 : 0);
         }
         Register register = state.register();
         if (register != null) {

@@ -102,4 +102,9 @@ public record ClusterState(ClusterView view, Catalogue buckets, PurgeFences purg
     public PreferenceList forWrites(int partition) {
         return view.forWrites(partition);
     }
+
+    /** Whether this key keeps {@link dev.gramme.model.version.RepeatedWrites}. Other policies have no need of them. */
+    public boolean remembersRepeatedWrites(Key key) {
+        return policy(key) == ConflictPolicy.SIBLINGS && view().newestFormatOfAll() >= Formats.HEDGED_WRITES;
+    }
 }

@@ -6,6 +6,7 @@ import dev.gramme.model.request.Action;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.Renewal;
+import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.request.TimeToLive;
 import dev.gramme.model.request.WriteMode;
 import dev.gramme.model.ring.Key;
@@ -69,6 +70,10 @@ final class VersionWriter {
      */
     WriteResult put(PutCommand command, WriteTarget target, PurgeFence fence, EventContext event) {
         boolean isMerged = event.cluster().policy(command.key()) == ConflictPolicy.MERGE;
+        if (command.options().copy() == RequestOptions.Copy.REMINDER
+                && (isMerged || retried(command, held(target)) == null)) {
+            return new WriteResult.Refused(Failure.LATE_ATTEMPT, "the key has forgotten this write");
+        }
         return switch (command.action()) {
             case Action.Put(Content content)
             when !isMerged && !content.isOfDocument() -> putValue(command, content, target, fence, event);
@@ -112,6 +117,9 @@ final class VersionWriter {
             made = create(command, content, bucket, before, replaces, target.isOwned(), event);
         } else {
             out.count(MetricEvent.PUT_RETRY_COLLAPSED);
+        }
+        if (command.options().isRepeated() && event.cluster().remembersRepeatedWrites(key)) {
+            made = made.with(made.state().rememberingRepeated(content.idempotencyKey()));
         }
         VersionSet visible = made.state().resolve(policy).unexpired(event.now().wallMillis());
         int siblings = visible.values().size() + (content.tombstone() ? 1 : 0);
@@ -197,7 +205,11 @@ final class VersionWriter {
     }
 
     /** The key after a put that is not written yet. The fields are those of {@link WriteResult.Written}. */
-    record NewState(VersionSet state, Dot dot, long time, CausalContext context, long expiresMillis) {}
+    record NewState(VersionSet state, Dot dot, long time, CausalContext context, long expiresMillis) {
+        NewState with(VersionSet other) {
+            return new NewState(other, dot, time, context, expiresMillis);
+        }
+    }
 
     /** Returns the present state, if it knows an earlier attempt of the same put; else null. */
     private static @Nullable NewState retried(PutCommand command, VersionSet before) {

@@ -97,6 +97,29 @@ class HedgingTest {
     }
 
     @Test
+    void the_node_that_has_won_hears_of_a_hedge_that_stays_silent() {
+        CompletableFuture<Reply> hedged = new CompletableFuture<>();
+        CompletableFuture<FakeRing.Batch> reminder = new CompletableFuture<>();
+        ring.writes = batch -> {
+            if (batch == ring.batches.getFirst()) {
+                return hedged.join();
+            }
+            if (batch.node() == ring.batches.getFirst().node()) {
+                reminder.complete(batch);
+            }
+            hedged.complete(FakeRing.WRITTEN);
+            return frozen.join();
+        };
+        try (Gramme gramme = connect()) {
+            gramme.bucket("b", String.class).put(KEY, "v");
+
+            assertThat(reminder.orTimeout(30, TimeUnit.SECONDS).join().field("idempotencyKey"))
+                    .isEqualTo(ring.batches.getFirst().field("idempotencyKey"));
+            frozen.complete(FakeRing.WRITTEN);
+        }
+    }
+
+    @Test
     void a_write_is_hedged_through_a_load_balancer() {
         freezeFirstWrite(FakeRing.WRITTEN);
         try (Gramme gramme = connect(ring.client().discovery(false), "0")) {

@@ -42,6 +42,7 @@ import dev.gramme.model.version.DotRange;
 import dev.gramme.model.version.KeyLock;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Register;
+import dev.gramme.model.version.RepeatedWrites;
 import dev.gramme.model.version.ReplacedWrite;
 import dev.gramme.model.version.ReplacedWrites;
 import dev.gramme.model.version.Version;
@@ -462,6 +463,10 @@ final class RandomMessages {
             Dot dot = new Dot(context.actor(0), 1 + Math.floorMod(random.nextLong(), context.counter(0)));
             ReplacedWrite entry = new ReplacedWrite(number(), number(), dot, random.nextInt(3) - 1);
             replaced = replaced.with(entry);
+            if (random.nextInt(8) == 0) {
+                replaced = replaced.withRepeated(
+                        new RepeatedWrites(List.of(new RepeatedWrites.Entry(entry, random.nextBoolean()))));
+            }
         }
         return replaced;
     }
@@ -488,7 +493,8 @@ final class RandomMessages {
                 random.nextInt(60_000),
                 ttl,
                 nodeOrNone(),
-                random.nextInt(4) == 0 ? new AttemptTimes(count(), count(), count()) : null);
+                random.nextInt(4) == 0 ? new AttemptTimes(count(), count(), count()) : null,
+                RequestOptions.Copy.values()[Math.max(0, random.nextInt(-8, 3))]);
         return new PutCommand(
                 key(),
                 causalContext(),

@@ -34,15 +34,33 @@ class HedgedForwardsTest {
         public Event event(NodeId self, Event event) {
             return event instanceof DataEvent.Received(NodeId from, Message.CoordinatePut put)
                     ? new DataEvent.Received(
-                            from, new Message.CoordinatePut(put.id(), put.command(), put.fence(), put.bootId()))
+                            from,
+                            new Message.CoordinatePut(put.id(), asFirst(put.command()), put.fence(), put.bootId()))
                     : event;
         }
     };
 
+    private static final Tampering FORGETS_REPEATS = new Tampering() {
+        @Override
+        public Event event(NodeId self, Event event) {
+            return event instanceof DataEvent.Received(NodeId from, Message.CoordinatePut put)
+                    ? new DataEvent.Received(
+                            from,
+                            new Message.CoordinatePut(
+                                    put.id(), asFirst(put.command()), put.fence(), put.bootId(), put.offerEndMillis()))
+                    : event;
+        }
+    };
+
+    private static PutCommand asFirst(PutCommand command) {
+        return command.withOptions(command.options().withCopy(RequestOptions.Copy.FIRST));
+    }
+
     @ParameterizedTest
     @EnumSource
     void the_losing_copy_neither_acts_again_nor_undoes_a_later_write(ConflictPolicy policy) {
-        for (Sickness sickness : List.of(Sickness.STUTTERING, Sickness.STARVED, Sickness.SLOW_LINK)) {
+        for (Sickness sickness :
+                List.of(Sickness.STUTTERING, Sickness.STARVED, Sickness.SLOW_LINK, Sickness.SLOW_REPLIES)) {
             assertThat(wrongReads(policy, sickness, Tampering.NONE))
                     .as("%s", sickness)
                     .isEmpty();
@@ -52,6 +70,12 @@ class HedgedForwardsTest {
     @Test
     void a_node_that_takes_ended_offers_is_caught() {
         assertThat(wrongReads(ConflictPolicy.SIBLINGS, Sickness.STUTTERING, TAKES_ENDED_OFFERS))
+                .isNotEmpty();
+    }
+
+    @Test
+    void a_key_that_forgets_hedged_writes_as_soon_as_others_is_caught() {
+        assertThat(wrongReads(ConflictPolicy.SIBLINGS, Sickness.SLOW_REPLIES, FORGETS_REPEATS))
                 .isNotEmpty();
     }
 

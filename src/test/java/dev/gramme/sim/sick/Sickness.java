@@ -15,7 +15,9 @@ enum Sickness {
     HUNG_FSYNC,
     HUNG_READS,
     /** Each message from or to the node takes 100 ms. */
-    SLOW_LINK;
+    SLOW_LINK,
+    /** The node receives at once, but each of its own messages takes a second. */
+    SLOW_REPLIES;
 
     /** Whether the node's own clients must be served as fast as those of the others. */
     boolean sparesOwnClients() {
@@ -35,6 +37,10 @@ enum Sickness {
             }
             case HUNG_FSYNC -> node.disk().stall(nanos);
             case HUNG_READS -> node.process().hangReads(nanos);
+            case SLOW_REPLIES -> {
+                cluster.network().distances((from, to) -> from.equals(node.id()) ? 1_000 * Timeline.MILLI : 0);
+                timeline.after(nanos, () -> cluster.network().distances((from, to) -> 0));
+            }
             case SLOW_LINK -> {
                 cluster.network()
                         .distances((from, to) ->

@@ -18,7 +18,7 @@ import java.util.function.Function;
 final class Race {
     private static final int MAX_COPIES = 4;
 
-    private record Copy(String node, long sentNanos, CompletableFuture<List<Answer>> answers) {}
+    private record Copy(String node, boolean isFirst, long sentNanos, CompletableFuture<List<Answer>> answers) {}
 
     private final Call call;
     private final Router router;
@@ -62,7 +62,7 @@ final class Race {
 
     private void send(String node) {
         asked.add(node);
-        Copy copy = new Copy(node, System.nanoTime(), sender.apply(node));
+        Copy copy = new Copy(node, asked.size() == 1, System.nanoTime(), sender.apply(node));
         copy.answers.whenComplete((answers, cancelled) -> router.healthOf(node).ended(System.nanoTime()));
         inFlight.add(copy);
     }
@@ -131,7 +131,26 @@ final class Race {
                         });
             }
         }
+        if (routing.copies() == Routing.Copies.DATED && winner.isFirst) {
+            remindUnlessAnswered(winner);
+        }
         return end("another node has answered first");
+    }
+
+    /**
+     * A key remembers a write for longer once it has seen a second attempt. If the first has won and the hedge stays
+     * silent, the winner gets one, so that the hedge is recognised whenever it turns up.
+     */
+    private void remindUnlessAnswered(Copy winner) {
+        inFlight.get(0)
+                .answers
+                .thenApply(answers -> answers.get(0).status() < 300)
+                .completeOnTimeout(false, delayNanos, TimeUnit.NANOSECONDS)
+                .thenAccept(isStored -> {
+                    if (!isStored) {
+                        sender.apply(winner.node);
+                    }
+                });
     }
 
     private CompletableFuture<List<List<Answer>>> end(String reason) {

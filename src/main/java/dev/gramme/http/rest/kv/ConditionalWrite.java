@@ -109,7 +109,7 @@ final class ConditionalWrite {
             int w = buckets.properties(command.key().bucket())
                     .writeQuorum(buckets.view().topology().latest());
             return requestContext
-                    .renew(retried.keeping(read))
+                    .renew(retried.keeping(read, policy))
                     .map(kept -> KvReplies.of(retried.outcome(kept, w), command, uri, contexts, done));
         }
         if (command.options().attempt() instanceof AttemptTimes attempt) {

@@ -2,6 +2,7 @@ package dev.gramme.protocol.coordinator.put;
 
 import dev.gramme.model.request.Action;
 import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.codec.Formats;
@@ -10,6 +11,7 @@ import dev.gramme.protocol.coordinator.Operation;
 import dev.gramme.protocol.coordinator.Proposer;
 import dev.gramme.protocol.coordinator.PutRequest;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.message.Message;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -43,13 +45,15 @@ final class ForwardCandidates {
     private final long freshUntilNanos;
 
     private boolean triesNoMore;
+    private boolean mayHaveActed;
 
-    ForwardCandidates(Operation put, PutRequest request, long beganNanos, CoordinatorContext context) {
+    ForwardCandidates(
+            Operation put, PutRequest request, long beganNanos, EventContext event, CoordinatorContext context) {
         this.put = put;
         this.request = request;
         this.command = (PutCommand) request.write();
         this.context = context;
-        this.isHedgeable = Offers.suit(request, context);
+        this.isHedgeable = Offers.suit(request, event.cluster(), context);
         this.proposedBytes = request.isStrong() ? Offers.valueBytes(command.action()) : 0;
         this.freshUntilNanos = request.isStrong() && !request.isRead()
                 ? beganNanos + Proposer.FRESH_MILLIS * EventContext.NANOS_PER_MILLI
@@ -83,6 +87,11 @@ final class ForwardCandidates {
         silent.remove(attempt);
         context.latency().ended(attempt.node);
         context.latency().addProposedBytes(attempt.node, -proposedBytes);
+    }
+
+    /** Notes that a candidate has answered with an unknown outcome. */
+    void mayHaveActed() {
+        mayHaveActed = true;
     }
 
     void triedHere() {
@@ -121,6 +130,38 @@ final class ForwardCandidates {
                 && !(node.equals(context.self()) && context.ownDisk().isBypassed(request.key(), event.cluster()));
     }
 
+    /** Returns the put for the next coordinator, which says whether an earlier one may have written it. */
+    PutRequest nextCopy(EventContext event) {
+        return (mayHaveActed || !silent.isEmpty()) && isRemembered(event)
+                ? new PutRequest(
+                        request.replyTarget(),
+                        as(RequestOptions.Copy.FURTHER),
+                        request.partition(),
+                        request.needed(),
+                        request.deadlineNanos())
+                : request;
+    }
+
+    /** Tells the coordinator that has written the put of a later copy that is still silent. Nobody waits for that. */
+    void remind(ForwardAttempt winner, EventContext event) {
+        if (!silent.isEmpty() && silent.getFirst().sentNanos > winner.sentNanos && isRemembered(event)) {
+            long id = event.out().nextId(RequestOrigin.COORDINATOR);
+            long bootId = event.cluster().view().bootId(winner.node);
+            event.out()
+                    .send(
+                            winner.node,
+                            new Message.CoordinatePut(id, as(RequestOptions.Copy.REMINDER), put.fence, bootId));
+        }
+    }
+
+    private boolean isRemembered(EventContext event) {
+        return !request.isStrong() && event.cluster().remembersRepeatedWrites(request.key());
+    }
+
+    private PutCommand as(RequestOptions.Copy copy) {
+        return command.withOptions(command.options().withCopy(copy));
+    }
+
     ForwardAttempt send(NodeId candidate, EventContext event) {
         // A second request to the same node has an id of its own, or it would count as a duplicate.
         boolean isRepeated = declined.contains(candidate);
@@ -132,12 +173,14 @@ final class ForwardCandidates {
                 && context.latency().addProposedBytes(candidate, proposedBytes) > Offers.MAX_HEDGED_BYTES;
         boolean isOffer = isHedgeable && !isInBurst && !isRepeated && view.understands(candidate, Formats.OFFERS);
         long offerEndMillis = isOffer ? attempt.offer(event) : 0;
+        PutCommand copy = (PutCommand) nextCopy(event).write();
         tried.add(candidate);
         silent.add(attempt);
         context.latency().sent(candidate);
 
         long leftMillis = Math.max(1, (request.deadlineNanos() - event.nanos()) / EventContext.NANOS_PER_MILLI);
-        PutCommand rest = command.withTimeoutMillis((int) leftMillis);
+        PutCommand rest = copy.withTimeoutMillis((int) leftMillis);
+
         // The candidate does not carry out the put if it has restarted since (another boot id), or has purged
         // tombstones since the put began (a higher fence). In both cases a late copy could bring back a deleted value.
         Message message = new Message.CoordinatePut(id, rest, put.fence, view.bootId(candidate), offerEndMillis);

@@ -42,6 +42,8 @@ public final class ForwardedPut extends Operation {
     public static final PutOutcome.Failed UNREACHABLE =
             new PutOutcome.Failed(Failure.UNAVAILABLE, "no node that can coordinate the put can be reached");
 
+    private record Decision(PutOutcome outcome, ForwardAttempt winner) {}
+
     private final PutRequest request;
     private final PutCommand command;
     private final CoordinatorContext context;
@@ -54,7 +56,7 @@ public final class ForwardedPut extends Operation {
     private long hedgeNanos = NEVER;
 
     /** The outcome, while it is held back until {@link #releaseNanos}. */
-    private @Nullable PutOutcome decided;
+    private @Nullable Decision decided;
 
     /** When the next candidate is tried; {@link #NEVER} if there was none left to try. */
     private long retryNanos = NEVER;
@@ -79,7 +81,7 @@ public final class ForwardedPut extends Operation {
         this.command = (PutCommand) request.write();
         this.refusal = refusal;
         this.context = context;
-        this.candidates = new ForwardCandidates(this, request, beganNanos, context);
+        this.candidates = new ForwardCandidates(this, request, beganNanos, event, context);
     }
 
     /**
@@ -178,10 +180,11 @@ public final class ForwardedPut extends Operation {
             return context.proposer()
                     .propose(request, !candidates.silent().isEmpty() || indeterminate != null, event, context);
         }
+        PutRequest copy = candidates.nextCopy(event);
         // The table must not fill up between two records of a batch.
         return request.key().isRecord()
-                ? context.operations().admitted(() -> PutOperation.start(request, event, context))
-                : PutOperation.start(request, event, context);
+                ? context.operations().admitted(() -> PutOperation.start(copy, event, context))
+                : PutOperation.start(copy, event, context);
     }
 
     private void forward(NodeId candidate, EventContext event) {
@@ -249,6 +252,7 @@ public final class ForwardedPut extends Operation {
             case PutOutcome.Written written -> decide(written, attempt, event);
             case PutOutcome.Indeterminate unknown -> {
                 indeterminate = unknown;
+                candidates.mayHaveActed();
                 failedAt(attempt, event);
             }
             // The key remembers the refusal, so no other proposer carries the put out.
@@ -274,7 +278,7 @@ public final class ForwardedPut extends Operation {
             context.hedging().overtaken(candidates.silent().getFirst().node, event.nanos());
         }
         stopWaitingFor(winner);
-        decided = outcome;
+        decided = new Decision(outcome, winner);
         wake(event);
     }
 
@@ -385,7 +389,8 @@ public final class ForwardedPut extends Operation {
         }
         if (decided != null) {
             if (event.nanos() >= releaseNanos()) {
-                answer(decided, event);
+                candidates.remind(decided.winner, event);
+                answer(decided.outcome, event);
             }
         } else if (event.nanos() >= request.deadlineNanos()) {
             event.out().count(MetricEvent.REQUEST_TIMED_OUT);

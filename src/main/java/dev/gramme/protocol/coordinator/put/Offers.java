@@ -3,11 +3,13 @@ package dev.gramme.protocol.coordinator.put;
 import dev.gramme.model.request.Action;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.protocol.codec.CommandCodec;
 import dev.gramme.protocol.coordinator.CoordinatorContext;
 import dev.gramme.protocol.coordinator.PutRequest;
 import dev.gramme.protocol.coordinator.ReplyTarget;
+import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.ReadResult;
 
@@ -17,7 +19,8 @@ import dev.gramme.protocol.core.ReadResult;
  *
  * <p>So a put that may be hedged is forwarded as an <em>offer</em>, which ends at the time of the hedge. The receiver
  * declines an offer that has ended, and the sender does not answer its client while another offer is open. A copy is
- * thus taken only before the client can have written anything newer.
+ * thus taken only before the client can have written anything newer. If its version is then held up, the key recognises it
+ * among its {@link dev.gramme.model.version.RepeatedWrites}.
  *
  * <p>If the receiver's clock is ahead, it declines needlessly, and gets the put again without an offer. If it is
  * behind, offers last that much longer, but the time of a newer version ends them too.
@@ -29,9 +32,13 @@ public final class Offers {
     private Offers() {}
 
     /** Whether the sender may hedge this put, which must have just begun. */
-    static boolean suit(PutRequest request, CoordinatorContext context) {
+    static boolean suit(PutRequest request, ClusterState cluster, CoordinatorContext context) {
         Action action = ((PutCommand) request.write()).action();
         if (action instanceof Action.Restore || valueBytes(action) > MAX_HEDGED_BYTES) {
+            return false;
+        }
+        if (cluster.policy(request.key()) == ConflictPolicy.SIBLINGS
+                && !cluster.remembersRepeatedWrites(request.key())) {
             return false;
         }
         // The records of a batch must all reach the same coordinator.

@@ -15,6 +15,7 @@ import dev.gramme.model.request.RetriedWrite;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.VersionSet;
 import io.smallrye.mutiny.Uni;
@@ -64,7 +65,7 @@ class RetriedWriteTest {
         GetOutcome.Read read = (GetOutcome.Read) await(node.get(new GetCommand(KEY, command.options())));
         RetriedWrite found = RetriedWrite.find(command, read.versions());
         assertNotNull(found);
-        return (PutOutcome.Written) found.outcome(await(node.renew(found.keeping(read))), 2);
+        return (PutOutcome.Written) found.outcome(await(node.renew(found.keeping(read, ConflictPolicy.SIBLINGS))), 2);
     }
 
     private PutOutcome.Written written(PutCommand command) {

@@ -1,6 +1,5 @@
 package dev.gramme.it.torture.history;
 
-import dev.gramme.model.version.ReplacedWrites;
 import java.util.List;
 import java.util.Optional;
 
@@ -20,9 +19,7 @@ public record NumberedWrites(int acknowledged, boolean isNextUnknown) {
         if (siblings.stream().noneMatch(this::mayBeLast)) {
             return Optional.of("the last write is undone: " + this + " left " + siblings);
         }
-        // A node that is cut off may keep a copy until the key has forgotten its write: see docs/start/guarantees.md.
-        int oldestRemembered = acknowledged + (isNextUnknown ? 1 : 0) - ReplacedWrites.MAX_REPLACED;
-        return siblings.stream().allMatch(number -> mayBeLast(number) || number < oldestRemembered)
+        return siblings.stream().allMatch(this::mayBeLast)
                 ? Optional.empty()
                 : Optional.of("a write has acted twice: " + this + " left " + siblings);
     }

@@ -13,20 +13,28 @@ import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Views;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.protocol.dataplane.MiniCluster;
+import dev.gramme.protocol.message.Message;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** One copy of a write is acknowledged, and another reaches a node after later writes. */
 class HedgedWritesTest {
@@ -44,6 +52,15 @@ class HedgedWritesTest {
     private PutCommand copy(PutCommand command, long windowMillis) {
         return command.withOptions(command.options()
                 .withAttempt(new AttemptTimes(firstMillis, firstMillis + DELAY_MILLIS, firstMillis + windowMillis)));
+    }
+
+    /** Lets each node know that all others run this version. */
+    private static void introduceMembers(MiniCluster cluster) {
+        SortedMap<NodeId, Long> bootIds = new TreeMap<>();
+        cluster.ids.forEach(id -> bootIds.put(id, 1L));
+        ClusterView view = cluster.view();
+        cluster.ids.forEach(id -> cluster.setView(
+                id, Views.of(view.topology(), view.liveness(), new TreeSet<>(), new TreeMap<>(), bootIds)));
     }
 
     private void written(NodeId at, PutCommand command) {
@@ -166,5 +183,53 @@ class HedgedWritesTest {
     private static PutCommand patch(String idempotencyKey, String json) {
         Action change = Change.patch(Bytes.utf8(json)).asPatch(Bytes.utf8(idempotencyKey));
         return new PutCommand(KEY, CausalContext.EMPTY, 0, change, RequestOptions.DEFAULT);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_copy_that_a_cut_off_node_has_stored_in_time_is_recognised_after_many_writes(boolean isFirstCutOff) {
+        introduceMembers(three);
+        three.lost = flight -> flight.from().equals(c) || flight.to().equals(c);
+        three.send(c, isFirstCutOff ? first : second);
+        if (!isFirstCutOff) {
+            written(a, first);
+        }
+        written(a, second);
+        overwrite(100);
+        three.lost = flight -> false;
+
+        assertThat(texts(three.held(c, KEY))).containsExactly("hedged");
+        assertThat(values()).containsExactly("later");
+    }
+
+    @Test
+    void a_forwarding_node_reminds_the_first_coordinator_of_a_hedge_that_stays_silent() {
+        MiniCluster four = new MiniCluster(4, 3);
+        introduceMembers(four);
+        NodeId winner = four.owners(KEY).getFirst();
+        NodeId silent = four.owners(KEY).get(1);
+        NodeId entry = four.nonOwner(KEY);
+        CausalContext seen = four.put(entry, KEY, CausalContext.EMPTY, "usual").context();
+        List<Message> replies = new ArrayList<>();
+        four.lost = flight -> flight.from().equals(silent)
+                || (flight.to().equals(silent) && !(flight.message() instanceof Message.CoordinatePut))
+                || (flight.message() instanceof Message.CoordinatePutReply && replies.add(flight.message()));
+        four.send(entry, four.command(KEY, seen, "hedged"));
+        four.pass(20);
+        four.deliver(winner, entry, replies.getFirst());
+        four.pass(20);
+        for (int i = 0; i < 100; i++) {
+            four.put(winner, KEY, four.held(winner, KEY).context(), "later");
+        }
+        four.lost = flight -> false;
+
+        assertThat(texts(four.held(silent, KEY))).containsExactly("hedged");
+        GetOutcome.Read read = (GetOutcome.Read) four.get(winner, KEY, options(3, 0, true, 500));
+        assertThat(texts(read.visible())).containsExactly("later");
+    }
+
+    @Test
+    void a_reminder_makes_no_version() {
+        refused(a, write.withOptions(write.options().withCopy(RequestOptions.Copy.REMINDER)));
     }
 }
