@@ -63,7 +63,7 @@ public record RequestOptions(
     }
 
     /** Whether another coordinator may have this write too, from the client or from a node. */
-    public boolean isRepeated() {
+    public boolean isResent() {
         return copy != Copy.FIRST || (attempt != null && !attempt.isFirst());
     }
 

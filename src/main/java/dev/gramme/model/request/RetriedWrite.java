@@ -55,11 +55,11 @@ public record RetriedWrite(PutCommand command, Dot dot, long time, CausalContext
     /** Returns the command that stores what the read found: this write, or those that have replaced it since. */
     public Renewal keeping(GetOutcome.Read read, ConflictPolicy policy) {
         Renewal found = Renewal.replicateOnly(command.key(), read, command.options());
-        if (policy != ConflictPolicy.SIBLINGS || !command.options().isRepeated()) {
+        if (policy != ConflictPolicy.SIBLINGS || !command.options().isResent()) {
             return found;
         }
         VersionSet state =
-                found.replicaState().rememberingRepeated(command.action().idempotencyKey());
+                found.replicaState().rememberingResent(command.action().idempotencyKey());
         return new Renewal(found.key(), state, found.fence(), found.options());
     }
 

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>There is at most one {@linkplain ReplacedWrite entry} for each write. Only the newest {@value #MAX_REPLACED} are
  * kept, and of these only those that are at most {@link #REPLACED_WINDOW_MILLIS} older than the newest. The
- * {@link RepeatedWrites} come in addition: {@link #find} knows them, but {@link #size} and the indexes leave them out.
+ * {@link ResentWrites} come in addition: {@link #find} knows them, but {@link #size} and the indexes leave them out.
  *
  * <p>A join-semilattice under {@link #union}. The result depends only on the entries that were ever added: an entry
  * that a limit removes from a part of them would also be removed from the whole.
@@ -37,15 +37,15 @@ public final class ReplacedWrites {
 
     private final int size;
 
-    private final RepeatedWrites repeated;
+    private final ResentWrites resent;
 
     private ReplacedWrites(long[] fields) {
-        this(fields, RepeatedWrites.NONE);
+        this(fields, ResentWrites.NONE);
     }
 
-    private ReplacedWrites(long[] fields, RepeatedWrites repeated) {
+    private ReplacedWrites(long[] fields, ResentWrites resent) {
         this.fields = fields;
-        this.repeated = repeated;
+        this.resent = resent;
         this.size = fields.length / FIELDS;
     }
 
@@ -128,24 +128,24 @@ public final class ReplacedWrites {
         if (index >= 0) {
             return get(index);
         }
-        if (repeated.isEmpty() || size == 0 || idempotencyKey.isEmpty()) {
+        if (resent.isEmpty() || size == 0 || idempotencyKey.isEmpty()) {
             return null;
         }
-        ReplacedWrite older = repeated.findReplaced(ReplacedWrite.hash(idempotencyKey));
+        ReplacedWrite older = resent.findReplaced(ReplacedWrite.hash(idempotencyKey));
         return older == null || isTooOld(older.time(), Math.max(older.time(), time(size - 1))) ? null : older;
     }
 
-    public RepeatedWrites repeated() {
-        return repeated;
+    public ResentWrites resent() {
+        return resent;
     }
 
-    public ReplacedWrites withRepeated(RepeatedWrites writes) {
-        return writes.equals(repeated) ? this : new ReplacedWrites(fields, writes);
+    public ReplacedWrites withResent(ResentWrites writes) {
+        return writes.equals(resent) ? this : new ReplacedWrites(fields, writes);
     }
 
-    /** Notes which repeated writes are replaced, before the ordinary entries that say so are pushed out. */
-    ReplacedWrites keepingRepeated() {
-        return repeated.isEmpty() ? this : withRepeated(repeated.notingReplaced(keyHash -> hasKeyFrom(0, keyHash)));
+    /** Notes which resent writes are replaced, before the ordinary entries that say so are pushed out. */
+    ReplacedWrites keepingResent() {
+        return resent.isEmpty() ? this : withResent(resent.notingReplaced(keyHash -> hasKeyFrom(0, keyHash)));
     }
 
     private int indexOf(Bytes idempotencyKey) {
@@ -166,7 +166,7 @@ public final class ReplacedWrites {
      * union, it is returned itself.
      */
     public ReplacedWrites union(ReplacedWrites other) {
-        return unionOfEntries(other).withRepeated(repeated.union(other.repeated));
+        return unionOfEntries(other).withResent(resent.union(other.resent));
     }
 
     private ReplacedWrites unionOfEntries(ReplacedWrites other) {
@@ -263,20 +263,20 @@ public final class ReplacedWrites {
         }
         long[] appended = Arrays.copyOfRange(fields, size == MAX_REPLACED ? FIELDS : 0, fields.length + FIELDS);
         System.arraycopy(one, 0, appended, appended.length - FIELDS, FIELDS);
-        return new ReplacedWrites(appended, repeated);
+        return new ReplacedWrites(appended, resent);
     }
 
     /** Returns the same entries without the digests of values, which members with an older version do not know. */
     public ReplacedWrites withoutValueDigests() {
         long[] without = new long[fields.length];
         Arrays.setAll(without, at -> at % FIELDS == FIELDS - 1 ? 0 : fields[at]);
-        return new ReplacedWrites(without, repeated);
+        return new ReplacedWrites(without, resent);
     }
 
     /** Returns the entries whose dots the context's vector covers. A state can be encoded only with these. */
     ReplacedWrites coveredBy(CausalContext context) {
         return filtered(index -> context.contiguousCounterOf(actor(index)) >= counter(index))
-                .withRepeated(repeated.filtered(
+                .withResent(resent.filtered(
                         write -> context.contiguousCounterOf(write.dot().actor())
                                 >= write.dot().counter()));
     }
@@ -285,14 +285,14 @@ public final class ReplacedWrites {
     ReplacedWrites without(Bytes idempotencyKey) {
         int found = indexOf(idempotencyKey);
         ReplacedWrites others = found < 0 ? this : filtered(index -> index != found);
-        return others.withRepeated(repeated.filtered(write -> write.keyHash() != ReplacedWrite.hash(idempotencyKey)));
+        return others.withResent(resent.filtered(write -> write.keyHash() != ReplacedWrite.hash(idempotencyKey)));
     }
 
     @Override
     public boolean equals(Object other) {
         return other instanceof ReplacedWrites writes
                 && Arrays.equals(fields, writes.fields)
-                && repeated.equals(writes.repeated);
+                && resent.equals(writes.resent);
     }
 
     @Override
@@ -303,7 +303,7 @@ public final class ReplacedWrites {
     @Override
     public String toString() {
         return "ReplacedWrites[entries="
-                + IntStream.range(0, size).mapToObj(this::get).toList() + (repeated.isEmpty() ? "" : ", " + repeated)
+                + IntStream.range(0, size).mapToObj(this::get).toList() + (resent.isEmpty() ? "" : ", " + resent)
                 + "]";
     }
 }

@@ -199,23 +199,23 @@ public record VersionSet(
         return new VersionSet(context, siblings, replaced.with(ReplacedWrite.of(version, time)));
     }
 
-    /** Counts the write with this idempotency key among the {@link RepeatedWrites}, if the state knows it. */
-    public VersionSet rememberingRepeated(Bytes idempotencyKey) {
+    /** Counts the write with this idempotency key among the {@link ResentWrites}, if the state knows it. */
+    public VersionSet rememberingResent(Bytes idempotencyKey) {
         Version current = find(idempotencyKey);
         ReplacedWrite write =
                 current == null ? replaced.find(idempotencyKey) : ReplacedWrite.of(current, current.time());
         return write == null
                 ? this
                 : withReplaced(
-                        replaced.withRepeated(replaced.repeated().with(write)).keepingRepeated());
+                        replaced.withResent(replaced.resent().with(write)).keepingResent());
     }
 
-    public boolean hasRepeatedWrites() {
-        return !replaced.repeated().isEmpty();
+    public boolean hasResentWrites() {
+        return !replaced.resent().isEmpty();
     }
 
-    public VersionSet withoutRepeatedWrites() {
-        return withReplaced(replaced.withRepeated(RepeatedWrites.NONE));
+    public VersionSet withoutResentWrites() {
+        return withReplaced(replaced.withResent(ResentWrites.NONE));
     }
 
     private VersionSet withReplaced(ReplacedWrites writes) {
@@ -419,7 +419,7 @@ public record VersionSet(
             return this;
         }
         return switch (policy) {
-            case SIBLINGS, MERGE, STRONG -> ConflictRules.dropReplaced(withReplaced(replaced.keepingRepeated()));
+            case SIBLINGS, MERGE, STRONG -> ConflictRules.dropReplaced(withReplaced(replaced.keepingResent()));
             case LAST_WRITE_WINS -> ConflictRules.keepLatest(this);
         };
     }

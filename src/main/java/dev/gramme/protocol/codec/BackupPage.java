@@ -94,7 +94,7 @@ public record BackupPage(boolean states, List<Message.KeyState> keyStates, boole
     /** Returns the oldest format that can express the states. */
     private int format() {
         if (keyStates.stream()
-                .anyMatch(each -> each.state().hasStubs() || each.state().hasRepeatedWrites())) {
+                .anyMatch(each -> each.state().hasStubs() || each.state().hasResentWrites())) {
             return FORMAT;
         }
         int format = FORMAT_WITHOUT_DOTS;

@@ -163,7 +163,7 @@ public final class Formats {
     /** Asking whether a copy is intact, and the answers of owners that have lost data. */
     public static final int LOST_PARTITIONS = 16;
 
-    /** The times of a write that its client may hedge, and the repeated writes of a state. */
+    /** The times of a write that its client may hedge, and the resent writes of a state. */
     public static final int HEDGED_WRITES = 16;
 
     /** The messages by which members compare their clocks. */

@@ -182,7 +182,7 @@ final class MessageFormats {
      * values. Nor must it get a key of a strong bucket, in which it would take plain writes.
      */
     private static int ofState(VersionSet state) {
-        if (state.hasRepeatedWrites()) {
+        if (state.hasResentWrites()) {
             return Formats.HEDGED_WRITES;
         }
         for (Version sibling : state.siblings()) {
@@ -232,7 +232,7 @@ final class MessageFormats {
                 ofAction,
                 max(
                         ofMode,
-                        when(put.options().attempt() != null || put.options().isRepeated(), Formats.HEDGED_WRITES)),
+                        when(put.options().attempt() != null || put.options().isResent(), Formats.HEDGED_WRITES)),
                 put.requestTime() != 0 ? Formats.DOTS : when(expires, Formats.EXPIRY));
     }
 

@@ -9,9 +9,9 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Register;
-import dev.gramme.model.version.RepeatedWrites;
 import dev.gramme.model.version.ReplacedWrite;
 import dev.gramme.model.version.ReplacedWrites;
+import dev.gramme.model.version.ResentWrites;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import java.util.ArrayList;
@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>if it has a register, the number {@link #REGISTER_MARKER}, the accepted and the promised ballot, and the recent
  *       requests; and if it is locked, {@link #LOCK_MARKER}, the transaction, its attempt and the lock's dot; and in a
  *       bucket with a history, {@link #CHANGES_MARKER} and the unsent changes;
- *   <li>in format 16, if there are {@link RepeatedWrites}, {@link #REPEATED_MARKER}, their number, and each like a
+ *   <li>in format 16, if there are {@link ResentWrites}, {@link #RESENT_MARKER}, their number, and each like a
  *       replaced write, with a flag;
  *   <li>in format 7, the number {@link #FORMAT_SEVEN_MARKER} and the dots of the context beyond its vector; in format
  *       13, {@link #RANGES_MARKER} and the ranges of these dots;
@@ -74,8 +74,8 @@ public final class StateCodec {
     /** Stands there after a register and its lock, before its unsent changes. Since format 14. */
     static final int CHANGES_MARKER = LOCK_MARKER + 1;
 
-    /** Stands there before the repeated writes. Since format 16. */
-    private static final int REPEATED_MARKER = CHANGES_MARKER + 1;
+    /** Stands there before the resent writes. Since format 16. */
+    private static final int RESENT_MARKER = CHANGES_MARKER + 1;
 
     private StateCodec() {}
 
@@ -127,7 +127,7 @@ public final class StateCodec {
                 + 18 * state.context().size()
                 + 28 * state.context().ranges().size()
                 + 28 * state.replaced().size()
-                + 29 * state.replaced().repeated().entries().size();
+                + 29 * state.replaced().resent().entries().size();
         for (Version sibling : state.siblings()) {
             size += sizeHint(sibling.content());
         }
@@ -158,8 +158,8 @@ public final class StateCodec {
         if (register != null) {
             StrongCodec.writeRegister(out.count(REGISTER_MARKER), register);
         }
-        if (state.hasRepeatedWrites()) {
-            writeRepeated(out.count(REPEATED_MARKER), state);
+        if (state.hasResentWrites()) {
+            writeResent(out.count(RESENT_MARKER), state);
         }
         boolean formatSeven = needsFormatSeven(state);
         if (state.context().hasLongRanges()) {
@@ -179,10 +179,10 @@ public final class StateCodec {
         }
     }
 
-    private static void writeRepeated(ByteWriter out, VersionSet state) {
-        List<RepeatedWrites.Entry> entries = state.replaced().repeated().entries();
+    private static void writeResent(ByteWriter out, VersionSet state) {
+        List<ResentWrites.Entry> entries = state.replaced().resent().entries();
         out.count(entries.size());
-        for (RepeatedWrites.Entry entry : entries) {
+        for (ResentWrites.Entry entry : entries) {
             ReplacedWrite write = entry.write();
             out.int64(write.keyHash()).int64(write.time());
             out.count(state.context().indexOf(write.dot().actor()))
@@ -205,7 +205,7 @@ public final class StateCodec {
             siblings.add(new Version(dot, time, readContent(in, flags), (flags & CONTIGUOUS) != 0));
         }
         Register register = readRegister(in, siblings);
-        RepeatedWrites repeated = readRepeated(in, context);
+        ResentWrites resent = readResent(in, context);
         // The next byte is the number of replaced writes, or else a marker, higher than that number can be, which
         // announces an optional part before them.
         int marker = in.peek("replaced writes");
@@ -217,7 +217,7 @@ public final class StateCodec {
         CausalContext seen = hasRanges
                 ? ContextCodec.readRanges(in, context)
                 : formatSeven ? ContextCodec.readDots(in, context) : context;
-        ReplacedWrites replaced = readReplaced(in, context, formatSeven).withRepeated(repeated);
+        ReplacedWrites replaced = readReplaced(in, context, formatSeven).withResent(resent);
         VersionSet state = new VersionSet(seen, siblings, replaced, register);
         // Each state has only one valid encoding.
         if (formatSeven && !needsFormatSeven(state) || hasRanges && !seen.hasLongRanges()) {
@@ -237,25 +237,25 @@ public final class StateCodec {
         return StrongCodec.readRegister(in);
     }
 
-    private static RepeatedWrites readRepeated(ByteReader in, CausalContext context) {
-        if (in.peek("replaced writes") != REPEATED_MARKER) {
-            return RepeatedWrites.NONE;
+    private static ResentWrites readResent(ByteReader in, CausalContext context) {
+        if (in.peek("replaced writes") != RESENT_MARKER) {
+            return ResentWrites.NONE;
         }
-        in.u8("the marker of repeated writes");
-        List<RepeatedWrites.Entry> entries = new ArrayList<>();
-        for (int left = in.count("repeated writes", RepeatedWrites.MAX_REPEATED); left > 0; left--) {
+        in.u8("the marker of resent writes");
+        List<ResentWrites.Entry> entries = new ArrayList<>();
+        for (int left = in.count("resent writes", ResentWrites.MAX_RESENT); left > 0; left--) {
             ReplacedWrite write = new ReplacedWrite(
-                    in.int64("the key of a repeated write"),
-                    in.int64("the time of a repeated write"),
-                    readDot(in, context, "a repeated write"),
+                    in.int64("the key of a resent write"),
+                    in.int64("the time of a resent write"),
+                    readDot(in, context, "a resent write"),
                     in.int32("the digest of a value"));
-            entries.add(new RepeatedWrites.Entry(write, in.flag("whether a write is replaced")));
+            entries.add(new ResentWrites.Entry(write, in.flag("whether a write is replaced")));
         }
-        RepeatedWrites repeated = RepeatedWrites.of(entries.stream());
-        if (repeated.isEmpty() || !repeated.entries().equals(entries)) {
-            throw in.malformed("repeated writes missing, out of order, or twice");
+        ResentWrites resent = ResentWrites.of(entries.stream());
+        if (resent.isEmpty() || !resent.entries().equals(entries)) {
+            throw in.malformed("resent writes missing, out of order, or twice");
         }
-        return repeated;
+        return resent;
     }
 
     private static Dot readDot(ByteReader in, CausalContext context, String what) {

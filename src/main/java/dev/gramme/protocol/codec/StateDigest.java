@@ -10,9 +10,9 @@ import dev.gramme.model.version.DotRange;
 import dev.gramme.model.version.Hashes;
 import dev.gramme.model.version.KeyLock;
 import dev.gramme.model.version.Register;
-import dev.gramme.model.version.RepeatedWrites;
 import dev.gramme.model.version.ReplacedWrite;
 import dev.gramme.model.version.ReplacedWrites;
+import dev.gramme.model.version.ResentWrites;
 import dev.gramme.model.version.Stub;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
@@ -59,7 +59,7 @@ public final class StateDigest {
             hash = mix(hash ^ replaced.actor(i));
             hash = mix(hash ^ replaced.counter(i));
         }
-        for (RepeatedWrites.Entry entry : replaced.repeated().entries()) {
+        for (ResentWrites.Entry entry : replaced.resent().entries()) {
             ReplacedWrite write = entry.write();
             hash = with(mix(mix(hash ^ write.keyHash()) ^ write.time()), write.dot()) + (entry.isReplaced() ? 1 : 0);
         }

@@ -30,7 +30,7 @@ import java.util.function.UnaryOperator;
  *       vector, the digests of replaced values, the time at which a put was requested, and the failure for a reused
  *       idempotency key.
  *   <li>Long ranges of such dots ({@link Formats#RANGES}).
- *   <li>Which writes were repeated. An older member forgets them as soon as any other write.
+ *   <li>Which writes were resent. An older member forgets them as soon as any other write.
  *   <li>That an owner has lost data. To an older member it is only incomplete, or unavailable.
  *   <li>The request to return a changed document. The node that asks then reads it afterwards.
  * </ul>
@@ -49,8 +49,7 @@ public final class FormatDowngrade {
     public static Message of(Message message, int understands) {
         Message plain = understands < Formats.LOST_PARTITIONS ? withoutLosses(message) : message;
         if (understands < Formats.HEDGED_WRITES && MessageCodec.formatOf(plain) >= Formats.HEDGED_WRITES) {
-            plain = convert(
-                    plain, VersionSet::withoutRepeatedWrites, UnaryOperator.identity(), UnaryOperator.identity());
+            plain = convert(plain, VersionSet::withoutResentWrites, UnaryOperator.identity(), UnaryOperator.identity());
         }
         return withOlderContents(plain, understands);
     }

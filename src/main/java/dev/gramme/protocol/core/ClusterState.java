@@ -103,8 +103,8 @@ public record ClusterState(ClusterView view, Catalogue buckets, PurgeFences purg
         return view.forWrites(partition);
     }
 
-    /** Whether this key keeps {@link dev.gramme.model.version.RepeatedWrites}. Other policies have no need of them. */
-    public boolean remembersRepeatedWrites(Key key) {
+    /** Whether this key keeps {@link dev.gramme.model.version.ResentWrites}. Other policies have no need of them. */
+    public boolean remembersResentWrites(Key key) {
         return policy(key) == ConflictPolicy.SIBLINGS && view().newestFormatOfAll() >= Formats.HEDGED_WRITES;
     }
 }

@@ -118,8 +118,8 @@ final class VersionWriter {
         } else {
             out.count(MetricEvent.PUT_RETRY_COLLAPSED);
         }
-        if (command.options().isRepeated() && event.cluster().remembersRepeatedWrites(key)) {
-            made = made.with(made.state().rememberingRepeated(content.idempotencyKey()));
+        if (command.options().isResent() && event.cluster().remembersResentWrites(key)) {
+            made = made.with(made.state().rememberingResent(content.idempotencyKey()));
         }
         VersionSet visible = made.state().resolve(policy).unexpired(event.now().wallMillis());
         int siblings = visible.values().size() + (content.tombstone() ? 1 : 0);

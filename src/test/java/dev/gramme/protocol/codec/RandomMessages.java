@@ -42,9 +42,9 @@ import dev.gramme.model.version.DotRange;
 import dev.gramme.model.version.KeyLock;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Register;
-import dev.gramme.model.version.RepeatedWrites;
 import dev.gramme.model.version.ReplacedWrite;
 import dev.gramme.model.version.ReplacedWrites;
+import dev.gramme.model.version.ResentWrites;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.message.BulkPiece;
@@ -464,8 +464,8 @@ final class RandomMessages {
             ReplacedWrite entry = new ReplacedWrite(number(), number(), dot, random.nextInt(3) - 1);
             replaced = replaced.with(entry);
             if (random.nextInt(8) == 0) {
-                replaced = replaced.withRepeated(
-                        new RepeatedWrites(List.of(new RepeatedWrites.Entry(entry, random.nextBoolean()))));
+                replaced = replaced.withResent(
+                        new ResentWrites(List.of(new ResentWrites.Entry(entry, random.nextBoolean()))));
             }
         }
         return replaced;

@@ -40,7 +40,7 @@ class HedgedForwardsTest {
         }
     };
 
-    private static final Tampering FORGETS_REPEATS = new Tampering() {
+    private static final Tampering FORGETS_RESENT = new Tampering() {
         @Override
         public Event event(NodeId self, Event event) {
             return event instanceof DataEvent.Received(NodeId from, Message.CoordinatePut put)
@@ -75,7 +75,7 @@ class HedgedForwardsTest {
 
     @Test
     void a_key_that_forgets_hedged_writes_as_soon_as_others_is_caught() {
-        assertThat(wrongReads(ConflictPolicy.SIBLINGS, Sickness.SLOW_REPLIES, FORGETS_REPEATS))
+        assertThat(wrongReads(ConflictPolicy.SIBLINGS, Sickness.SLOW_REPLIES, FORGETS_RESENT))
                 .isNotEmpty();
     }
 

@@ -155,7 +155,7 @@ final class ForwardCandidates {
     }
 
     private boolean isRemembered(EventContext event) {
-        return !request.isStrong() && event.cluster().remembersRepeatedWrites(request.key());
+        return !request.isStrong() && event.cluster().remembersResentWrites(request.key());
     }
 
     private PutCommand as(RequestOptions.Copy copy) {

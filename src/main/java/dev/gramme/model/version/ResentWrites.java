@@ -15,11 +15,11 @@ import org.jspecify.annotations.Nullable;
  * ordinary write by then, and would show that version as a sibling. So {@link ReplacedWrites} keeps these few writes
  * apart, where ordinary ones don't push them out. Immutable, and a join-semilattice under {@link #union}.
  *
- * @param entries at most {@value #MAX_REPEATED}, the oldest first
+ * @param entries at most {@value #MAX_RESENT}, the oldest first
  */
-public record RepeatedWrites(List<Entry> entries) {
-    public static final int MAX_REPEATED = 32;
-    public static final RepeatedWrites NONE = new RepeatedWrites(List.of());
+public record ResentWrites(List<Entry> entries) {
+    public static final int MAX_RESENT = 32;
+    public static final ResentWrites NONE = new ResentWrites(List.of());
 
     private static final Comparator<ReplacedWrite> ORDER = Comparator.comparingLong(ReplacedWrite::time)
             .thenComparingLong(ReplacedWrite::keyHash)
@@ -30,11 +30,11 @@ public record RepeatedWrites(List<Entry> entries) {
     public record Entry(ReplacedWrite write, boolean isReplaced) {}
 
     /** Sorts the entries, joins those of the same version, and keeps the newest. */
-    public static RepeatedWrites of(Stream<Entry> entries) {
+    public static ResentWrites of(Stream<Entry> entries) {
         SortedMap<ReplacedWrite, Boolean> joined = new TreeMap<>(ORDER);
         entries.forEach(entry -> joined.merge(entry.write, entry.isReplaced, Boolean::logicalOr));
-        return new RepeatedWrites(joined.entrySet().stream()
-                .skip(Math.max(0, joined.size() - MAX_REPEATED))
+        return new ResentWrites(joined.entrySet().stream()
+                .skip(Math.max(0, joined.size() - MAX_RESENT))
                 .map(each -> new Entry(each.getKey(), each.getValue()))
                 .toList());
     }
@@ -43,20 +43,20 @@ public record RepeatedWrites(List<Entry> entries) {
         return entries.isEmpty();
     }
 
-    RepeatedWrites union(RepeatedWrites other) {
+    ResentWrites union(ResentWrites other) {
         return other.isEmpty() || equals(other) ? this : of(Stream.concat(entries.stream(), other.entries.stream()));
     }
 
     /** Adds a write, unless it is known. */
-    RepeatedWrites with(ReplacedWrite write) {
+    ResentWrites with(ReplacedWrite write) {
         return entries.stream().anyMatch(entry -> entry.write.keyHash() == write.keyHash())
                 ? this
                 : of(Stream.concat(entries.stream(), Stream.of(new Entry(write, false))));
     }
 
     /** @param isReplaced takes the hash of an idempotency key */
-    RepeatedWrites notingReplaced(LongPredicate isReplaced) {
-        return union(new RepeatedWrites(entries.stream()
+    ResentWrites notingReplaced(LongPredicate isReplaced) {
+        return union(new ResentWrites(entries.stream()
                 .filter(entry -> !entry.isReplaced && isReplaced.test(entry.write.keyHash()))
                 .map(entry -> new Entry(entry.write, true))
                 .toList()));
@@ -72,7 +72,7 @@ public record RepeatedWrites(List<Entry> entries) {
         return null;
     }
 
-    RepeatedWrites filtered(Predicate<ReplacedWrite> isKept) {
+    ResentWrites filtered(Predicate<ReplacedWrite> isKept) {
         return isEmpty() ? this : of(entries.stream().filter(entry -> isKept.test(entry.write)));
     }
 }
