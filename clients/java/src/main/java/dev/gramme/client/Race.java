@@ -146,11 +146,7 @@ final class Race {
                 .answers
                 .thenApply(answers -> answers.get(0).status() < 300)
                 .completeOnTimeout(false, delayNanos, TimeUnit.NANOSECONDS)
-                .thenAccept(isStored -> {
-                    if (!isStored) {
-                        sender.apply(winner.node);
-                    }
-                });
+                .thenCompose(isStored -> isStored ? winner.answers : sender.apply(winner.node));
     }
 
     private CompletableFuture<List<List<Answer>>> end(String reason) {
