@@ -2,6 +2,7 @@ package dev.gramme.storage;
 
 import dev.gramme.storage.directory.DataDirectory;
 import dev.gramme.storage.directory.Disk;
+import dev.gramme.storage.file.InnerPageCache;
 import dev.gramme.storage.file.MarkedVersions;
 import dev.gramme.storage.file.UnavailableFiles;
 import dev.gramme.storage.file.WriteBuffers;
@@ -25,7 +26,8 @@ public record StorageContext(
         UnavailableFiles unavailableFiles,
         WriteBuffers buffers,
         MarkedVersions marked,
-        FilterCache filters) {
+        FilterCache filters,
+        InnerPageCache innerPages) {
     public StorageContext(StorageSettings settings, DataDirectory directory, Disk disk) {
         this(
                 settings,
@@ -34,7 +36,8 @@ public record StorageContext(
                 new UnavailableFiles(),
                 new WriteBuffers(),
                 new MarkedVersions(),
-                new FilterCache(settings.memory().filterBytes()));
+                new FilterCache(settings.memory().filterBytes()),
+                new InnerPageCache(settings.memory().innerPageBytes()));
     }
 
     /** Q. Where files are numbered by partition, as in the {@link CheckpointFile}, the hint file has this number. */

@@ -6,7 +6,7 @@ package dev.gramme.storage;
  *
  * @param stateCacheBytes of cached states, for all data loops together
  * @param openFileBytes of the Bloom filters and the page offsets of open partition files. The files have no cache for
- *     the pages themselves, but rely on the operating system's: a large cache in the heap lengthens the collector's
+ *     their blocks, but rely on the operating system's: a large cache in the heap lengthens the collector's
  *     pauses
  * @param unflushedBytes of states that are only in memory and in the commit log, until a checkpoint writes them to the
  *     files. If there are more, writes are refused. (The log's queue alone can't bound them, because states that the
@@ -50,6 +50,11 @@ public record StorageMemory(long stateCacheBytes, long openFileBytes, long unflu
     /** The size of the cache for ranges of deleted keys, which listings skip. Each partition has an equal share. */
     public long gapBytes() {
         return stateCacheBytes / 8;
+    }
+
+    /** The size of the cache for the files' inner pages, which take about 25 bytes for each block. */
+    public long innerPageBytes() {
+        return stateCacheBytes / 4;
     }
 
     /** The size of the cache for Bloom filters, which take 1.5 bytes for each key in each run of a file. */

@@ -51,6 +51,13 @@ final class ListResponder {
     }
 
     void answer(ListRequest request, EventContext event, BiConsumer<ListReply, EventContext> then) {
+        boolean isOfOneKey =
+                request instanceof ListRequest.Keys keys && keys.range().isOfOneKey();
+        answer(request, isOfOneKey ? ReadLane.RECORDS : ReadLane.LARGE, event, then);
+    }
+
+    private void answer(
+            ListRequest request, ReadLane lane, EventContext event, BiConsumer<ListReply, EventContext> then) {
         int partition = request.partition();
         if (!mayAnswer(request, event.cluster())) {
             then.accept(request.refusal(ReplicaStatus.NOT_OWNER), event);
@@ -66,7 +73,11 @@ final class ListResponder {
                         : PurgeFence.NONE;
                 read(
                         request,
-                        () -> store.list(partition, keys.range(), keys.maxKeys(), keys.withStates(), wallMillis),
+                        lane,
+                        () -> lane == ReadLane.RECORDS
+                                ? store.listSmall(
+                                        partition, keys.range(), keys.maxKeys(), keys.withStates(), wallMillis)
+                                : store.list(partition, keys.range(), keys.maxKeys(), keys.withStates(), wallMillis),
                         page -> new ListReply.Keys(
                                 keys.id(),
                                 event.cluster().statusFor(request.ring(), incompletePartitions.statusOf(partition)),
@@ -84,6 +95,7 @@ final class ListResponder {
             case ListRequest.Buckets buckets ->
                 read(
                         request,
+                        lane,
                         () -> store.buckets(partition, buckets.after()),
                         page -> new ListReply.Buckets(
                                 buckets.id(),
@@ -131,6 +143,7 @@ final class ListResponder {
      */
     private <P> void read(
             ListRequest request,
+            ReadLane lane,
             Supplier<P> read,
             Function<P, ListReply> toReply,
             EventContext event,
@@ -139,10 +152,19 @@ final class ListResponder {
                 .reads()
                 .readPage(
                         request.partition(),
-                        ReadLane.LARGE,
+                        lane,
                         read,
                         event,
-                        (page, at) -> then.accept(replyOrRefusal(request, () -> toReply.apply(page.get())), at),
+                        (page, at) -> {
+                            ListReply reply;
+                            try {
+                                reply = replyOrRefusal(request, () -> toReply.apply(page.get()));
+                            } catch (LargeStateException tooLargeForLane) {
+                                answer(request, ReadLane.LARGE, at, then);
+                                return;
+                            }
+                            then.accept(reply, at);
+                        },
                         at -> answer(request, at, then));
     }
 

@@ -186,6 +186,13 @@ public interface ReplicaStore {
     KeyPage list(int partition, KeyRange range, int maxKeys, boolean withStates, long wallMillis);
 
     /**
+     * As {@link #list}, for the records of one key, and with little memory.
+     *
+     * @throws LargeStateException if the page needs a large state
+     */
+    KeyPage listSmall(int partition, KeyRange range, int maxKeys, boolean withStates, long wallMillis);
+
+    /**
      * Estimates what {@code partition} holds of each bucket, for some buckets that follow {@code after}.
      *
      * @param after empty for the first page

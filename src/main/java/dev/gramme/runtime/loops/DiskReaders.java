@@ -23,8 +23,11 @@ public final class DiskReaders implements AutoCloseable {
     /** A cloud volume needs about this many reads in flight to reach its throughput. */
     static final int SMALL_READS = 64;
 
+    /** A page of records holds up to twice as many bytes as a small state. */
+    private static final int RECORD_READS = 32;
+
     /**
-     * Each lane but the small one gets one permit per this much heap. A read may hold two copies of all siblings of the
+     * Each of the other lanes gets one permit per this much heap. A read may hold two copies of all siblings of the
      * largest key.
      */
     private static final long HEAP_BYTES_PER_LARGE_READ = 128 << 20;
@@ -48,7 +51,11 @@ public final class DiskReaders implements AutoCloseable {
         this.onFailure = onFailure;
         int largeReads = Math.clamp(heapBytes / HEAP_BYTES_PER_LARGE_READ, MIN_LARGE_READS, MAX_LARGE_READS);
         for (ReadLane lane : ReadLane.values()) {
-            int width = lane == ReadLane.SMALL ? SMALL_READS : largeReads;
+            int width = switch (lane) {
+                case SMALL -> SMALL_READS;
+                case RECORDS -> RECORD_READS;
+                case LARGE, BACKGROUND, BULK -> largeReads;
+            };
             String name = "gramme-read-" + lane.name().toLowerCase(Locale.ROOT) + "-";
             ThreadPoolExecutor threads = new ThreadPoolExecutor(
                     width,

@@ -65,6 +65,15 @@ public final class IndexKeys {
         return Arrays.copyOf(key, key.length - END_OF_KEY_BYTES);
     }
 
+    /** Returns where the sort key begins, in an index key that begins at {@code start}. */
+    public static int startOfSortKey(byte[] bytes, int start) {
+        int zero = StateKeys.indexOfZero(bytes, start);
+        do {
+            zero = StateKeys.indexOfZero(bytes, zero + 1);
+        } while (zero >= 0 && bytes[zero + 1] != 1);
+        return zero < 0 ? bytes.length : zero + END_OF_KEY_BYTES;
+    }
+
     /** @throws StoreBrokenException if these bytes are no index key */
     public static FullName name(byte[] indexKey) {
         try {

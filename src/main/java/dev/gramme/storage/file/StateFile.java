@@ -189,6 +189,11 @@ public final class StateFile {
         return new BrokenFileException(file, "was closed", new ClosedChannelException());
     }
 
+    /** The file must be open for writing. */
+    public void cacheInnerPagesIn(InnerPageCache cache) {
+        ((WritableStoreFile) store.getFileStore()).cacheInnerPagesIn(cache);
+    }
+
     /** Sets how long MVStore keeps pages that nothing needs any more. */
     public void keepOldPages(int millis) {
         store.setRetentionTime(millis);

@@ -128,7 +128,7 @@ abstract class StoreFile extends RandomAccessStore {
     }
 
     @Override
-    public ByteBuffer readFully(SFChunk chunk, long offset, int length) {
+    public ByteBuffer readFully(@Nullable SFChunk chunk, long offset, int length) {
         try {
             return readFully(channel, offset, length);
         } catch (MVStoreException failure) {

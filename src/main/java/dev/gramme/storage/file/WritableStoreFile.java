@@ -22,6 +22,8 @@ final class WritableStoreFile extends StoreFile {
 
     private final AtomicLong writtenBytes = new AtomicLong();
 
+    private volatile InnerPageCache.@Nullable Part innerPages;
+
     private WritableStoreFile(Map<String, Object> config, long block, FileChannel channel, WriteBuffers buffers) {
         super(config, block, channel);
         this.buffers = buffers;
@@ -64,6 +66,10 @@ final class WritableStoreFile extends StoreFile {
             throw DataUtils.newMVStoreException(
                     DataUtils.ERROR_READING_FAILED, "Could not open file {0}", name, failure);
         }
+    }
+
+    void cacheInnerPagesIn(InnerPageCache cache) {
+        innerPages = cache.newPart();
     }
 
     long writtenBytes() {
@@ -114,7 +120,15 @@ final class WritableStoreFile extends StoreFile {
     }
 
     @Override
-    public ByteBuffer readFully(SFChunk chunk, long offset, int length) {
+    public ByteBuffer readFully(@Nullable SFChunk chunk, long offset, int length) {
+        InnerPageCache.Part cache = innerPages;
+        // Headers and footers are read without a chunk.
+        return cache == null || chunk == null
+                ? readFile(chunk, offset, length)
+                : cache.read(chunk.version, offset, length, () -> readFile(chunk, offset, length));
+    }
+
+    private ByteBuffer readFile(@Nullable SFChunk chunk, long offset, int length) {
         buffers.read(length);
         return super.readFully(chunk, offset, length);
     }

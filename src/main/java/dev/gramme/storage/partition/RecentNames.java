@@ -20,6 +20,7 @@ final class RecentNames implements NameSource {
     private final PackedMap names;
     private final Direction direction;
     private final boolean withStates;
+    private final KeyPageScan.Request request;
 
     private @Nullable Iterator<PackedMap.Entry> entries;
     private PackedMap.@Nullable Entry current;
@@ -27,6 +28,7 @@ final class RecentNames implements NameSource {
 
     RecentNames(RecentStates memtable, Section section, KeyPageScan.Request request) {
         this.memtable = memtable;
+        this.request = request;
         this.names = section == Section.RECORDS ? memtable.recordsByName() : memtable.keysByName();
         this.direction = Direction.of(request.range());
         this.withStates = section == Section.RECORDS && request.withStates();
@@ -60,12 +62,19 @@ final class RecentNames implements NameSource {
             return null;
         }
         byte[] record = RecentStates.recordIn(current.value());
-        MemtableEntry entry = memtable.get(record, withStates ? PackedMap.WHOLE : MemtableEntry.HEADER_BYTES);
+        MemtableEntry entry = withStates ? whole(record) : memtable.get(record, MemtableEntry.HEADER_BYTES);
         if (entry != null && !withStates && entry.visibility() == Visibility.UNCERTAIN) {
-            entry = memtable.get(record, PackedMap.WHOLE);
+            entry = whole(record);
         }
         // A null entry has just been moved to the file.
         return entry == null ? null : new Stored(entry.visibility(), entry.digest(), entry::state);
+    }
+
+    private @Nullable MemtableEntry whole(byte[] record) {
+        // One byte more than the limit shows that the state exceeds it.
+        MemtableEntry entry = memtable.get(record, (int) Math.min(PackedMap.WHOLE, request.maxStateBytes() + 1L));
+        request.checkStateBytes(entry == null ? 0 : entry.bytes().length);
+        return entry;
     }
 
     @Override

@@ -285,7 +285,13 @@ public final class StateStore implements ReplicaStore {
 
     @Override
     public KeyPage list(int partition, KeyRange range, int maxKeys, boolean withStates, long wallMillis) {
-        return reader.list(partition, new KeyPageScan.Request(range, maxKeys, withStates, wallMillis));
+        return reader.list(partition, new KeyPageScan.Request(range, maxKeys, withStates, wallMillis, PackedMap.WHOLE));
+    }
+
+    @Override
+    public KeyPage listSmall(int partition, KeyRange range, int maxKeys, boolean withStates, long wallMillis) {
+        return reader.list(
+                partition, new KeyPageScan.Request(range, maxKeys, withStates, wallMillis, KeyPageScan.PAGE_BYTES));
     }
 
     /** How many entries of memtables and runs all listings have read. */

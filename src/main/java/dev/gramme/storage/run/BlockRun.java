@@ -1,12 +1,16 @@
 package dev.gramme.storage.run;
 
+import dev.gramme.model.version.Bytes;
+import dev.gramme.storage.file.IndexKeys;
 import dev.gramme.storage.file.StateFile;
 import dev.gramme.storage.file.StateFormat;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.h2.mvstore.Cursor;
 import org.h2.mvstore.RootReference;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A sorted run of a partition's file. It is an MVStore map of its own, whose values are called <em>pages</em>: the
  * compressed {@linkplain Block blocks} of entries, each under the lowest key of its range, then the Bloom filters, the
- * {@link RunSummary}, and the {@linkplain #endOfStretch stretches}. {@link RunWriter} writes it once, and it never
+ * {@link ParentFilters}, the {@link RunSummary}, and the {@linkplain #endOfStretch stretches}. {@link RunWriter} writes it once, and it never
  * changes.
  *
  * <p>No block spans two sections, and each block names the start of the next, so a missing block makes a read fail.
@@ -26,6 +30,9 @@ final class BlockRun implements Run {
 
     static final byte[] SUMMARY = {0x7F};
 
+    private static final int MAX_EMPTY_PREFIXES = 8;
+    private static final int MAX_EMPTY_PREFIX_BYTES = 256;
+
     private final StateFile store;
     private final long id;
     /** A merge empties the map while older snapshots still read from this root. */
@@ -35,6 +42,10 @@ final class BlockRun implements Run {
     private final FilterCache cache;
     /** By filter, its handle in the cache; 0 if it was never loaded. Each filter covers one range of tokens. */
     private final AtomicLongArray filterHandles;
+    /** Null until a page of records needs them. */
+    private volatile @Nullable ParentFilters parents;
+    /** The newest first. Threads may overwrite each other's additions, which only costs a read. */
+    private volatile List<byte[]> emptyPrefixes = List.of();
 
     /** @param filterHandles of those first filters that are in the cache already */
     BlockRun(StateFile store, long id, FilterCache cache, long... filterHandles) {
@@ -89,14 +100,41 @@ final class BlockRun implements Run {
 
     @Override
     public boolean mayContain(long token) {
-        FilterCache.Answer answer = askCachedFilter(token);
-        if (answer != FilterCache.Answer.NOT_CACHED) {
-            return answer == FilterCache.Answer.MAYBE;
-        }
         int filter = summary.filterOf(token);
-        byte[] bits = page(keyOfFilter(filter));
-        filterHandles.set(filter, cache.add(bits));
-        return BloomFilter.mayContain(bits, 0, bits.length, token);
+        return filter >= 0 && cache.askOrLoad(filterHandles, filter, token, () -> page(keyOfFilter(filter)));
+    }
+
+    @Override
+    public boolean mayHaveRecordsOf(byte[] parent) {
+        if (!has(Section.RECORDS)) {
+            return false;
+        }
+        ParentFilters filters = parents;
+        if (filters == null) {
+            filters = store.checked(
+                    () -> new ParentFilters(root.root.map.get(root.root, ParentFilters.STARTS), cache, this::page));
+            parents = filters;
+        }
+        return filters.mayContain(Bytes.of(Section.RECORDS.key(parent)));
+    }
+
+    @Override
+    public boolean isKnownEmpty(byte[] prefix) {
+        for (byte[] empty : emptyPrefixes) {
+            if (IndexKeys.startsWith(prefix, empty)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    @Override
+    public void noteEmpty(byte[] prefix) {
+        if (prefix.length <= MAX_EMPTY_PREFIX_BYTES) {
+            emptyPrefixes = Stream.concat(Stream.of(prefix), emptyPrefixes.stream())
+                    .limit(MAX_EMPTY_PREFIXES)
+                    .toList();
+        }
     }
 
     private byte[] page(byte[] key) {
@@ -147,10 +185,10 @@ final class BlockRun implements Run {
         });
     }
 
-    void readStretches() {
-        Cursor<byte[], byte[]> stretches = pages(SUMMARY, false);
-        while (store.checked(stretches::hasNext)) {
-            stretches.next();
+    void readListingAids() {
+        Cursor<byte[], byte[]> rest = pages(ParentFilters.STARTS, false);
+        while (store.checked(rest::hasNext)) {
+            rest.next();
         }
     }
 

@@ -1,6 +1,8 @@
 package dev.gramme.storage.run;
 
+import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.locks.StampedLock;
+import java.util.function.Supplier;
 
 /**
  * Caches the Bloom filters of all partition files. Each sorted run in a file has such filters over its keys' tokens, so
@@ -52,6 +54,17 @@ public final class FilterCache {
         } finally {
             lock.unlockWrite(sequenceNumber);
         }
+    }
+
+    /** Whether a filter lets the token pass. If it is not cached, this reads it and updates its handle. */
+    boolean askOrLoad(AtomicLongArray handles, int filter, long token, Supplier<byte[]> read) {
+        Answer answer = ask(handles.get(filter), token);
+        if (answer != Answer.NOT_CACHED) {
+            return answer == Answer.MAYBE;
+        }
+        byte[] bits = read.get();
+        handles.set(filter, add(bits));
+        return BloomFilter.mayContain(bits, 0, bits.length, token);
     }
 
     Answer ask(long handle, long token) {

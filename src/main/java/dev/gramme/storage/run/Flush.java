@@ -6,6 +6,7 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Invariants;
 import dev.gramme.model.version.Visibility;
 import dev.gramme.protocol.antientropy.MerkleTree;
+import dev.gramme.storage.compression.Compression;
 import dev.gramme.storage.file.IndexKeys;
 import dev.gramme.storage.file.MemtableEntry;
 import dev.gramme.storage.file.StateKeys;

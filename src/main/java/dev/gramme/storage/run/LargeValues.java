@@ -4,6 +4,7 @@ import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Hashes;
+import dev.gramme.storage.compression.Compression;
 import dev.gramme.storage.file.StateFile;
 import java.nio.ByteBuffer;
 import java.util.Arrays;

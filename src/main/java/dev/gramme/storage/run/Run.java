@@ -16,6 +16,19 @@ public sealed interface Run permits BlockRun, OldTree {
      */
     boolean mayContain(long token);
 
+    /** False if the run has no entry for a record beneath this key, which is encoded by name. It may read a filter. */
+    default boolean mayHaveRecordsOf(byte[] parent) {
+        return true;
+    }
+
+    /** Whether a recent listing has {@linkplain #noteEmpty found} that no entry's key begins with these bytes. */
+    default boolean isKnownEmpty(byte[] prefix) {
+        return false;
+    }
+
+    /** Remembers for a while that no entry's key begins with these bytes. */
+    default void noteEmpty(byte[] prefix) {}
+
     boolean has(Section section);
 
     /**

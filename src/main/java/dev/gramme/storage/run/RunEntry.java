@@ -79,7 +79,7 @@ public record RunEntry(byte[] key, Kind kind, byte[] value) {
     }
 
     /** The size of the state as a {@link MemtableEntry}, with its large values. */
-    int stateBytes() {
+    public int stateBytes() {
         return kind == Kind.SPLIT ? SplitState.wholeBytes(value) : value.length;
     }
 

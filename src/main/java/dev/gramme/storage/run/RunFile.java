@@ -75,6 +75,7 @@ public final class RunFile {
     public static RunFile open(Path path, StateFile.FileVersion version, StorageContext context, Guard guard) {
         StateFile store = StateFile.open(
                 path, context.disk().storeName(path), version, 0, PAGE_BYTES, OldTree.STATES, context.buffers());
+        store.cacheInnerPagesIn(context.innerPages());
         return of(store, context.partitions(), context.filters(), guard);
     }
 

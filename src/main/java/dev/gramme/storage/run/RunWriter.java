@@ -2,6 +2,7 @@ package dev.gramme.storage.run;
 
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.version.Visibility;
+import dev.gramme.storage.compression.Compression;
 import dev.gramme.storage.file.StateFormat;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -40,6 +41,7 @@ final class RunWriter {
     private final LongStream.Builder filterStarts = LongStream.builder();
     private final LongStream.Builder filterHandles = LongStream.builder();
     private int filters;
+    private final ParentFilters.Writer parents;
 
     /**
      * The earliest time at which a key may be purged or expire, for each group of {@link Deadlines}, so that searches
@@ -55,6 +57,7 @@ final class RunWriter {
         this.file = file;
         this.id = file.newRunId();
         this.pages = new PendingPages(file, BlockRun.mapName(id), map -> {});
+        this.parents = new ParentFilters.Writer(pages);
     }
 
     void addAll(EntryCursor entries) {
@@ -91,6 +94,8 @@ final class RunWriter {
         weight += entry.weight();
         if (section == Section.STATES) {
             addToken(entry.token());
+        } else if (section == Section.RECORDS) {
+            parents.add(entry.key());
         } else if (!entry.isRemoval() && (section == Section.PURGE_TIMES || section == Section.ITEM_TIMES)) {
             Deadlines.lower(earliest, entry.value());
         }
@@ -154,6 +159,7 @@ final class RunWriter {
         endBlock(BlockRun.END_OF_BLOCKS);
         endStretch();
         endFilter();
+        parents.finish();
         RunSummary summary = new RunSummary(
                 sections, pages.totalBytes(), weight, filterStarts.build().toArray(), lastToken, earliest);
         pages.add(BlockRun.SUMMARY, summary.encode());

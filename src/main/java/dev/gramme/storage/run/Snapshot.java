@@ -235,9 +235,9 @@ public final class Snapshot implements AutoCloseable {
         return runs.stream().anyMatch(run -> run.mayBeDue(cause, wallMillis));
     }
 
-    /** Reads the {@linkplain Run#endOfStretch stretches} of all runs, which verifies their checksums. */
-    public void readStretches() {
-        manifest.runs().forEach(BlockRun::readStretches);
+    /** Reads the {@linkplain Run#endOfStretch stretches} and {@link ParentFilters}, which verifies their checksums. */
+    public void readListingAids() {
+        manifest.runs().forEach(BlockRun::readListingAids);
     }
 
     /** The leaves of the Merkle tree over the states. */

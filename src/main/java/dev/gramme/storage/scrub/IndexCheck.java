@@ -99,7 +99,7 @@ final class IndexCheck {
             next = new byte[0];
         }
         if (isDone()) {
-            file.readStretches();
+            file.readListingAids();
         }
         return mismatch;
     }

@@ -10,11 +10,13 @@ import dev.gramme.model.request.ListOutcome;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.request.Reservation;
+import dev.gramme.model.ring.FullName;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Topologies;
 import dev.gramme.model.ring.claim.Claim;
+import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
@@ -81,6 +83,19 @@ class DiskReadsTest {
         assertThat(nodes.readsInFlight()).containsExactly(ReadLane.LARGE);
         nodes.endReads();
         assertThat(values(large)).hasSize(1);
+    }
+
+    @Test
+    void a_page_of_records_moves_to_the_narrow_lane_if_it_meets_a_large_state() {
+        Key record = Key.of("b", new FullName(COLD.name(), Bytes.utf8("a")), nodes.ring.partitions());
+        nodes.put(self, record, CausalContext.EMPTY, "x".repeat(KeyLoads.MAX_SMALL_BYTES));
+        KeyRange range = KeyRange.ofRecords("b", COLD.name(), Bytes.EMPTY, null, false);
+        nodes.deliver(peer, self, new ListRequest.Keys(1, partition, 0, range, 10, true));
+        assertThat(nodes.readsInFlight()).containsExactly(ReadLane.RECORDS);
+        nodes.endReads();
+        assertThat(nodes.readsInFlight()).containsExactly(ReadLane.LARGE);
+        nodes.endReads();
+        assertThat(sent(ListReply.Keys.class).page().keys()).hasSize(1);
     }
 
     @Test

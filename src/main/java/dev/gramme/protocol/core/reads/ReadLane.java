@@ -4,7 +4,9 @@ package dev.gramme.protocol.core.reads;
 public enum ReadLane {
     /** The state of one key, if it is small. */
     SMALL,
-    /** A large state, or a page of a listing. */
+    /** A page of one key's records, if their states are small. */
+    RECORDS,
+    /** A large state, or any other page of a listing. */
     LARGE,
     /** A page for background work. */
     BACKGROUND,

@@ -6,8 +6,10 @@ import dev.gramme.model.ring.FullName;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.model.version.Visibility;
 import dev.gramme.protocol.codec.StateCodec;
+import dev.gramme.protocol.replica.LargeStateException;
 import dev.gramme.protocol.replica.ReplicaStore;
 import dev.gramme.storage.file.IndexKeys;
+import dev.gramme.storage.run.Run;
 import dev.gramme.storage.run.Section;
 import dev.gramme.storage.run.Snapshot;
 import java.util.ArrayList;
@@ -26,8 +28,18 @@ public final class KeyPageScan {
     /** Each key counts as at least this much. */
     private static final int KEY_BYTES = 32;
 
-    /** The parameters of {@link ReplicaStore#list}. */
-    public record Request(KeyRange range, int maxKeys, boolean withStates, long wallMillis) {}
+    /**
+     * The parameters of {@link ReplicaStore#list}.
+     *
+     * @param maxStateBytes a page that needs a larger state of a record fails with a {@link LargeStateException}
+     */
+    public record Request(KeyRange range, int maxKeys, boolean withStates, long wallMillis, int maxStateBytes) {
+        public void checkStateBytes(int bytes) {
+            if (bytes > maxStateBytes) {
+                throw new LargeStateException();
+            }
+        }
+    }
 
     private final Request request;
     private final Direction direction;
@@ -49,10 +61,23 @@ public final class KeyPageScan {
         this.prefix = IndexKeys.prefix(range.bucket(), range.prefix());
         this.position = IndexKeys.of(range.bucket(), range.start());
         this.gaps = new GapFinder(visit, range, position, request.wallMillis);
+
         for (Section section : Gap.Scope.of(range).sections()) {
             sources.add(memtable.apply(section));
             if (file != null) {
-                file.runs().forEach(run -> sources.add(new RunNames(file, run, section, range)));
+                addRuns(file, section);
+            }
+        }
+    }
+
+    /** Leaves out the runs that are known to have no name in the range. */
+    private void addRuns(Snapshot file, Section section) {
+        KeyRange range = request.range;
+        byte[] lowest = IndexKeys.of(range.bucket(), FullName.of(range.prefix()));
+        RunNames.Prefix wanted = new RunNames.Prefix(section.key(prefix), lowest);
+        for (Run run : file.runs()) {
+            if (range.isOfOneKey() ? run.mayHaveRecordsOf(lowest) : !run.isKnownEmpty(wanted.key())) {
+                sources.add(new RunNames(file, run, section, request, wanted));
             }
         }
     }

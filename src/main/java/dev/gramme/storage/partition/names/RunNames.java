@@ -1,6 +1,5 @@
 package dev.gramme.storage.partition.names;
 
-import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Visibility;
 import dev.gramme.storage.file.IndexKeys;
@@ -20,10 +19,20 @@ final class RunNames implements NameSource {
     /** The lookup of a stretch reads the file, so it waits for this many consecutive tombstones. */
     private static final int HIDDEN_BEFORE_LOOKUP = 16;
 
+    /**
+     * The prefix of a page's names.
+     *
+     * @param key as the entries of the section begin with it
+     * @param lowestName the lowest name that can have it
+     */
+    @SuppressWarnings("ArrayRecordComponent")
+    record Prefix(byte[] key, byte[] lowestName) {}
+
     private final Snapshot file;
     private final Run run;
     private final Section section;
-    private final String bucket;
+    private final KeyPageScan.Request request;
+    private final Prefix prefix;
     private final Direction direction;
 
     private @Nullable EntryCursor entries;
@@ -37,12 +46,13 @@ final class RunNames implements NameSource {
     /** The last name of the latest stretch that was found. */
     private byte @Nullable [] stretchEnd;
 
-    RunNames(Snapshot file, Run run, Section section, KeyRange range) {
+    RunNames(Snapshot file, Run run, Section section, KeyPageScan.Request request, Prefix prefix) {
         this.file = file;
         this.run = run;
         this.section = section;
-        this.bucket = range.bucket();
-        this.direction = Direction.of(range);
+        this.request = request;
+        this.prefix = prefix;
+        this.direction = Direction.of(request.range());
     }
 
     @Override
@@ -50,7 +60,12 @@ final class RunNames implements NameSource {
         if (stretchEnd != null && !direction.hasPassed(stretchEnd, position)) {
             return stretchEnd;
         }
+        boolean isAtStart =
+                entries == null && direction == Direction.FORWARDS && Arrays.equals(position, prefix.lowestName);
         RunEntry entry = seek(position);
+        if (isAtStart && run.has(section) && (entry == null || !IndexKeys.startsWith(entry.key(), prefix.key))) {
+            run.noteEmpty(prefix.key);
+        }
         if (entry == null) {
             return null;
         }
@@ -70,13 +85,17 @@ final class RunNames implements NameSource {
             return null;
         }
         if (section == Section.RECORDS) {
-            return new Stored(entry.visibility(), entry.digest(), () -> file.state(entry));
+            return new Stored(entry.visibility(), entry.digest(), () -> {
+                // An entry from an earlier release does not tell the size of a large state.
+                request.checkStateBytes(entry.kind() == RunEntry.Kind.OLD ? Integer.MAX_VALUE : entry.stateBytes());
+                return file.state(entry);
+            });
         }
         return new Stored(
                 entry.visibility(),
                 0,
-                () -> file.read(
-                        StateKeys.of(new Key(bucket, IndexKeys.name(name).key()))));
+                () -> file.read(StateKeys.of(
+                        new Key(request.range().bucket(), IndexKeys.name(name).key()))));
     }
 
     @Override

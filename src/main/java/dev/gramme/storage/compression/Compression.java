@@ -1,4 +1,4 @@
-package dev.gramme.storage.run;
+package dev.gramme.storage.compression;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -9,9 +9,7 @@ import org.h2.compress.CompressLZF;
  * and so needs nothing in a native image. The result begins with the original length (4 bytes), or with 0 if the bytes
  * follow as they are. Not thread-safe.
  */
-final class Compression {
-    /** Expanding keeps no state. */
-    private static final CompressLZF EXPANDER = new CompressLZF();
+public final class Compression {
 
     private static final int MIN_BYTES = 64;
     /** After inputs that did not compress, up to this many further ones are stored without an attempt. */
@@ -23,13 +21,13 @@ final class Compression {
     private int toSkip;
 
     /** The following inputs are of another kind, so earlier failures say nothing about them. */
-    void forgetFailures() {
+    public void forgetFailures() {
         failures = 0;
         toSkip = 0;
     }
 
     /** Compresses the first {@code length} bytes if that saves an eighth. */
-    byte[] pack(byte[] bytes, int length) {
+    public byte[] pack(byte[] bytes, int length) {
         if (toSkip > 0) {
             toSkip--;
         } else if (length >= MIN_BYTES) {
@@ -52,14 +50,12 @@ final class Compression {
     }
 
     /** Returns the original bytes, between the position and the limit of a buffer with an array. */
-    static ByteBuffer unpack(byte[] packed) {
+    public static ByteBuffer unpack(byte[] packed) {
         ByteBuffer in = ByteBuffer.wrap(packed);
         int length = in.getInt();
         if (length == 0) {
             return in;
         }
-        byte[] bytes = new byte[length];
-        EXPANDER.expand(packed, Integer.BYTES, in.remaining(), bytes, 0, length);
-        return ByteBuffer.wrap(bytes);
+        return ByteBuffer.wrap(LzfDecoder.decode(packed, Integer.BYTES, length));
     }
 }

@@ -1,0 +1,143 @@
+package dev.gramme.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import dev.gramme.model.request.KeyPage;
+import dev.gramme.model.request.KeyRange;
+import dev.gramme.model.ring.FullName;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.protocol.replica.LargeStateException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Counts the disk reads of gets and of pages of records. */
+@Tag("slow")
+class ColdReadsTest {
+    @TempDir
+    private Path directory;
+
+    private ModelledStorage node;
+
+    @BeforeEach
+    void open() {
+        node = new ModelledStorage(directory, 1, 1 << 20);
+    }
+
+    @AfterEach
+    void close() {
+        node.close();
+    }
+
+    /** It has the bytes that end a key in the index, and may be the beginning of other parents. */
+    private static Bytes parent(int number) {
+        return Bytes.utf8("p\0\1" + number);
+    }
+
+    private static Key record(int parent, String sort) {
+        return Key.of("b", new FullName(parent(parent), Bytes.utf8(sort)), 1);
+    }
+
+    private List<KeyPage.ListedKey> page(int parent, boolean withStates) {
+        KeyRange range = KeyRange.ofRecords("b", parent(parent), Bytes.EMPTY, null, parent % 2 == 1);
+        return node.storage
+                .store()
+                .listSmall(0, range, 10, withStates, ModelledStorage.NOW)
+                .keys();
+    }
+
+    private long readsOfPages(int from, int to, int records) {
+        return node.reads(() -> IntStream.range(from, to)
+                .forEach(parent -> assertThat(page(parent, true)).hasSize(records)));
+    }
+
+    @Test
+    void a_get_from_a_large_run_reads_only_its_block() {
+        for (int number = 0; number < 300; number++) {
+            node.put(ModelledStorage.key(number), node.noise(9_000));
+        }
+        node.flush();
+
+        assertThat(node.reads(() -> node.model.forEach(
+                        (key, state) -> assertEquals(state, node.storage.store().readUncached(0, key)))))
+                .isBetween(300L, 320L);
+    }
+
+    @Test
+    void a_page_reads_only_the_runs_that_have_its_key() throws IOException {
+        for (int run = 0; run < 7; run++) {
+            for (int parent = run; parent < 700; parent += 7) {
+                node.put(record(parent, "a"), node.noise(200));
+                node.put(record(parent, "b\0\1"), node.noise(200));
+            }
+            node.flush();
+        }
+        node.failPower();
+
+        assertThat(readsOfPages(0, 700, 2)).isBetween(700L, 900L);
+        assertThat(readsOfPages(700, 1_400, 0)).isLessThan(50);
+    }
+
+    @Test
+    void a_run_with_several_filters_hides_no_key() {
+        for (int parent = 0; parent < 4_200; parent++) {
+            node.put(record(parent, "a"), node.noise(1));
+        }
+        node.flush();
+
+        assertThat(readsOfPages(0, 4_200, 1)).isLessThan(4_500);
+    }
+
+    @Test
+    void a_run_that_only_removes_a_record_is_not_skipped() {
+        node.put(record(0, "a"), node.noise(1));
+        node.flush();
+        node.purge(record(0, "a"));
+        node.put(record(1, "a"), node.noise(1));
+        node.flush();
+
+        assertThat(page(0, true)).isEmpty();
+    }
+
+    @Test
+    void a_small_page_reads_no_large_state() {
+        node.put(record(0, "a"), node.noise(200_000));
+        assertThrows(LargeStateException.class, () -> page(0, true));
+        node.flush();
+        assertThrows(LargeStateException.class, () -> page(0, true));
+
+        assertThat(page(0, false)).hasSize(1);
+        node.check();
+    }
+
+    @Test
+    void a_run_is_searched_only_once_for_a_prefix_that_it_lacks() {
+        node.put(ModelledStorage.key(1), node.noise(1));
+        node.flush();
+        assertThat(keys("key-0", "")).isEmpty();
+        assertThat(keys("key", "key-2")).isEmpty();
+
+        assertThat(node.reads(() -> keys("key-0", ""))).isZero();
+        node.put(ModelledStorage.key(0), node.noise(1));
+        node.flush();
+        assertThat(keys("key-0", "")).hasSize(1);
+        assertThat(keys("key", "")).hasSize(2);
+    }
+
+    private List<KeyPage.ListedKey> keys(String prefix, String from) {
+        KeyRange range = new KeyRange("b", Bytes.utf8(prefix), Bytes.utf8(from));
+        return node.storage
+                .store()
+                .list(0, range, 10, false, ModelledStorage.NOW)
+                .keys();
+    }
+}
