@@ -4,12 +4,16 @@ import dev.gramme.testing.figures.Medians;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Judges whether the samples of a run show a steady state. It compares medians, which a short stall does not move. */
+/**
+ * Judges whether the samples of a run show a steady state. It compares medians, which a short stall does not move, or
+ * the {@link Troughs} of memory that moves in cycles.
+ */
 final class Verdict {
     /** With a smaller share of the planned requests, a level line proves nothing. */
     private static final double MIN_RATE = 0.9;
@@ -47,6 +51,12 @@ final class Verdict {
 
     private void judgeGrowth(Resource resource, int node) {
         ToDoubleFunction<Sample> value = sample -> resource.of(sample.nodes().get(node));
+        String name = "%s of n%d (%s)".formatted(resource.title, node + 1, resource.unit);
+        Optional<Troughs> troughs = resource == Resource.MEMORY ? Troughs.of(plan, samples, value) : Optional.empty();
+        if (troughs.isPresent()) {
+            judgeTroughs(name + " after a collection", value, troughs.get());
+            return;
+        }
         double level = resource.maxGrowth * median(Plan.RECOVERED, value);
         double limit = switch (resource) {
             // The space of the hints must come back, but the log may not have had its full size before the outage.
@@ -55,7 +65,15 @@ final class Verdict {
             case MEMORY, OPEN_FILES -> level;
             case CPU -> level * Math.max(1, slowdownOfHost());
         };
-        judge("%s of n%d (%s)".formatted(resource.title, node + 1, resource.unit), value, limit);
+        judge(name, value, limit);
+    }
+
+    private void judgeTroughs(String name, ToDoubleFunction<Sample> value, Troughs troughs) {
+        double earlier = value.applyAsDouble(troughs.earlier());
+        double last = value.applyAsDouble(troughs.last());
+        double limit = Resource.MEMORY.maxGrowth * earlier;
+        table.append("| %s | | | %s | %s | %s |\n".formatted(name, number(earlier), number(last), number(limit)));
+        requireAtMost(name, last, limit);
     }
 
     private double slowdownOfHost() {

@@ -51,4 +51,24 @@ class VerdictTest {
     void a_run_without_samples_fails() {
         assertThat(new Verdict(HOUR, List.of()).failures()).isNotEmpty();
     }
+
+    /** Memory climbs from the live data to a peak of 290 MB, every 21 minutes. */
+    private static Sample.Usage sawtooth(double at, int shiftMinutes, double liveMegabytes) {
+        double filled = (Math.round(60 * at) + shiftMinutes) % 21 / 21.0;
+        return new Sample.Usage(250, 200, 50, liveMegabytes + filled * (290 - liveMegabytes), 60, 1);
+    }
+
+    @Test
+    void a_sawtooth_passes_in_any_phase_unless_its_troughs_rise() {
+        assertThat(IntStream.range(0, 21)).allSatisfy(shift -> {
+            assertThat(failures(at -> sawtooth(at, shift, 170))).isEmpty();
+            assertThat(failures(at -> sawtooth(at, shift, 100 + 120 * at))).hasSize(Plan.NODES);
+        });
+    }
+
+    @Test
+    void growth_after_the_last_cycle_fails() {
+        assertThat(failures(at -> at < 0.55 ? sawtooth(at, 11, 170) : new Sample.Usage(250, 200, 50, 400 * at, 60, 1)))
+                .hasSize(Plan.NODES);
+    }
 }
