@@ -43,6 +43,7 @@ public final class ClusterView {
     private final SortedMap<NodeId, Long> bootIds;
     private final boolean current;
     private final boolean isDiskChecked;
+    private final boolean hasClusterId;
     private final Sites sites;
     /** See {@link #newestFormatOfAll}, which each request asks. */
     private final int newestFormatOfAll;
@@ -66,7 +67,16 @@ public final class ClusterView {
             SortedMap<NodeId, Long> bootIds,
             boolean current,
             Sites sites) {
-        this(topology, liveness, nonMembers, olderFormats, bootIds, current, sites, /* isDiskChecked= */ true);
+        this(
+                topology,
+                liveness,
+                nonMembers,
+                olderFormats,
+                bootIds,
+                current,
+                sites,
+                /* isDiskChecked= */ true,
+                /* hasClusterId= */ true);
     }
 
     public ClusterView(
@@ -77,7 +87,9 @@ public final class ClusterView {
             SortedMap<NodeId, Long> bootIds,
             boolean current,
             Sites sites,
-            boolean isDiskChecked) {
+            boolean isDiskChecked,
+            boolean hasClusterId) {
+        this.hasClusterId = hasClusterId;
         this.isDiskChecked = isDiskChecked;
         this.current = current;
         this.sites = sites;
@@ -203,6 +215,14 @@ public final class ClusterView {
         return isDiskChecked;
     }
 
+    /**
+     * Whether the cluster has an id. That shows, even after a restart, that all members of the time ran version 0.6 or
+     * later.
+     */
+    public boolean hasClusterId() {
+        return hasClusterId;
+    }
+
     public Sites sites() {
         return sites;
     }
@@ -281,7 +301,15 @@ public final class ClusterView {
             view = withRoom.equals(liveness)
                     ? this
                     : new ClusterView(
-                            topology, withRoom, nonMembers, olderFormats, bootIds, current, sites, isDiskChecked);
+                            topology,
+                            withRoom,
+                            nonMembers,
+                            olderFormats,
+                            bootIds,
+                            current,
+                            sites,
+                            isDiskChecked,
+                            hasClusterId);
             forDeletes = view;
         }
         return view;
@@ -365,6 +393,7 @@ public final class ClusterView {
                 && bootIds.equals(view.bootIds)
                 && current == view.current
                 && isDiskChecked == view.isDiskChecked
+                && hasClusterId == view.hasClusterId
                 && sites.equals(view.sites);
     }
 

@@ -344,7 +344,7 @@ public final class ControlPlane {
         publishOpenAccess(messages, now, effects);
         effects.addAll(clusterJoin.effects());
         rollbackCheck.advance(ring.topology(), messages.swim(), now.nanos(), effects);
-        publisher.publishView(ring.topology(), time(), messages, effects);
+        publisher.publishView(ring.topology(), ring.identity().id() != 0, time(), messages, effects);
         stopIfRefused(messages, effects);
     }
 

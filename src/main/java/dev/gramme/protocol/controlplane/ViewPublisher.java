@@ -61,7 +61,15 @@ final class ViewPublisher {
         boolean current = ringConfirmation.isCurrent(topology, List.of()) && rollbackCheck.isPassed();
         this.sites = sitesOf(topology);
         this.view = new ClusterView(
-                topology, alone, new TreeSet<>(), new TreeMap<>(), ownBootId, current, sites, rollbackCheck.isPassed());
+                topology,
+                alone,
+                new TreeSet<>(),
+                new TreeMap<>(),
+                ownBootId,
+                current,
+                sites,
+                rollbackCheck.isPassed(),
+                /* hasClusterId= */ false);
     }
 
     private Sites sitesOf(Topology topology) {
@@ -90,7 +98,12 @@ final class ViewPublisher {
         }
     }
 
-    void publishView(Topology topology, ClusterTime time, ControlMessageHandler messages, List<ControlEffect> effects) {
+    void publishView(
+            Topology topology,
+            boolean hasClusterId,
+            ClusterTime time,
+            ControlMessageHandler messages,
+            List<ControlEffect> effects) {
         SortedMap<NodeId, MemberDescriptor> records = messages.swim().records();
         MemberStatusEvaluator members = messages.members(topology);
         SortedMap<NodeId, Liveness> liveness = members.livenessForRouting();
@@ -109,6 +122,7 @@ final class ViewPublisher {
                 && isSameTopology
                 && current == view.isCurrent()
                 && rollbackCheck.isPassed() == view.isDiskChecked()
+                && hasClusterId == view.hasClusterId()
                 && sites.isConfirmed() == view.sites().isConfirmed();
         // The rest of the view follows from the topology, the members' descriptors and the disputes.
         Disputes disputes = messages.admission().disputes();
@@ -128,7 +142,15 @@ final class ViewPublisher {
         }
         liveness.forEach((id, verdict) -> countLivenessChange(id, verdict, records.get(id), effects));
         view = new ClusterView(
-                topology, liveness, outsiders, olderFormats, bootIds, current, sites, rollbackCheck.isPassed());
+                topology,
+                liveness,
+                outsiders,
+                olderFormats,
+                bootIds,
+                current,
+                sites,
+                rollbackCheck.isPassed(),
+                hasClusterId);
         effects.add(new ControlEffect.PublishView(view));
     }
 

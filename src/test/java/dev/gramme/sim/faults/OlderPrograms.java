@@ -73,7 +73,8 @@ public final class OlderPrograms {
                 view.bootIds(),
                 view.isCurrent(),
                 view.sites(),
-                view.isDiskChecked());
+                view.isDiskChecked(),
+                view.hasClusterId());
     }
 
     /** Returns the message as the receiver understands it; null if it can't be sent, as in production. */

@@ -122,10 +122,17 @@ public final class ExpiredValues {
         ClusterView view = event.cluster().view();
         return event.now().isConfirmed()
                 && view.topology().settled().owns(self, partition)
-                && view.nodesNotUnderstanding(Formats.STUBS).isEmpty()
+                && allUnderstandStubs(view)
                 && !incompletePartitions.isIncomplete(partition)
                 && store.holds(partition)
                 && store.takesDeletes();
+    }
+
+    /** Only the cluster id vouches for a member that has been down since all others started. */
+    private static boolean allUnderstandStubs(ClusterView view) {
+        return view.hasClusterId()
+                ? view.nodesNotUnderstanding(Formats.STUBS).isEmpty()
+                : view.newestFormatOfAll() >= Formats.STUBS;
     }
 
     /** Handles one page at a time, and leaves failures to the next pass. */
