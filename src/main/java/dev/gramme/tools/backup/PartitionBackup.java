@@ -251,6 +251,9 @@ final class PartitionBackup {
         } catch (DamageException e) {
             return extend(previous.afterDamage(e), byRoot, hints);
         }
+        if (!base.chain().repaired().isEmpty()) {
+            return extend(previous.afterDamage(base.chain().repaired().getFirst()), byRoot, hints);
+        }
         PartitionChanges changes = new PartitionChanges(partition, partitions, index, byRoot, hints.keySet());
         return (changes.isLarge() && !tryPermit()) || hasFailed.getAsBoolean() ? null : fetch(base, hints, changes);
     }

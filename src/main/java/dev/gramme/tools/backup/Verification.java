@@ -14,6 +14,7 @@ import dev.gramme.tools.backup.chain.DataFiles;
 import dev.gramme.tools.location.Archive;
 import dev.gramme.tools.location.DamageException;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +49,7 @@ final class Verification {
     }
 
     /**
-     * Returns the damage, if there is any. It costs no states if it has hit only outdated ones.
+     * Returns the damage, if there is any. It costs no states if it has hit only outdated ones, or was repaired.
      *
      * @throws IOException if the storage fails
      */
@@ -86,12 +87,15 @@ final class Verification {
             kinds.forEach(contents::add);
         }
         if (depth == Depth.CHECKSUMS
+                && chain.repaired().isEmpty()
                 && chain.hasIntactPages(buckets)
                 && chain.read(index, buckets.and(Catalogue.TRANSACTIONS::equals), partitions, this::add)
                         .isEmpty()) {
             return Optional.empty();
         }
-        RestoreResult.Lost lost = lossOf(file, index, chain.read(index, buckets, partitions, this::add));
+        List<DamageException> damage = new ArrayList<>(chain.repaired());
+        damage.addAll(chain.read(index, buckets, partitions, this::add));
+        RestoreResult.Lost lost = lossOf(file, index, damage);
         if (!lost.causes().isEmpty()) {
             return Optional.of(lost);
         }

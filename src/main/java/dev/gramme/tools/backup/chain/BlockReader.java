@@ -1,7 +1,6 @@
 package dev.gramme.tools.backup.chain;
 
 import dev.gramme.model.encoding.MalformedException;
-import dev.gramme.model.version.Hashes;
 import dev.gramme.tools.ErrorText;
 import dev.gramme.tools.backup.chain.TableOfContents.Block;
 import dev.gramme.tools.location.Archive;
@@ -13,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +24,11 @@ public final class BlockReader implements Closeable {
     /** Receives the stored bytes of an intact block. */
     interface Receiver {
         void block(Block block, byte[] stored) throws IOException;
+    }
+
+    /** Returns the intact bytes of a block whose checksum does not match, or throws the error. */
+    private interface Repair {
+        byte[] of(Block block, byte[] stored, DamageException error) throws DamageException;
     }
 
     private final Archive archive;
@@ -52,6 +57,33 @@ public final class BlockReader implements Closeable {
      * @throws IOException if the storage fails
      */
     List<DamageException> read(List<Block> blocks, Receiver receiver) throws IOException {
+        return read(blocks, receiver, (block, stored, error) -> {
+            throw error;
+        });
+    }
+
+    /**
+     * Reads blocks that have a {@link Parity}, and delivers them without it. Returns the errors of the repaired ones.
+     *
+     * @throws DamageException if one is beyond repair
+     */
+    List<DamageException> readWithParity(List<Block> blocks, Receiver receiver) throws IOException {
+        List<DamageException> repaired = new ArrayList<>();
+        Repair byParity = (block, stored, error) -> {
+            marks.add(block.file());
+            repaired.add(error);
+            return Parity.repair(Arrays.copyOf(stored, block.size()), block::matches)
+                    .orElseThrow(() -> error);
+        };
+        List<DamageException> lost =
+                read(blocks, (block, stored) -> receiver.block(block, Parity.strip(stored)), byParity);
+        if (!lost.isEmpty()) {
+            throw lost.getFirst();
+        }
+        return repaired;
+    }
+
+    private List<DamageException> read(List<Block> blocks, Receiver receiver, Repair repair) throws IOException {
         List<DamageException> damage = new ArrayList<>();
         ByteBuffer fetched = ByteBuffer.allocate(0);
         for (int i = 0; i < blocks.size(); i++) {
@@ -63,11 +95,9 @@ public final class BlockReader implements Closeable {
                     stored = new byte[Math.min(block.size(), fetched.remaining())];
                     fetched.get(stored);
                 }
-                if (stored.length < block.size() || Hashes.crc32c(stored, stored.length) != block.crc()) {
-                    throw damaged(
-                            block,
-                            stored.length < block.size() ? "its end is missing" : "a checksum does not match",
-                            null);
+                if (!block.matches(stored)) {
+                    String finding = stored.length < block.size() ? "its end is missing" : "a checksum does not match";
+                    stored = repair.of(block, stored, damaged(block, finding, null));
                 }
                 cache.put(block, stored);
                 receiver.block(block, stored);

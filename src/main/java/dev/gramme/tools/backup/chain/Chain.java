@@ -26,6 +26,7 @@ public final class Chain {
 
     private final BlockReader blocks;
     private final List<TableOfContents> files;
+    private final List<DamageException> repaired = new ArrayList<>();
 
     private Chain(BlockReader blocks, List<TableOfContents> files) {
         this.blocks = blocks;
@@ -36,27 +37,27 @@ public final class Chain {
         return new Chain(blocks, List.of());
     }
 
-    /** @throws DamageException if a file is missing, or its table of contents is damaged */
+    /** @throws DamageException if a file is missing, or its table of contents is beyond repair */
     public static Chain open(BlockReader blocks, BackupManifest.File entry) throws IOException {
         BackupManifest.Head head = Objects.requireNonNull(entry.chain());
         List<TableOfContents> files = new ArrayList<>();
+        Chain chain = new Chain(blocks, files);
         for (Block next = new Block(entry.file(), head.at(), head.size(), head.crc());
                 next != null;
                 next = files.getFirst().parent()) {
             if (files.size() == ChainPolicy.MAX_FILES) {
                 throw blocks.damaged(next, "its chain is too long", null);
             }
-            requireNone(blocks.read(
+            chain.repaired.addAll(blocks.readWithParity(
                     List.of(next),
                     (block, stored) -> files.addFirst(TableOfContents.decode(block, blocks.unpack(block, stored)))));
         }
-        return new Chain(blocks, files);
+        return chain;
     }
 
-    private static void requireNone(List<DamageException> damage) throws DamageException {
-        if (!damage.isEmpty()) {
-            throw damage.getFirst();
-        }
+    /** Returns the damage that {@link #open} and {@link #index} have undone in memory. It has cost no states. */
+    public List<DamageException> repaired() {
+        return List.copyOf(repaired);
     }
 
     /** Returns the chain of the first files. */
@@ -84,12 +85,12 @@ public final class Chain {
     /**
      * Reads the index of some buckets.
      *
-     * @throws DamageException if a part of it is damaged. Then nothing tells which states are current
+     * @throws DamageException if a part of it is beyond repair. Then nothing tells which states are current
      */
     public StateIndex index(Predicate<String> buckets) throws IOException {
         StateIndex index = new StateIndex();
         for (TableOfContents file : files) {
-            requireNone(blocks.read(
+            repaired.addAll(blocks.readWithParity(
                     TableOfContents.blocksOf(file.index(), buckets),
                     (block, stored) -> IndexChanges.apply(Bytes.of(blocks.unpack(block, stored)), buckets, index)));
             try {

@@ -75,18 +75,25 @@ public final class ChainWriter implements Closeable {
                 .map(each -> each.key().bucket())
                 .distinct()
                 .toList();
-        pages.add(new TableOfContents.Part(buckets, write(bytes)));
+        pages.add(new TableOfContents.Part(buckets, write(pack(bytes))));
     }
 
     private void writeIndex(List<IndexChanges> changes) throws IOException {
         List<String> buckets =
                 changes.stream().map(IndexChanges::bucket).distinct().toList();
         index.add(new TableOfContents.Part(
-                buckets, write(IndexChanges.encode(changes).array())));
+                buckets, writeWithParity(IndexChanges.encode(changes).array())));
     }
 
-    private Block write(byte[] content) throws IOException {
-        byte[] stored = archive.pack(content, Block.place(name, storedBytes));
+    private Block writeWithParity(byte[] content) throws IOException {
+        return write(Parity.append(pack(content)));
+    }
+
+    private byte[] pack(byte[] content) throws IOException {
+        return archive.pack(content, Block.place(name, storedBytes));
+    }
+
+    private Block write(byte[] stored) throws IOException {
         Block block = new Block(name, storedBytes, stored.length, Hashes.crc32c(stored, stored.length));
         upload.out().write(stored);
         storedBytes += stored.length;
@@ -108,8 +115,8 @@ public final class ChainWriter implements Closeable {
                 small.clear();
             }
         }
-        Block contents =
-                write(TableOfContents.encode(before.head(), result.link(), pages, index, IndexChanges.encode(small))
+        Block contents = writeWithParity(
+                TableOfContents.encode(before.head(), result.link(), pages, index, IndexChanges.encode(small))
                         .array());
         upload.commit();
         return new BackupManifest.File(

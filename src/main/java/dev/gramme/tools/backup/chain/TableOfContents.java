@@ -3,6 +3,7 @@ package dev.gramme.tools.backup.chain;
 import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.Hashes;
 import dev.gramme.protocol.backup.chain.ChainPolicy;
 import java.util.List;
 import java.util.function.Predicate;
@@ -31,6 +32,10 @@ record TableOfContents(
 
         String place() {
             return place(file, offset);
+        }
+
+        boolean matches(byte[] stored) {
+            return stored.length == size && Hashes.crc32c(stored, size) == crc;
         }
 
         long end() {
