@@ -92,7 +92,7 @@ public final class BackupCommand extends ClientCommand {
     @Option(
             names = "--prune-lost",
             description =
-                    "Let --keep also remove the old backups of an earlier cluster, those with more than twice as many keys as now, and damaged manifests.")
+                    "Let --keep also remove the old backups of an earlier cluster, those from before a loss of most keys, and damaged manifests.")
     private boolean pruneLost;
 
     @Option(names = "--full", description = "Copy everything, and reuse no file of an earlier backup.")

@@ -3,16 +3,18 @@ package dev.gramme.tools.backup;
 import dev.gramme.api.backup.ClusterSetup;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.text.Units;
+import dev.gramme.model.version.HybridLogicalClock;
+import dev.gramme.model.version.Version;
 import dev.gramme.protocol.backup.restore.Retention;
 import dev.gramme.tools.location.Archive;
 import dev.gramme.tools.location.DamageException;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -112,7 +114,7 @@ public final class BackupChoice {
                     throw refusal(
                             manifest,
                             earlier,
-                            "is of a new cluster, into which the earlier backups were not restored",
+                            "is of a new cluster, into which the earlier backups were not restored completely",
                             each -> Objects.equals(each.clusterId(), earlier.clusterId()));
                 }
                 System.err.println("gramme: using backup " + chosen.name()
@@ -122,16 +124,19 @@ public final class BackupChoice {
         return backup;
     }
 
+    /** A schedule may run during a restore, so the restore must have ended before the backup began. */
     private static boolean hasRestored(StoredBackup backup, Retention.Backup earlier) throws IOException {
-        Set<Key> marks = new HashSet<>();
+        Map<Key, List<Version>> marks = new HashMap<>();
         try {
-            backup.readValues(FirstRestoreMark.BUCKET, (key, siblings) -> marks.add(key), share -> {});
+            backup.readValues(FirstRestoreMark.BUCKET, marks::put, share -> {});
         } catch (DamageException reportedByTheRestore) {
             // Without the mark, the user chooses.
         }
-        return marks.contains(Key.of(
-                FirstRestoreMark.BUCKET,
-                FirstRestoreMark.nameOf(backup.manifest().cluster(), earlier.clusterId())));
+        String source = FirstRestoreMark.nameOf(backup.manifest().cluster(), earlier.clusterId());
+        Key completion = Key.of(FirstRestoreMark.BUCKET, FirstRestoreMark.nameOfCompletion(source));
+        long beganMillis = Instant.parse(backup.manifest().content().began()).toEpochMilli();
+        return marks.getOrDefault(completion, List.of()).stream()
+                .anyMatch(mark -> HybridLogicalClock.millis(mark.time()) <= beganMillis);
     }
 
     private IOException refusal(

@@ -33,7 +33,6 @@ final class FirstRestoreMark {
 
     private final RestClient target;
     private final String source;
-    private final String path;
 
     /**
      * @param target the nodes of the cluster that receives the backup
@@ -42,8 +41,16 @@ final class FirstRestoreMark {
     FirstRestoreMark(RestClient target, String source) {
         this.target = target;
         this.source = source;
+    }
+
+    private static String path(String name) {
         // One copy is enough: the cluster may consist of a single node, and the time matters only after a day or more.
-        this.path = "/v1/kv/" + BUCKET + "/" + RestPaths.encode(source) + "?r=1&w=1";
+        return "/v1/kv/" + BUCKET + "/" + RestPaths.encode(name) + "?r=1&w=1";
+    }
+
+    /** Names a second key, which records when a restore from this source first brought everything back. */
+    static String nameOfCompletion(String source) {
+        return source + ", complete";
     }
 
     /** Returns the source of a cluster's backups. Those of older versions have no id. */
@@ -54,7 +61,7 @@ final class FirstRestoreMark {
     /** Returns the time of the first restore; null if there has been none. */
     @Nullable
     Instant find() {
-        HttpResponse<byte[]> known = target.send(path, RestClient.DEFAULT_PATIENCE, request -> request);
+        HttpResponse<byte[]> known = target.send(path(source), RestClient.DEFAULT_PATIENCE, request -> request);
         if (known.statusCode() == OK || known.statusCode() == SIBLINGS) {
             return time(known);
         }
@@ -70,19 +77,37 @@ final class FirstRestoreMark {
         if (find() instanceof Instant first) {
             return first;
         }
-        String text = "Written when a backup of cluster " + source
-                + " was first restored into this one. Do not delete it: gramme restore needs it.\n";
-        HttpResponse<byte[]> written = target.send(
-                path,
+        HttpResponse<byte[]> written = create(source, "was first restored");
+        if (!exists(written)) {
+            throw refused(written);
+        }
+        return null;
+    }
+
+    /** Lets a {@link BackupChoice} take the target's later backups for successors of the source's. */
+    void recordCompletion() {
+        HttpResponse<byte[]> written = create(nameOfCompletion(source), "had been restored completely");
+        if (!exists(written)) {
+            System.err.println(
+                    "gramme: warning: can't record that the restore is complete, so a later one may ask for --backup: "
+                            + ProblemText.describe(written));
+        }
+    }
+
+    private HttpResponse<byte[]> create(String name, String event) {
+        String text = "Written when a backup of cluster " + source + " " + event
+                + " into this one. Do not delete it: gramme restore needs it.\n";
+        return target.send(
+                path(name),
                 RestClient.DEFAULT_PATIENCE,
                 request -> request.header("Content-Type", "text/plain")
                         .header("Gramme-Ttl", "never")
                         .header("If-None-Match", "*")
                         .PUT(HttpRequest.BodyPublishers.ofString(text)));
-        if (written.statusCode() / 100 != 2 && written.statusCode() != CONFLICT) {
-            throw refused(written);
-        }
-        return null;
+    }
+
+    private static boolean exists(HttpResponse<byte[]> written) {
+        return written.statusCode() / 100 == 2 || written.statusCode() == CONFLICT;
     }
 
     /**

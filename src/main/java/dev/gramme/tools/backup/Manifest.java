@@ -24,6 +24,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -44,6 +45,13 @@ public record Manifest(String name, BackupManifest content) {
     private static final DateTimeFormatter NAME =
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
     private static final String EXTENSION = ".json";
+
+    private static final Pattern DATED = Pattern.compile("[0-9]{8}T[0-9]{6}Z");
+
+    /** Orders the names of backups. A manifest that somebody has renamed must not pass for the newest. */
+    private static final Comparator<String> BY_AGE = Comparator.comparing(
+                    (String name) -> DATED.matcher(name).lookingAt())
+            .thenComparing(Comparator.naturalOrder());
 
     static String file(String name) {
         return FOLDER + name + EXTENSION;
@@ -110,7 +118,7 @@ public record Manifest(String name, BackupManifest content) {
 
     /** Returns when each manifest was written, by the clock of the storage. */
     static SortedMap<String, Instant> written(Archive backup) throws IOException {
-        SortedMap<String, Instant> times = new TreeMap<>();
+        SortedMap<String, Instant> times = new TreeMap<>(BY_AGE);
         for (Location.Entry file : backup.location().list(FOLDER)) {
             if (file.name().endsWith(EXTENSION)) {
                 times.put(file.name().substring(0, file.name().length() - EXTENSION.length()), file.modified());

@@ -93,7 +93,8 @@ public final class Pruning {
                     .name();
             System.err.println("gramme: warning: keeping "
                     + Units.count(verdict.beforeLoss().size(), "old backup")
-                    + " of another cluster, or with far more keys than this one has." + " The largest is " + largest
+                    + " of another cluster, or from before or just after a loss of most keys." + " The largest is "
+                    + largest
                     + ". If you no longer need them, back up once with --prune-lost");
         }
         List<String> expired = new ArrayList<>(verdict.expired());

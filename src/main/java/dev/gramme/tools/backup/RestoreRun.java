@@ -144,6 +144,9 @@ public final class RestoreRun {
         }
         startStreams();
         RestoredKeys restoredKeys = accessKeys == null ? null : target.restoreAccessKeys(accessKeys, settings.giveUp());
+        if (!isInPlace && manifest.content().clusterId() != null && hasRestoredAll(restoredKeys)) {
+            mark.recordCompletion();
+        }
         RestoreResult.Kept keptKeys = kept.finish();
         return new Outcome(
                 result(
@@ -153,6 +156,16 @@ public final class RestoreRun {
                         target.receivers().reportKeptKeys() ? keptKeys : null,
                         restoredKeys),
                 keptKeys);
+    }
+
+    private boolean hasRestoredAll(@Nullable RestoredKeys keys) {
+        return scope.part().isEmpty()
+                && scope.skipped().isEmpty()
+                && manifest.isWhole()
+                && backup.losses().stream().allMatch(lost -> lost.records() == 0)
+                && (keys == null
+                        ? manifest.content().accessKeys() == null
+                        : keys.conflicting().isEmpty());
     }
 
     /** Returns the backup's access keys, after checking that they can be restored. */

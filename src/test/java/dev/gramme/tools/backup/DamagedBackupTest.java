@@ -108,4 +108,35 @@ class DamagedBackupTest {
         assertThat(new BackupChoice(archive).endedBy(right.ended()).manifest().name())
                 .isEqualTo(right.name());
     }
+
+    @Test
+    void a_new_cluster_replaces_the_lost_one_only_when_everything_is_restored() {
+        node.clusterId = "2";
+        run(0, "restore --bucket b");
+        run(0, "backup");
+        assertThat(run(4, "restore")).contains("not restored completely", "--backup " + first.name());
+
+        run(0, "restore --backup " + first.name());
+        run(0, "backup");
+        assertThat(run(0, "restore")).contains("the cluster that has replaced");
+    }
+
+    @Test
+    void a_backup_that_began_during_the_restore_does_not_replace_the_lost_cluster() {
+        node.clusterId = "2";
+        node.clock = InstantSource.offset(InstantSource.system(), Duration.ofHours(1));
+        run(0, "restore");
+        node.clock = InstantSource.system();
+        run(0, "backup");
+
+        assertThat(run(4, "restore")).contains("--backup " + first.name());
+    }
+
+    @Test
+    void a_renamed_manifest_is_not_taken_for_the_newest() throws Exception {
+        Files.copy(directory.resolve(Manifest.file(first.name())), directory.resolve(Manifest.file("before-upgrade")));
+        Manifest newest = Archives.backUp(node, Archives.in(directory)).manifest();
+
+        assertThat(run(0, "restore")).contains("of backup " + newest.name());
+    }
 }

@@ -10,6 +10,7 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
@@ -22,6 +23,7 @@ import dev.gramme.protocol.message.LeafRanges;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.tools.rest.RestClient;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
@@ -164,6 +166,9 @@ final class FakeBackupNode implements AutoCloseable {
         if (uri.startsWith("/v1/restore") || uri.startsWith("/v1/buckets/")) {
             return Reply.json("{\"bucket\":\"b\"}");
         }
+        if (uri.startsWith("/v1/kv/" + FirstRestoreMark.BUCKET)) {
+            return restoreMark(asked);
+        }
         if (uri.startsWith("/v1/kv/b?") || uri.equals("/v1/keys")) {
             return Reply.json("{\"keys\":[]}");
         }
@@ -171,6 +176,22 @@ final class FakeBackupNode implements AutoCloseable {
             return overview();
         }
         return uri.startsWith("/v1/backup/pages?") ? together(uri) : page(uri.substring("/v1/backup/".length()));
+    }
+
+    /** Stores a mark, but answers every read as before the first restore. */
+    private Reply restoreMark(Asked asked) {
+        if (!asked.method().equals("PUT")) {
+            return Reply.problem(404, "not-found", "");
+        }
+        String path = URI.create(asked.uri()).getPath();
+        Version mark = new Version(
+                new Dot(1, ++counter),
+                HybridLogicalClock.firstOf(clock.millis()),
+                Content.value(Bytes.EMPTY, "text/plain"));
+        put(
+                Key.of(FirstRestoreMark.BUCKET, path.substring(path.lastIndexOf('/') + 1)),
+                VersionSet.EMPTY.put(CausalContext.EMPTY, mark));
+        return Reply.json("{}");
     }
 
     private Reply overview() {

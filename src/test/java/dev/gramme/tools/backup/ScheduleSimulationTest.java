@@ -158,7 +158,11 @@ class ScheduleSimulationTest {
                     .hasMessageContaining("--backup " + lastGood);
         }
         Archives.states(Archives.open(archive, lastGood)).forEach(node::put);
-        node.putRandom(Key.of(FirstRestoreMark.BUCKET, FirstRestoreMark.nameOf("demo", "1")), random);
+        node.putRandom(
+                Key.of(
+                        FirstRestoreMark.BUCKET,
+                        FirstRestoreMark.nameOfCompletion(FirstRestoreMark.nameOf("demo", "1"))),
+                random);
         backUp(/* withFaults= */ false);
         assertThat(new BackupChoice(archive).named(null).manifest().name()).isEqualTo(made.lastKey());
     }

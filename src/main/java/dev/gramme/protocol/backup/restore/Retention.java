@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -86,6 +87,7 @@ public record Retention(Duration age, int minimum, boolean acceptsLoss) {
         List<String> expired = new ArrayList<>();
         List<String> beforeLoss = new ArrayList<>();
         Backup newest = all.getLast();
+        Set<String> aroundCollapses = aroundCollapses(all);
         for (int i = 0; i < all.size(); i++) {
             Backup backup = all.get(i);
             if (!isOld(backup, newest) || beingRead.contains(backup.name)) {
@@ -97,7 +99,10 @@ public record Retention(Duration age, int minimum, boolean acceptsLoss) {
             if (successors.isEmpty()) {
                 continue;
             }
-            if (!acceptsLoss && (backup.isOfOtherClusterThan(newest) || backup.isBeforeLossIn(successors.getLast()))) {
+            if (!acceptsLoss
+                    && (backup.isOfOtherClusterThan(newest)
+                            || backup.isBeforeLossIn(successors.getLast())
+                            || aroundCollapses.contains(backup.name))) {
                 beforeLoss.add(backup.name);
             } else if (successors.size() >= minimum
                     && successors.stream().anyMatch(later -> later.isAsGoodAs(backup))) {
@@ -105,6 +110,30 @@ public record Retention(Duration age, int minimum, boolean acceptsLoss) {
             }
         }
         return new Verdict(expired, beforeLoss);
+    }
+
+    /**
+     * New keys can make up for the number of lost ones. So the last backup before a sudden collapse stays even then, and
+     * the first after it, by which later runs still see the collapse. A queue collapses again and again, so a pair gives
+     * way to a later one of at least half its size.
+     */
+    private static Set<String> aroundCollapses(List<Backup> all) {
+        List<Backup> good = all.stream()
+                .filter(each -> each.isGood && each.scope.equals(all.getLast().scope))
+                .toList();
+        Set<String> names = new TreeSet<>();
+        Size largestKept = new Size(0, null);
+        for (int i = good.size() - 1; i > 0; i--) {
+            Backup before = good.get(i - 1);
+            Backup after = good.get(i);
+            if (!before.isOfOtherClusterThan(after)
+                    && before.size.hasCollapsedTo(after.size)
+                    && before.size.hasCollapsedTo(largestKept)) {
+                names.addAll(List.of(before.name, after.name));
+                largestKept = before.size;
+            }
+        }
+        return names;
     }
 
     private boolean isOld(Backup backup, Backup newest) {

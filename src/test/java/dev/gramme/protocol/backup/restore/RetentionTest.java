@@ -40,7 +40,7 @@ class RetentionTest {
     @Test
     void backups_from_before_a_loss_stay_until_it_is_accepted() {
         assertThat(expired(Set.of(), 99, "cao", "cao", "ca", "ca")).containsExactly("b2");
-        assertThat(expired(Set.of(), 99, "ca", "ca", "cat", "cat")).containsExactly("b2");
+        assertThat(expired(Set.of(), 99, "ca", "ca", "cat", "cat", "cat")).containsExactly("b3");
         acceptsLoss = true;
         assertThat(expired(Set.of(), 99, "cao", "ca", "cat")).containsExactly("b0", "b1");
     }
@@ -66,11 +66,24 @@ class RetentionTest {
 
     @Test
     void an_empty_backup_replaces_only_empty_ones() {
-        assertThat(expired(Set.of(), 99, "cae", "ca", "cae", "cae")).containsExactly("b0", "b2");
+        assertThat(expired(Set.of(), 99, "cae", "ca", "cae", "cae", "cae")).containsExactly("b0", "b3");
     }
 
     @Test
     void a_good_backup_replaces_all_worse_ones() {
         assertThat(expired(Set.of(), 99, "a", "cn", "c", "ca", "cas")).containsExactly("b0", "b1", "b2", "b3");
+    }
+
+    @Test
+    void the_last_backup_before_a_collapse_stays_when_new_keys_fill_the_cluster() {
+        assertThat(expired(Set.of(), 99, "ca", "ca", "cae", "cat", "ca")).containsExactly("b0", "b3");
+        assertThat(expired(Set.of(), 99, "ca", "cae", "cat", "cae", "ca")).isEmpty();
+        acceptsLoss = true;
+        assertThat(expired(Set.of(), 99, "ca", "cae", "ca")).containsExactly("b0", "b1");
+    }
+
+    @Test
+    void a_queue_that_is_often_empty_keeps_only_its_last_collapse() {
+        assertThat(expired(Set.of(), 99, "ca", "cae", "ca", "cae", "ca")).containsExactly("b0", "b1");
     }
 }
