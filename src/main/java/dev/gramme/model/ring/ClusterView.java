@@ -182,8 +182,8 @@ public final class ClusterView {
     }
 
     /**
-     * Returns the newest format of messages that every member is known to understand. A member that this node has not
-     * heard of since it started may run an older version.
+     * Returns the newest format of messages that every member is known to understand. A member that this node knows
+     * neither from gossip nor from its disk may run an older version.
      */
     public int newestFormatOfAll() {
         return newestFormatOfAll;

@@ -6,6 +6,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Sites;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.protocol.clock.ClusterTime;
+import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.controlplane.identity.Disputes;
 import dev.gramme.protocol.controlplane.rollback.RollbackCheck;
@@ -134,6 +135,9 @@ final class ViewPublisher {
         SortedSet<NodeId> outsiders = members.nonMembers();
         SortedMap<NodeId, Integer> olderFormats = olderFormats(records);
         SortedMap<NodeId, Long> bootIds = bootIds(messages);
+        if (messages.admission().hasClusterId()) {
+            addRemembered(topology, olderFormats, bootIds);
+        }
         if (seemsSame
                 && outsiders.equals(view.nonMembers())
                 && olderFormats.equals(view.olderFormats())
@@ -162,6 +166,22 @@ final class ViewPublisher {
             }
         });
         return olderFormats;
+    }
+
+    /**
+     * Adds the members that have been down since before all running nodes started, so that gossip knows nothing of
+     * them. A saved mark shows their least version, because no node is downgraded once all were upgraded.
+     */
+    private void addRemembered(
+            Topology topology, SortedMap<NodeId, Integer> olderFormats, SortedMap<NodeId, Long> bootIds) {
+        for (NodeId member : topology.members()) {
+            if (!bootIds.containsKey(member) && rollbackCheck.remembers(member)) {
+                bootIds.put(member, 0L);
+                if (Formats.DISK_MARKS < MessageCodec.FORMAT) {
+                    olderFormats.put(member, Formats.DISK_MARKS);
+                }
+            }
+        }
     }
 
     /** A node that is not admitted has the boot id 0. */

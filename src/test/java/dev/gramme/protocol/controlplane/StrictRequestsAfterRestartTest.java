@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.ClusterView;
@@ -14,6 +15,7 @@ import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Sites;
 import dev.gramme.model.ring.Topologies;
 import dev.gramme.model.version.CausalContext;
+import dev.gramme.protocol.catalogue.AbsentMembers;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.controlplane.ControlCluster.Process;
 import dev.gramme.protocol.controlplane.admin.ClusterCommand;
@@ -30,6 +32,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A restarted node may have been removed while it was down, and others with it. So it refuses strict requests until a
@@ -180,6 +184,26 @@ class StrictRequestsAfterRestartTest {
         restart(five, 3, kept.get(2));
         five.run(2_000);
         assertTrue(first.plane.view().isCurrent());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void after_an_outage_of_all_nodes_only_a_saved_mark_shows_the_version_of_an_absent_member(boolean hasMark) {
+        cluster.startAll();
+        cluster.run(5_000);
+        List<PersistedTopology> kept = List.of(ringOnDisk(cluster, 1), ringOnDisk(cluster, 2));
+        IntStream.rangeClosed(1, 3).forEach(cluster::kill);
+        if (!hasMark) {
+            cluster.marksOnDisk.clear();
+        }
+        Process first = restart(cluster, 1, kept.get(0));
+        restart(cluster, 2, kept.get(1));
+        cluster.run(3_000);
+
+        AbsentMembers absent = new AbsentMembers(List.of(ControlCluster.node(3)), first.plane.view());
+        assertEquals(
+                hasMark,
+                absent.objectionToStrong(BucketProperties.builder("b").build()).isEmpty());
     }
 
     @Test

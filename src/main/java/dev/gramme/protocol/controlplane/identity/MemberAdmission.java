@@ -70,6 +70,11 @@ public final class MemberAdmission {
         this.storedBytes = storedBytes;
     }
 
+    /** Whether the cluster has an id, which it gets only once all members run a version that knows ids. */
+    public boolean hasClusterId() {
+        return ring.identity().id() != 0;
+    }
+
     public void tick(long nowNanos) {
         callers.expire(nowNanos);
     }

@@ -69,6 +69,11 @@ public final class RollbackCheck {
         return (hasHeardEnough || (hasWaitedAlone && sites.near(awaited()).isEmpty())) && !journal.isRollbackPending();
     }
 
+    /** Whether this node's disk has a mark of the member, which therefore has run a version that makes them. */
+    public boolean remembers(NodeId member) {
+        return !journal.durable().of(member).equals(DiskMark.NONE);
+    }
+
     public void logAdvanced() {
         if (!witnesses.isEmpty()) {
             journal.logAdvanced();
