@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -23,6 +24,10 @@ final class BankWorkload implements Workload {
     private static final String PATH = "/v1/transactions?" + Clients.STRICT;
     private static final List<String> ACCOUNTS = List.of("ann", "bob", "cay", "dan", "eve", "fay");
 
+    /** On a slow host, the backlog after a fault would keep so few accounts locked, and time out, for minutes. */
+    private static final int MAX_IN_FLIGHT = 4;
+
+    private final Semaphore room = new Semaphore(MAX_IN_FLIGHT);
     private final Clients clients;
     private final AtomicInteger names = new AtomicInteger();
     private final TransactionsAreSerializable history = new TransactionsAreSerializable();
@@ -44,6 +49,16 @@ final class BankWorkload implements Workload {
 
     @Override
     public void step(Random random) {
+        if (room.tryAcquire()) {
+            try {
+                transferOrAudit(random);
+            } finally {
+                room.release();
+            }
+        }
+    }
+
+    private void transferOrAudit(Random random) {
         List<String> accounts = new ArrayList<>(ACCOUNTS);
         Collections.shuffle(accounts, random);
         int amount = random.nextInt(1, 100);

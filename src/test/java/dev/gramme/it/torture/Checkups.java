@@ -1,7 +1,5 @@
 package dev.gramme.it.torture;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import dev.gramme.api.Json;
 import dev.gramme.api.cluster.Diagnosis;
 import dev.gramme.api.cluster.Diagnosis.Finding;
@@ -19,12 +17,16 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
+import org.awaitility.core.ConditionTimeoutException;
 
 /**
  * Asks the doctor during a campaign. Whenever clients have suffered for half a minute, it must have named a member. The
  * random faults are mostly shorter, so the campaign ends with {@link #drills} that last until it names the right one.
+ * A failed check goes to the {@link CheckupLog}, and the campaign continues.
  */
 final class Checkups implements AutoCloseable {
     private static final Duration HALF_A_MINUTE = Duration.ofSeconds(30);
@@ -46,6 +48,7 @@ final class Checkups implements AutoCloseable {
 
     private final Stage stage;
     private final Service service;
+    private final CheckupLog log;
     private final boolean isStrict;
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final Future<?> watching;
@@ -54,9 +57,10 @@ final class Checkups implements AutoCloseable {
     private long explainedNanos = System.nanoTime();
 
     /** @param isStrict false on a host that may be busy, where neither silence nor speed can be demanded */
-    Checkups(Stage stage, Service service, boolean isStrict) {
+    Checkups(Stage stage, Service service, CheckupLog log, boolean isStrict) {
         this.stage = stage;
         this.service = service;
+        this.log = log;
         this.isStrict = isStrict;
         this.watching = timer.scheduleWithFixedDelay(this::watch, 0, GAP.toNanos(), TimeUnit.NANOSECONDS);
     }
@@ -69,16 +73,13 @@ final class Checkups implements AutoCloseable {
         long before = failedAttempts;
         failedAttempts = service.failedAttempts();
         List<TestNode> nodes = List.copyOf(stage.cluster().nodes());
-        Optional<List<Finding>> findings = ask(nodes.get(turn++ % nodes.size()));
+        TestNode asked = nodes.get(turn++ % nodes.size());
+        Optional<List<Finding>> findings = ask(asked);
         if (failedAttempts == before || findings.orElse(List.of()).stream().anyMatch(Checkups::blames)) {
             explainedNanos = System.nanoTime();
-        }
-        if (findings.isPresent()) {
-            assertThat(Duration.ofNanos(System.nanoTime() - explainedNanos))
-                    .as(
-                            "how long clients have suffered at %d s, with only these findings: %s",
-                            TimeUnit.NANOSECONDS.toSeconds(stage.circumstances().nowNanos()), findings.get())
-                    .isLessThan(limit());
+        } else if (findings.isPresent() && System.nanoTime() - explainedNanos >= limit().toNanos()) {
+            log.missed("named no member while clients suffered for " + limit().toSeconds() + " s", asked);
+            explainedNanos = System.nanoTime();
         }
     }
 
@@ -91,7 +92,13 @@ final class Checkups implements AutoCloseable {
     }
 
     /** Empty if the node does not answer. */
-    private static Optional<List<Finding>> ask(TestNode node) {
+    private Optional<List<Finding>> ask(TestNode node) {
+        Optional<List<Finding>> findings = findingsAt(node);
+        log.answered(node, findings);
+        return findings;
+    }
+
+    private static Optional<List<Finding>> findingsAt(TestNode node) {
         try {
             HttpResponse<String> answer =
                     node.send("/v1/cluster/doctor", request -> request.timeout(GAP.multipliedBy(2)));
@@ -122,13 +129,11 @@ final class Checkups implements AutoCloseable {
         return new Fault(name + ", until the doctor names it", () -> {
             List<TestNode> nodes = stage.shuffledNodes();
             if (isStrict) {
-                Awaitility.await("the doctor is silent")
-                        .pollInterval(Duration.ofSeconds(1))
-                        .during(SILENCE)
-                        .atMost(PATIENCE)
-                        .untilAsserted(() -> assertThat(ask(nodes.getLast()))
-                                .hasValueSatisfying(
-                                        findings -> assertThat(findings).noneMatch(Checkups::isAlarm)));
+                expect(
+                        "did not fall silent",
+                        nodes.getLast(),
+                        Awaitility.await().during(SILENCE).atMost(PATIENCE),
+                        findings -> findings.stream().noneMatch(Checkups::isAlarm));
             }
             drill.run(nodes.getFirst(), nodes.getLast());
         });
@@ -170,14 +175,14 @@ final class Checkups implements AutoCloseable {
     /** Repeats a step until one finding blames exactly the culprits. */
     private void repeatUntilNamed(Fault.Happening step, TestNode asked, TestNode... culprits) throws Exception {
         List<String> names = Stream.of(culprits).map(TestNode::id).sorted().toList();
+        Predicate<Finding> isRight = finding ->
+                isAlarm(finding) && blames(finding) && finding.nodes().equals(names);
         CompletableFuture<Void> named = CompletableFuture.runAsync(
-                () -> Awaitility.await("the doctor names " + names)
-                        .pollInterval(Duration.ofSeconds(1))
-                        .atMost(limit())
-                        .untilAsserted(() -> assertThat(ask(asked).orElse(List.of()))
-                                .anyMatch(finding -> isAlarm(finding)
-                                        && blames(finding)
-                                        && finding.nodes().equals(names))),
+                () -> expect(
+                        "did not name " + names + " in time",
+                        asked,
+                        Awaitility.await().atMost(limit()),
+                        findings -> findings.stream().anyMatch(isRight)),
                 Thread::startVirtualThread);
         while (!named.isDone()) {
             step.happen();
@@ -185,12 +190,20 @@ final class Checkups implements AutoCloseable {
         named.join();
     }
 
-    /** @throws AssertionError if clients have suffered without an explanation */
+    private void expect(String otherwise, TestNode asked, ConditionFactory waiting, Predicate<List<Finding>> holds) {
+        try {
+            waiting.pollInterval(Duration.ofSeconds(1))
+                    .until(() -> ask(asked).filter(holds).isPresent());
+        } catch (ConditionTimeoutException e) {
+            log.missed(otherwise, asked);
+        }
+    }
+
     @Override
     public void close() {
         timer.close();
         if (watching.state() == Future.State.FAILED) {
-            throw new AssertionError("the doctor has missed a fault", watching.exceptionNow());
+            throw new AssertionError("the doctor could not be asked", watching.exceptionNow());
         }
     }
 }

@@ -111,7 +111,7 @@ final class Clients implements AutoCloseable {
                     .filter(part -> !part.isServed())
                     .toList();
             failed.forEach(part -> assertExcused(path, part));
-            failed.stream().limit(1).forEach(part -> service.recordFailure(part.failure()));
+            failed.stream().limit(1).forEach(part -> service.recordFailure(path, part));
             isServed = failed.isEmpty();
         }
         service.recordRequest(strict, isServed, answers.getFirst().beganNanos(), nowNanos());

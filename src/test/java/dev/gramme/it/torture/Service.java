@@ -1,7 +1,9 @@
 package dev.gramme.it.torture;
 
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
@@ -10,6 +12,7 @@ import org.awaitility.Awaitility;
 /** Counts how clients were served during each kind of fault. Thread-safe. */
 final class Service {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
+    private static final int KEPT_FAILURES = 30;
 
     /** All times at which one kind of fault happened. The arrays hold the default quorum, then the strict one. */
     private static final class Row {
@@ -23,6 +26,7 @@ final class Service {
 
     private final Map<String, Row> rows = new LinkedHashMap<>();
     private final Map<String, Long> failures = new TreeMap<>();
+    private final ArrayDeque<String> latestFailures = new ArrayDeque<>();
     private final long[] lastServedNanos = new long[2];
     private final long[] served = new long[2];
     private Row current = new Row();
@@ -33,7 +37,19 @@ final class Service {
         current.times++;
     }
 
-    synchronized void recordFailure(String kind) {
+    synchronized void recordFailure(String path, Answer answer) {
+        String kind = answer.failure();
+        latestFailures.addLast(String.format(
+                Locale.ROOT,
+                "%.1f s: %s at %s: %s %.300s",
+                answer.endedNanos() / 1e9,
+                path,
+                answer.asked(),
+                answer.status(),
+                answer.body()));
+        if (latestFailures.size() > KEPT_FAILURES) {
+            latestFailures.removeFirst();
+        }
         current.failedAttempts++;
         failures.merge(kind, 1L, Long::sum);
     }
@@ -60,6 +76,10 @@ final class Service {
         Awaitility.await("clients are served again")
                 .atMost(TIMEOUT)
                 .until(() -> served()[0] >= before[0] + more && served()[1] >= before[1] + more);
+    }
+
+    synchronized List<String> latestFailures() {
+        return List.copyOf(latestFailures);
     }
 
     synchronized long failedAttempts() {

@@ -53,6 +53,7 @@ class TortureIT {
 
     private final Circumstances circumstances = new Circumstances();
     private final Service service = new Service();
+    private final CheckupLog doctor = new CheckupLog("torture-" + SEED + "-doctor", circumstances, service);
     private final JavaClientWorkload.Counts javaClient = new JavaClientWorkload.Counts();
 
     @Test
@@ -71,8 +72,9 @@ class TortureIT {
                 fail(failure(cluster, faults, violations), e);
             } finally {
                 show(clients, faults, probes, violations);
+                doctor.keepAnswers();
             }
-            if (!violations.isEmpty()) {
+            if (!violations.isEmpty() || !doctor.misses().isEmpty()) {
                 fail(failure(cluster, faults, violations));
             }
         }
@@ -116,7 +118,7 @@ class TortureIT {
             try (workloads) {
                 long endNanos = circumstances.nowNanos() + (long) (MINUTES * 60e9);
                 startWorkloads(workloads, stage, clients, requests, faults);
-                try (Checkups checkups = new Checkups(stage, service, /* isStrict= */ MINUTES >= 5)) {
+                try (Checkups checkups = new Checkups(stage, service, doctor, /* isStrict= */ MINUTES >= 5)) {
                     while (circumstances.nowNanos() < endNanos && !workloads.hasFailed()) {
                         faults.happen(faults.draw());
                     }
@@ -194,7 +196,8 @@ class TortureIT {
                 "torture-" + SEED,
                 service.report() + "\nchecked: " + clients.journal().operations() + " operations on "
                         + clients.journal().keys() + " keys\nJava client: " + javaClient + "\nviolations: "
-                        + violations.size()
+                        + violations.size() + "\nchecks that the doctor failed: "
+                        + doctor.misses().size()
                         + "\nfaults that did not happen: " + listed(faults.missing())
                         + "\nfaults that this machine can't have: " + listed(probes.impossible())
                         + "\nrare paths that were not reached: " + listed(probes.missing()) + "\n");
@@ -212,6 +215,7 @@ class TortureIT {
         return "The campaign has failed. To draw the same faults: ./gramme torture --minutes " + MINUTES + " --seed "
                 + SEED + "\nThe nodes' logs are in target/figures. The faults, in seconds since "
                 + circumstances.beginning() + ":\n  " + String.join("\n  ", faults.log()) + "\n\n"
-                + String.join("\n\n", violations.subList(0, Math.min(MAX_SHOWN, violations.size())));
+                + String.join("\n\n", violations.subList(0, Math.min(MAX_SHOWN, violations.size()))) + "\n\n"
+                + String.join("\n\n", doctor.misses());
     }
 }
