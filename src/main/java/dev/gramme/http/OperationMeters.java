@@ -20,8 +20,12 @@ final class OperationMeters {
         200_000, 500_000, 1_000_000, 2_000_000, 5_000_000
     };
 
+    /** A client that disconnects sooner has probably got its answer from another node. */
+    private static final long MIN_ABANDONED_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private final String operation;
     private final Timer timer;
+    private final Counter abandoned;
     private final Counter[] endings = new Counter[Reply.Ending.values().length];
 
     OperationMeters(String metric, String operation, MeterRegistry registry) {
@@ -33,6 +37,10 @@ final class OperationMeters {
                 .serviceLevelObjectives(LongStream.of(BUCKETS_MICROS)
                         .mapToObj(micros -> Duration.ofNanos(micros * 1_000))
                         .toArray(Duration[]::new))
+                .register(registry);
+        this.abandoned = Counter.builder(metric + ".abandoned")
+                .description("Requests whose clients disconnected after waiting for over a second")
+                .tag("operation", operation)
                 .register(registry);
         for (Reply.Ending ending : Reply.Ending.values()) {
             endings[ending.ordinal()] = Counter.builder(metric + ".endings")
@@ -52,6 +60,8 @@ final class OperationMeters {
         timer.record(nanos, TimeUnit.NANOSECONDS);
         if (reply != null) {
             endings[reply.ending().ordinal()].increment();
+        } else if (nanos > MIN_ABANDONED_NANOS) {
+            abandoned.increment();
         }
     }
 }

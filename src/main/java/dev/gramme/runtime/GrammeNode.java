@@ -97,7 +97,9 @@ public class GrammeNode implements LocalNode {
         RunningNode started = RunningNode.start(
                 ServerSettings.of(config, http), http, certificates, vertx, metrics, loadMeters, this::stopBecause);
         started.parts.reports.provide(
-                LocalDetails.TOPIC, () -> LocalDetails.of(started.id(), config, metrics.registry(), recentLog));
+                LocalDetails.TOPIC,
+                () -> LocalDetails.of(
+                        started.id(), config, metrics.registry(), recentLog, started.parts.vitals.latest()));
         certificates.watch(vertx, metrics, started::certificatesChanged);
         started.parts.tables.startUpkeep();
         started.startFollowing(followedChanges::fire);

@@ -167,6 +167,11 @@ public final class NodeStorage implements AutoCloseable {
         return engine.logFsyncs();
     }
 
+    /** How long writes have been waiting without any being completed. Never blocks. */
+    public long writesStalledNanos() {
+        return engine.log.stalledNanos();
+    }
+
     public FsyncTimes fsyncTimes() {
         return engine.fsyncTimes();
     }

@@ -1,8 +1,10 @@
 package dev.gramme.api.cluster;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.quarkus.runtime.annotations.RegisterForReflection;
 import java.util.List;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
+import org.jspecify.annotations.Nullable;
 
 /** The facts that a bug report needs. They include no values and no secrets. */
 @RegisterForReflection
@@ -15,6 +17,7 @@ public record SupportBundle(
         @Schema(description = "Members that are down or run an older version.")
         List<String> silentNodes) {
     @RegisterForReflection
+    @JsonInclude(JsonInclude.Include.NON_NULL)
     public record NodeDetails(
             String node,
 
@@ -27,5 +30,8 @@ public record SupportBundle(
             @Schema(description = "As in `/q/metrics`.") String metrics,
 
             @Schema(description = "The latest entries, the oldest first.")
-            List<String> log) {}
+            List<String> log,
+
+            @Schema(description = "The symptoms that the doctor judges, as text. Absent before version 0.6.") @Nullable
+            String vitals) {}
 }

@@ -89,6 +89,9 @@ final class BundleFile {
             add(directory + "settings.txt", String.join("\n", node.settings()));
             add(directory + "metrics.txt", node.metrics());
             add(directory + "log.txt", String.join("\n", node.log()));
+            if (node.vitals() != null) {
+                add(directory + "vitals.txt", node.vitals());
+            }
         }
         for (String node : bundle.silentNodes()) {
             missing.add("the files of " + Printable.of(node) + ", which is down, overloaded or older than 0.5");

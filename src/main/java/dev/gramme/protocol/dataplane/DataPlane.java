@@ -15,6 +15,7 @@ import dev.gramme.protocol.dataplane.background.BackgroundAdmission;
 import dev.gramme.protocol.dataplane.background.ForegroundLatency;
 import dev.gramme.protocol.dataplane.reads.ParkedEvents;
 import dev.gramme.protocol.hints.Hints;
+import dev.gramme.protocol.index.PassProgress;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.outbox.OutboxStore;
@@ -116,6 +117,10 @@ public final class DataPlane {
     /** Whether the requests of this loop ask a node last, because others have overtaken it. */
     public boolean avoids(NodeId node, long nowNanos) {
         return parts.hedging.isSlow(node, nowNanos);
+    }
+
+    public PassProgress indexPasses() {
+        return parts.indexes.passProgress();
     }
 
     /** Returns the number of partitions with a missed purge that waits for its witnesses, or for the disk. */

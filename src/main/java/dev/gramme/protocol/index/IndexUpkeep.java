@@ -76,6 +76,10 @@ public final class IndexUpkeep implements OutboxConsumer {
         return !queue.isEmpty() || passes.isBusy();
     }
 
+    public PassProgress passProgress() {
+        return passes.progress();
+    }
+
     /** Must be called with each new view and each change of the buckets. */
     public void clusterChanged() {
         queue.clusterChanged();

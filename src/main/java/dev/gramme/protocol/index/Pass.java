@@ -91,6 +91,7 @@ final class Pass implements PendingUpdate.Watcher, EntryRequests.Asker {
     /** The updates and questions of the page in progress that have no answer yet. */
     private int waiting;
 
+    private long pagesDone;
     private boolean hasFailed;
     private final Backoff backoff = new Backoff(FIRST_RETRY_MILLIS, MAX_RETRY_MILLIS);
 
@@ -100,6 +101,10 @@ final class Pass implements PendingUpdate.Watcher, EntryRequests.Asker {
         this.store = store;
         this.queue = queue;
         this.requests = requests;
+    }
+
+    long pagesDone() {
+        return pagesDone;
     }
 
     boolean isOver() {
@@ -138,6 +143,7 @@ final class Pass implements PendingUpdate.Watcher, EntryRequests.Asker {
             return;
         }
         backoff.reset();
+        pagesDone++;
         done = last;
         if (last == null && steps.remove() instanceof Mark) {
             event.out().count(MetricEvent.INDEX_PARTITION_PASSED);

@@ -70,6 +70,7 @@ final class Passes {
     private final BitSet copiedInBulk = new BitSet();
 
     private @Nullable PassMarks marks;
+    private long pagesOfEnded;
     private long nextCheckNanos = Long.MIN_VALUE;
     private int pauseMillis = FIRST_PAUSE_MILLIS;
 
@@ -111,6 +112,12 @@ final class Passes {
         copiedInBulk.set(partition);
     }
 
+    PassProgress progress() {
+        return new PassProgress(
+                running.size(),
+                pagesOfEnded + running.stream().mapToLong(Pass::pagesDone).sum());
+    }
+
     boolean isBusy() {
         return next < partitions || !running.isEmpty();
     }
@@ -128,6 +135,8 @@ final class Passes {
             Pass pass = running.remove();
             if (advance(pass, budget, event)) {
                 running.add(pass);
+            } else {
+                pagesOfEnded += pass.pagesDone();
             }
         }
         while (next < partitions && !isInCharge(next, event.cluster().view())) {

@@ -2,31 +2,44 @@ package dev.gramme.runtime.doctor;
 
 import dev.gramme.runtime.vitals.Vitals;
 import dev.gramme.runtime.vitals.Vitals.Delay;
+import dev.gramme.runtime.vitals.Vitals.Latency;
 import dev.gramme.runtime.vitals.Vitals.PeerView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Finds the members that run, but much worse than the others, by their own account or by that of their peers. Requests
  * route around such a member, so clients may notice nothing until a second one fails.
+ *
+ * <p>If clients suffer and nothing stands out, weaker signs count too: being the member that slow requests waited for,
+ * and losing time as others do, for example on an overloaded host.
  */
 final class DegradedMembers {
     private static final int MIN_ERRORS = 5;
     private static final int MIN_RESTARTS = 3;
     private static final double MIN_AVOIDED_SHARE = 0.8;
+    private static final double MIN_AWAITED_SHARE = 0.6;
+    private static final String COMPARE = "Compare its CPU, disk and network with those of the other members.";
 
     /** @param what a clause about the member */
-    private record Symptom(String what, String advice) {}
+    private record Symptom(String what, String advice) {
+        static Symptom of(Delay delay) {
+            return new Symptom(delay.what() + " " + Findings.percent(delay.share()) + " of the time", delay.advice());
+        }
+    }
 
     private final SortedMap<String, Vitals> vitals;
+    private final Evidence evidence;
     private final LinkMap links;
     private final Map<String, List<LinkMap.Link>> blamed;
     private final double usualAvoidedShare;
 
     private DegradedMembers(Evidence evidence) {
+        this.evidence = evidence;
         vitals = evidence.vitals();
         links = new LinkMap(evidence);
         blamed = links.blamed();
@@ -38,19 +51,44 @@ final class DegradedMembers {
 
     static void find(Evidence evidence, Findings findings) {
         DegradedMembers members = new DegradedMembers(evidence);
+        boolean isExplained = members.links.hasBadLinks() || findings.hasPresentCause();
         for (String node : members.links.running()) {
             List<Symptom> symptoms = members.reportedBy(node);
             symptoms.addAll(members.seenByPeers(node));
-            if (!symptoms.isEmpty()) {
-                String further = symptoms.stream().skip(1).map(Symptom::what).collect(Collectors.joining("; "));
-                findings.add(
-                        node,
-                        node + " is degraded: " + symptoms.getFirst().what,
-                        (further.isEmpty() ? "" : "Also, " + further + ". ")
-                                + findings.causes(cause -> cause.nodes().contains(node))
-                                + symptoms.getFirst().advice);
-            }
+            isExplained |= !symptoms.isEmpty();
+            report(node, symptoms, findings);
         }
+        if (!isExplained && SymptomRules.doClientsSuffer(evidence)) {
+            RequestWaits waits = new RequestWaits(evidence);
+            members.links.running().forEach(node -> report(node, members.weakerSigns(node, waits), findings));
+        }
+    }
+
+    private static void report(String node, List<Symptom> symptoms, Findings findings) {
+        if (symptoms.isEmpty()) {
+            return;
+        }
+        String further = symptoms.stream().skip(1).map(Symptom::what).collect(Collectors.joining("; "));
+        findings.add(
+                node,
+                node + " is degraded: " + symptoms.getFirst().what,
+                (further.isEmpty() ? "" : "Also, " + further + ". ")
+                        + findings.causes(cause -> cause.nodes().contains(node))
+                        + symptoms.getFirst().advice);
+    }
+
+    private List<Symptom> weakerSigns(String node, RequestWaits waits) {
+        List<Symptom> symptoms = new ArrayList<>();
+        if (waits.shareOf(node) > MIN_AWAITED_SHARE) {
+            symptoms.add(new Symptom(
+                    "slow requests waited for it " + Findings.percent(waits.shareOf(node)) + " of their time",
+                    COMPARE));
+        }
+        Stream.ofNullable(vitals.get(node))
+                .flatMap(own -> own.delays().stream())
+                .filter(delay -> delay.share() > delay.harmlessShare())
+                .forEach(delay -> symptoms.add(Symptom.of(delay)));
+        return symptoms;
     }
 
     private List<Symptom> reportedBy(String node) {
@@ -61,8 +99,13 @@ final class DegradedMembers {
         }
         for (Delay delay : own.delays()) {
             if (Outliers.standsOut(delay.share(), delay.harmlessShare(), usualShare(delay.what(), node))) {
+                symptoms.add(Symptom.of(delay));
+            }
+        }
+        for (Latency latency : own.latencies()) {
+            if (vitals.size() > 1 && Outliers.isMuchSlower(latency.millis(), usualMillis(latency.what(), node))) {
                 symptoms.add(new Symptom(
-                        delay.what() + " " + Findings.percent(delay.share()) + " of the time", delay.advice()));
+                        latency.what() + " typically takes " + Math.round(latency.millis()) + " ms", latency.advice()));
             }
         }
         own.errors().forEach((name, count) -> {
@@ -75,11 +118,23 @@ final class DegradedMembers {
     }
 
     private double usualShare(String what, String except) {
-        return Outliers.usual(vitals.entrySet().stream()
-                .filter(other -> !other.getKey().equals(except))
-                .flatMap(other -> other.getValue().delays().stream())
+        return Outliers.usual(othersThan(except)
+                .flatMap(other -> other.delays().stream())
                 .filter(delay -> delay.what().equals(what))
                 .mapToDouble(Delay::share));
+    }
+
+    private double usualMillis(String what, String except) {
+        return Outliers.usual(othersThan(except)
+                .flatMap(other -> other.latencies().stream())
+                .filter(latency -> latency.what().equals(what))
+                .mapToDouble(Latency::millis));
+    }
+
+    private Stream<Vitals> othersThan(String node) {
+        return vitals.entrySet().stream()
+                .filter(other -> !other.getKey().equals(node))
+                .map(Map.Entry::getValue);
     }
 
     private List<Symptom> seenByPeers(String node) {
@@ -97,11 +152,17 @@ final class DegradedMembers {
                     "its links with " + bad.size() + " nodes are slow or broken",
                     bad.getFirst().describe() + " Check its network, and whether its process gets enough CPU."));
         }
+        String asked = evidence.status().seenBy();
+        if (evidence.isOnlyOneSilent(node) && links.isFlawless(asked, node)) {
+            symptoms.add(new Symptom(
+                    "it answers the pings of " + asked + ", but sends no report",
+                    "Either it hangs, or it can't connect to " + asked + ". Run `gramme doctor` at another node too."));
+        }
         double avoided = avoidedShare(node);
         if (avoided >= MIN_AVOIDED_SHARE && avoided > 2 * usualAvoidedShare) {
             symptoms.add(new Symptom(
                     "it answers so late that requests avoided it " + Findings.percent(avoided) + " of the time",
-                    "Compare its CPU, disk and network with those of the other members."));
+                    COMPARE));
         }
         return symptoms;
     }

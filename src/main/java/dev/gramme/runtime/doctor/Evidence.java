@@ -5,6 +5,7 @@ import dev.gramme.api.cluster.Member;
 import dev.gramme.api.cluster.NodeLoads;
 import dev.gramme.api.cluster.Top;
 import dev.gramme.runtime.vitals.Vitals;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -58,5 +59,18 @@ public record Evidence(
             }
         });
         return reported;
+    }
+
+    /** Whether this member alone runs without sending a report, and no older version excuses that. */
+    boolean isOnlyOneSilent(String node) {
+        List<Member> running = ringMembers()
+                .filter(member -> !member.liveness().equals("down"))
+                .toList();
+        List<String> silent = running.stream()
+                .map(Member::id)
+                .filter(id -> !facts.containsKey(id))
+                .toList();
+        return silent.equals(List.of(node))
+                && running.stream().map(Member::program).distinct().count() == 1;
     }
 }

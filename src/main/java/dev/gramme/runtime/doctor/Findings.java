@@ -49,6 +49,11 @@ final class Findings {
                 .collect(Collectors.joining());
     }
 
+    /** Whether an earlier rule has found a cause. Damage does not count, because it is shown long after its repair. */
+    boolean hasPresentCause() {
+        return !causes(cause -> !cause.rule().equals(Rule.DISK_DAMAGE.id())).isEmpty();
+    }
+
     static String percent(double share) {
         return Math.round(100 * share) + "%";
     }

@@ -40,8 +40,11 @@ final class LinkMap {
                 return from + " has had no connection to " + to + " for " + Units.seconds(view.downSeconds()) + why
                         + ".";
             }
-            return "Pings from " + from + " to " + to + " were late or lost " + Findings.percent(view.troubledShare())
-                    + " of the time, and typically take " + Math.round(view.roundTripMillis()) + " ms.";
+            String trouble = view.troubledShare() == 0
+                    ? ""
+                    : " were late or lost " + Findings.percent(view.troubledShare()) + " of the time, and";
+            return "Pings from " + from + " to " + to + trouble + " typically take "
+                    + Math.round(view.roundTripMillis()) + " ms.";
         }
     }
 
@@ -49,6 +52,7 @@ final class LinkMap {
     private final SortedSet<String> running = new TreeSet<>();
     private final List<Link> links = new ArrayList<>();
     private final double usualTrouble;
+    private final double usualMillis;
 
     LinkMap(Evidence evidence) {
         vitals = evidence.vitals();
@@ -64,6 +68,7 @@ final class LinkMap {
         // The only link of two nodes has no other to be compared with.
         usualTrouble =
                 running.size() <= 2 ? 0 : Outliers.usual(links.stream().mapToDouble(link -> link.view.troubledShare()));
+        usualMillis = Outliers.usual(links.stream().mapToDouble(link -> excessMillis(link.view)));
     }
 
     SortedSet<String> running() {
@@ -78,8 +83,25 @@ final class LinkMap {
                 .toList();
     }
 
+    /** The part of a round trip that the distance between sites does not explain. */
+    private static double excessMillis(PeerView view) {
+        return Math.max(0, view.roundTripMillis() - 2.0 * view.siteMillis());
+    }
+
+    /** Whether the pings from one node to another have been answered in time throughout the window. */
+    boolean isFlawless(String from, String to) {
+        return links.stream()
+                .filter(link -> link.from.equals(from) && link.to.equals(to))
+                .anyMatch(link -> link.view.troubledShare() == 0 && link.view.restarts() == 0);
+    }
+
+    boolean hasBadLinks() {
+        return !badPairs().isEmpty();
+    }
+
     private boolean isBad(PeerView view) {
         return view.downSeconds() >= MAX_DOWN_SECONDS
+                || Outliers.isMuchSlower(excessMillis(view), usualMillis)
                 || Outliers.standsOut(view.troubledShare(), HARMLESS_TROUBLE, usualTrouble);
     }
 

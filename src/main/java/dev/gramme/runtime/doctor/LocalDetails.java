@@ -6,16 +6,19 @@ import dev.gramme.runtime.beans.ClusterReports;
 import dev.gramme.runtime.log.RecentLog;
 import dev.gramme.runtime.settings.NodeConfig;
 import dev.gramme.runtime.settings.Settings;
+import dev.gramme.runtime.vitals.Vitals;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.micrometer.prometheus.PrometheusMeterRegistry;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Makes this node's part of the bundle that an operator attaches to a bug report: its platform, settings, metrics and
- * latest log entries.
+ * Makes this node's part of the bundle that an operator attaches to a bug report: its platform, settings, metrics,
+ * vitals and latest log entries.
  */
 public final class LocalDetails {
     /** The name under which other members ask for this report. */
@@ -24,7 +27,8 @@ public final class LocalDetails {
 
     private LocalDetails() {}
 
-    public static NodeDetails of(NodeId self, NodeConfig config, MeterRegistry meters, RecentLog log) {
+    public static NodeDetails of(
+            NodeId self, NodeConfig config, MeterRegistry meters, RecentLog log, @Nullable Vitals vitals) {
         String platform = Stream.of("os.name", "os.version", "os.arch", "java.vm.name", "java.version")
                 .map(name -> System.getProperty(name, "unknown"))
                 .collect(Collectors.joining(", "));
@@ -32,7 +36,8 @@ public final class LocalDetails {
                 .map(setting -> setting.name() + "="
                         + withoutCredentials(config.describe(setting).text()))
                 .toList();
-        return new NodeDetails(self.name(), platform, settings, scrape(meters), log.entries());
+        return new NodeDetails(
+                self.name(), platform, settings, scrape(meters), log.entries(), Objects.toString(vitals, ""));
     }
 
     /** Settings name the files of secrets, but a URL may hold one itself. Only its scheme, host and port remain. */

@@ -92,6 +92,17 @@ final class MemberRules {
                     member.id() + " is restarting",
                     "No action is needed. Other nodes serve its requests.");
         }
+        // A quick restart is over before anybody asks, but its clients have lost their connections.
+        LinkMap links = new LinkMap(evidence);
+        List<String> restarted = links.running().stream()
+                .filter(node -> links.viewsOf(node).stream().anyMatch(view -> view.restarts() > 0))
+                .toList();
+        if (!restarted.isEmpty()) {
+            findings.add(
+                    restarted,
+                    Findings.names(restarted) + " restarted a moment ago",
+                    "If that was not planned, read the log.");
+        }
     }
 
     /** Compares each clock with the median, so that the asked node is blamed if its own clock is wrong. */

@@ -10,6 +10,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 
 /**
@@ -45,6 +46,9 @@ public final class DiskReaders implements AutoCloseable {
     /** When each read in progress began. */
     private final Map<Thread, Long> beganNanos = new ConcurrentHashMap<>();
 
+    private final LongAdder smallReads = new LongAdder();
+    private final LongAdder smallReadNanos = new LongAdder();
+
     private volatile boolean isClosed;
 
     public DiskReaders(long heapBytes, Consumer<Throwable> onFailure) {
@@ -79,13 +83,18 @@ public final class DiskReaders implements AutoCloseable {
                 chosen.permits.release();
                 return;
             }
-            beganNanos.put(Thread.currentThread(), System.nanoTime());
+            long began = System.nanoTime();
+            beganNanos.put(Thread.currentThread(), began);
             try {
                 read.run();
             } catch (RuntimeException | Error failure) {
                 onFailure.accept(failure);
             } finally {
                 beganNanos.remove(Thread.currentThread());
+                if (lane == ReadLane.SMALL) {
+                    smallReadNanos.add(System.nanoTime() - began);
+                    smallReads.increment();
+                }
             }
         });
     }
@@ -98,6 +107,15 @@ public final class DiskReaders implements AutoCloseable {
             oldest = Math.max(oldest, nowNanos - began);
         }
         return oldest;
+    }
+
+    public long smallReads() {
+        return smallReads.sum();
+    }
+
+    /** The time that all {@link #smallReads} have taken together. */
+    public long smallReadNanos() {
+        return smallReadNanos.sum();
     }
 
     void release(ReadLane lane) {

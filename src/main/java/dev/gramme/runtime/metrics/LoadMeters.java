@@ -70,11 +70,23 @@ public final class LoadMeters {
     /** The number of requests for data that have ended in one of these ways. */
     public long requestsEnded(Predicate<String> isEnding) {
         return registry.find("gramme.request.endings").counters().stream()
-                .filter(counter -> isTimed(counter)
-                        || LONG_OPERATIONS.contains(counter.getId().getTag("operation")))
+                .filter(LoadMeters::isForData)
                 .filter(counter -> isEnding.test(counter.getId().getTag("ending")))
                 .mapToLong(counter -> (long) counter.count())
                 .sum();
+    }
+
+    /** The number of requests for data whose clients gave up. Readers of a stream wait on purpose, and don't count. */
+    public long requestsAbandoned() {
+        return registry.find("gramme.request.abandoned").counters().stream()
+                .filter(counter ->
+                        isForData(counter) && !"changes".equals(counter.getId().getTag("operation")))
+                .mapToLong(counter -> (long) counter.count())
+                .sum();
+    }
+
+    private static boolean isForData(Meter meter) {
+        return isTimed(meter) || LONG_OPERATIONS.contains(meter.getId().getTag("operation"));
     }
 
     /** The number of single-key and DynamoDB requests that took over a second. It may briefly be too high. */

@@ -3,6 +3,7 @@ package dev.gramme.runtime.vitals;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.controlplane.transition.RingStatus;
 import dev.gramme.protocol.core.BackgroundWork;
+import dev.gramme.protocol.index.PassProgress;
 import dev.gramme.protocol.message.TransitionProgress;
 import dev.gramme.runtime.loops.BulkDeleteLoop;
 import dev.gramme.runtime.loops.ControlLoop;
@@ -34,7 +35,7 @@ public final class NodeSensors {
     private static final String ADD_CPU = "Give the node more CPU, or look for a hot key with `gramme top`.";
 
     /** The state of a data loop when it was last probed. */
-    private record LoopState(List<NodeId> avoided, int missedPurges) {}
+    private record LoopState(List<NodeId> avoided, int missedPurges, PassProgress indexes) {}
 
     private final Sensors sensors = new Sensors();
     private final Map<DataLoop, LoopState> loopStates = new ConcurrentHashMap<>();
@@ -67,8 +68,9 @@ public final class NodeSensors {
 
     private void watchWaits(DiskReaders readers, Vertx vertx) {
         sensors.watchWait("reads from its disk were overdue", readers::oldestReadNanos, CHECK_DISK);
-        sensors.watchWait(
-                "an fsync was overdue", () -> storage.fsyncTimes().pendingNanos(System.nanoTime()), CHECK_DISK);
+        sensors.watchWait("writes to its disk were overdue", storage::writesStalledNanos, CHECK_DISK);
+        sensors.watchLatency("a read from its disk", readers::smallReads, readers::smallReadNanos, CHECK_DISK);
+        sensors.watchLatency("an fsync", storage::logFsyncs, storage.fsyncTimes()::totalNanos, CHECK_DISK);
         sensors.watchQueues(
                 "a data loop was behind",
                 loops.all().stream().map(this::queueOf).toList(),
@@ -86,7 +88,7 @@ public final class NodeSensors {
             List<NodeId> avoided = control.view().liveness().keySet().stream()
                     .filter(node -> plane.avoids(node, nowNanos))
                     .toList();
-            loopStates.put(loop, new LoopState(avoided, plane.missedPurges()));
+            loopStates.put(loop, new LoopState(avoided, plane.missedPurges(), plane.indexPasses()));
             probe.run();
         });
     }
@@ -159,6 +161,11 @@ public final class NodeSensors {
                 () -> new Progress(storage.outboxStore().count(), meters.number("gramme.index.debt.paid")),
                 () -> "The updates need a majority of the owners of their entries.");
         sensors.watchTask(
+                "Building or checking an index",
+                60,
+                this::indexPasses,
+                () -> "It needs a majority of the owners of each entry.");
+        sensors.watchTask(
                 "Checking a missed tombstone purge",
                 30,
                 () -> new Progress(
@@ -203,6 +210,14 @@ public final class NodeSensors {
             done += member.receivedBytes() + member.received() + Objects.hashCode(member.phase());
         }
         return new Progress(ring.change() == null ? 0 : 1, done);
+    }
+
+    private Progress indexPasses() {
+        List<PassProgress> all =
+                loopStates.values().stream().map(LoopState::indexes).toList();
+        return new Progress(
+                all.stream().mapToLong(PassProgress::running).sum(),
+                all.stream().mapToLong(PassProgress::pagesDone).sum());
     }
 
     private long repaired() {

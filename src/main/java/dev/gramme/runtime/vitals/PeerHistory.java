@@ -43,7 +43,8 @@ final class PeerHistory {
                 avoidedNanos.share(),
                 downSeconds,
                 status.connected() ? null : status.lastError(),
-                restarts(nowNanos));
+                restarts(nowNanos),
+                siteMillis);
     }
 
     /** The time for which the peer was stopped says nothing about the link. */

@@ -45,6 +45,12 @@ final class Samples {
         return values().sorted().skip(samples.size() / 2).findFirst().orElse(0);
     }
 
+    /** The median of the values above 0; 0 if there are fewer than {@code least}. */
+    long medianOfPositive(int least) {
+        long[] sorted = values().filter(value -> value > 0).sorted().toArray();
+        return sorted.length < least ? 0 : sorted[sorted.length / 2];
+    }
+
     /** For values that are nanoseconds, the share of the kept time that they add up to. */
     double share() {
         return Math.min(1, (double) sum() / keptNanos);

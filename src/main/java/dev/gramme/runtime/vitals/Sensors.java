@@ -19,7 +19,7 @@ public final class Sensors {
     private static final long MIN_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(30);
 
     private static final double HARMLESS_PAUSES = 0.1;
-    private static final double HARMLESS_WAITS = 0.3;
+    private static final double HARMLESS_WAITS = 0.2;
 
     /** A reading of a limited resource. */
     public record Use(long used, long limit) {}
@@ -39,6 +39,7 @@ public final class Sensors {
 
     private final Samples pausedNanos = new Samples(Vitals.WINDOW_SECONDS);
     private final List<Wait> waits = new ArrayList<>();
+    private final List<LatencySensor> latencies = new ArrayList<>();
     private final List<QueueProbe> probes = new ArrayList<>();
     private final List<Resource> resources = new ArrayList<>();
     private final List<ErrorCount> errors = new ArrayList<>();
@@ -55,6 +56,11 @@ public final class Sensors {
         List<QueueProbe> own = queues.stream().map(QueueProbe::new).toList();
         probes.addAll(own);
         watchWait(what, () -> own.stream().mapToLong(QueueProbe::ageNanos).max().orElse(0), advice);
+    }
+
+    /** Watches an operation by how often it has run, and how long that took in all. */
+    public void watchLatency(String what, LongSupplier count, LongSupplier totalNanos, String advice) {
+        latencies.add(new LatencySensor(what, count, totalNanos, advice));
     }
 
     /** @param seconds how long a use must last to count */
@@ -83,7 +89,10 @@ public final class Sensors {
 
     Vitals sample(Vitals.Requests requests, Map<String, Vitals.PeerView> peers, long nowNanos) {
         probes.forEach(QueueProbe::send);
-        return new Vitals(requests, errors(nowNanos), delays(), resources(nowNanos), stalls(nowNanos), peers);
+        List<Vitals.Latency> typical = latencies.stream()
+                .flatMap(each -> each.sample(nowNanos).stream())
+                .toList();
+        return new Vitals(requests, errors(nowNanos), delays(), typical, resources(nowNanos), stalls(nowNanos), peers);
     }
 
     private Map<String, Long> errors(long nowNanos) {

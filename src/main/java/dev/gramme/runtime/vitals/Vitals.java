@@ -18,15 +18,16 @@ public record Vitals(
         Requests requests,
         Map<String, Long> errors,
         List<Delay> delays,
+        List<Latency> latencies,
         List<Resource> resources,
         List<Stall> stalls,
         Map<String, PeerView> peers) {
 
     public static final int WINDOW_SECONDS = 20;
 
-    /** Clients' requests for data. A slow one took over a second. */
+    /** Clients' requests for data. A slow one took over a second, and one that its client gave up has failed. */
     @RegisterForReflection
-    public record Requests(long answered, long failed, long slow) {}
+    public record Requests(long ended, long failed, long slow) {}
 
     /**
      * Time that the node has lost in one way.
@@ -37,6 +38,14 @@ public record Vitals(
      */
     @RegisterForReflection
     public record Delay(String what, double share, double harmlessShare, String advice) {}
+
+    /**
+     * The typical duration of an operation. One that was too rare to tell is not reported.
+     *
+     * @param what a noun such as "an fsync"
+     */
+    @RegisterForReflection
+    public record Latency(String what, double millis, String advice) {}
 
     /** @param used the least use in the last seconds, so that a peak does not count */
     @RegisterForReflection
@@ -55,6 +64,7 @@ public record Vitals(
      * @param downSeconds how long there has been no connection
      * @param error why there is no connection; null if there is one
      * @param restarts of the peer in the last five minutes; 0 unless the latest lies in the window
+     * @param siteMillis the configured round trip to the peer's site; 0 within a site
      */
     @RegisterForReflection
     @JsonInclude(JsonInclude.Include.NON_DEFAULT)
@@ -64,5 +74,6 @@ public record Vitals(
             double avoidedShare,
             long downSeconds,
             @Nullable String error,
-            int restarts) {}
+            int restarts,
+            int siteMillis) {}
 }

@@ -44,7 +44,7 @@ public final class VitalsWatch implements AutoCloseable {
             Thread.ofPlatform().name("gramme-vitals").daemon().unstarted(this::run);
     private final RateLimitedLog failureLog = new RateLimitedLog(LOG, System::nanoTime);
     private final LoggedErrors loggedErrors = new LoggedErrors();
-    private final Samples answered = new Samples(Vitals.WINDOW_SECONDS);
+    private final Samples ended = new Samples(Vitals.WINDOW_SECONDS);
     private final Samples failed = new Samples(Vitals.WINDOW_SECONDS);
     private final Samples slow = new Samples(Vitals.WINDOW_SECONDS);
     private final Map<NodeId, PeerHistory> histories = new HashMap<>();
@@ -84,7 +84,8 @@ public final class VitalsWatch implements AutoCloseable {
             return latest;
         }
         Vitals.Stall stall = new Vitals.Stall("Self-monitoring", ageSeconds, "Check the node's disk and its log.");
-        return new Vitals(new Vitals.Requests(0, 0, 0), Map.of(), List.of(), List.of(), List.of(stall), Map.of());
+        return new Vitals(
+                new Vitals.Requests(0, 0, 0), Map.of(), List.of(), List.of(), List.of(), List.of(stall), Map.of());
     }
 
     /** The cause and the remedy, if the other members can't connect to this node. */
@@ -139,10 +140,11 @@ public final class VitalsWatch implements AutoCloseable {
     }
 
     private Vitals.Requests requests(long nowNanos) {
-        failed.addGrowth(meters.requestsEnded(FAILURES::contains), nowNanos);
+        long abandoned = meters.requestsAbandoned();
+        failed.addGrowth(meters.requestsEnded(FAILURES::contains) + abandoned, nowNanos);
         slow.addGrowth(meters.slowRequests(), nowNanos);
-        answered.addGrowth(meters.requestsEnded(ending -> true), nowNanos);
-        return new Vitals.Requests(answered.sum(), failed.sum(), slow.sum());
+        ended.addGrowth(meters.requestsEnded(ending -> true) + abandoned, nowNanos);
+        return new Vitals.Requests(ended.sum(), failed.sum(), slow.sum());
     }
 
     private Map<String, Vitals.PeerView> peerViews(Map<NodeId, PeerStatus> peers, ClusterView view, long nowNanos) {

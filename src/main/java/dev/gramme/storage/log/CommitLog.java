@@ -75,6 +75,9 @@ public final class CommitLog implements AutoCloseable {
     /** Whether a log record was refused since the log's thread last took a group. */
     private volatile boolean hasOverflowed;
 
+    /** Since when records have been waiting without any of them being written; 0 if none waits. */
+    private volatile long stalledSinceNanos;
+
     private boolean rollRequested;
     private boolean closing;
     /** The status that was last reported through {@link #onStatusChange}. */
@@ -139,6 +142,9 @@ public final class CommitLog implements AutoCloseable {
             refusedBases.queued(bases);
             queuedMutations += mutations.size();
             queuedBytes += bytes;
+            if (stalledSinceNanos == 0) {
+                stalledSinceNanos = System.nanoTime();
+            }
             if (queue.size() == 1) {
                 lock.notifyAll();
             }
@@ -152,6 +158,12 @@ public final class CommitLog implements AutoCloseable {
      */
     public boolean isJammed() {
         return hasOverflowed && mustSlowDown.getAsBoolean();
+    }
+
+    /** How long the log has had records and completed none, be it in a write, an fsync or a pause. Never blocks. */
+    public long stalledNanos() {
+        long sinceNanos = stalledSinceNanos;
+        return sinceNanos == 0 ? 0 : System.nanoTime() - sinceNanos;
     }
 
     public long queuedBytes() {
@@ -200,6 +212,9 @@ public final class CommitLog implements AutoCloseable {
                 }
                 long beganNanos = System.nanoTime();
                 write(group);
+                synchronized (lock) {
+                    stalledSinceNanos = queue.isEmpty() ? 0 : System.nanoTime();
+                }
                 if (sync) {
                     LockSupport.parkNanos(
                             beganNanos + interval.nanosAfter(group.size(), beganNanos) - System.nanoTime());

@@ -19,6 +19,7 @@ public final class FsyncTimes {
     private final long[] durationsNanos = new long[KEPT];
     private final long[] endsNanos = new long[KEPT];
     private long count;
+    private long totalNanos;
     private boolean isPending;
     private long beganNanos;
     private LongConsumer listener = nanos -> {};
@@ -38,6 +39,7 @@ public final class FsyncTimes {
         int slot = (int) (count++ % KEPT);
         durationsNanos[slot] = nowNanos - beganNanos;
         endsNanos[slot] = nowNanos;
+        totalNanos += durationsNanos[slot];
         listener.accept(durationsNanos[slot]);
     }
 
@@ -55,5 +57,9 @@ public final class FsyncTimes {
                 .toArray();
         long medianNanos = recent.length < 3 ? 0 : recent[recent.length / 2];
         return recent.length >= MIN_SAMPLES || medianNanos >= VERY_SLOW_NANOS ? medianNanos : 0;
+    }
+
+    public synchronized long totalNanos() {
+        return totalNanos;
     }
 }

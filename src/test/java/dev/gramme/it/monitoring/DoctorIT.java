@@ -179,6 +179,7 @@ class DoctorIT {
         assertThat(files.get("node-n1/settings.txt")).contains("partitions=8");
         assertThat(files.get("node-n2/metrics.txt"))
                 .contains("gramme_build_info{member=\"n2\"", "gramme_fsync_seconds_bucket");
+        assertThat(files.get("node-n2/vitals.txt")).contains("it was paused");
         assertThat(files.get("node-n3/log.txt")).contains("member n1 is up");
         String clusterKey =
                 Files.readString(directory.resolve("tls/cluster.key")).strip();

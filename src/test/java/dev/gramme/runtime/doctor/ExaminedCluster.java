@@ -56,6 +56,11 @@ public final class ExaminedCluster {
     /** The connections that are not healthy, by names such as "n1>n2". */
     final Map<String, Vitals.PeerView> links = new TreeMap<>();
 
+    final List<Top.SlowRequest> slowRequests = new ArrayList<>();
+
+    /** By node, measured vitals that replace the figures above. */
+    public final Map<String, Vitals> measured = new TreeMap<>();
+
     int replicas = 3;
     boolean isChanging;
     String standingOfN3 = "serving";
@@ -121,7 +126,7 @@ public final class ExaminedCluster {
                 atMillis, List.of(), 0, 0, 0, 0, partitionsLacking, null, 0, 0, freePercent << 30, 100L << 30);
     }
 
-    private NodeFacts facts(Map<String, Vitals.PeerView> peers) {
+    private NodeFacts facts(Map<String, Vitals.PeerView> peers, @Nullable Vitals measured) {
         return new NodeFacts(
                 disk,
                 mergeThrottle,
@@ -131,29 +136,35 @@ public final class ExaminedCluster {
                 List.of(),
                 problems,
                 lastBackup,
-                new Vitals(
-                        requests,
-                        Map.of("mishaps", errors),
-                        List.of(new Vitals.Delay("it was paused", pausedShare, 0.1, "")),
-                        List.of(new Vitals.Resource("widgets", usedResource, 100, "")),
-                        stalls,
-                        peers));
+                measured != null
+                        ? measured
+                        : new Vitals(
+                                requests,
+                                Map.of("mishaps", errors),
+                                List.of(new Vitals.Delay("it was paused", pausedShare, 0.1, "")),
+                                List.of(new Vitals.Latency("a stitch", 24, "")),
+                                List.of(new Vitals.Resource("widgets", usedResource, 100, "")),
+                                stalls,
+                                peers));
     }
 
     private Map<String, Vitals.PeerView> peersOf(String from) {
-        Vitals.PeerView healthy = new Vitals.PeerView(0.2, 0, 0, 0, null, 2);
+        Vitals.PeerView healthy = new Vitals.PeerView(0.2, 0, 0, 0, null, 0, 0);
         return NODES.stream()
                 .filter(to -> !to.equals(from))
                 .collect(Collectors.toMap(to -> to, to -> links.getOrDefault(from + ">" + to, healthy)));
     }
 
-    List<Diagnosis.Finding> findings() {
+    public List<Diagnosis.Finding> findings() {
         ExaminedCluster healthy = new ExaminedCluster();
         healthy.pausedShare = pausedShareOfOthers;
-        SortedMap<String, NodeFacts> facts =
-                new TreeMap<>(Map.of("n1", healthy.facts(peersOf("n1")), "n3", healthy.facts(peersOf("n3"))));
+        SortedMap<String, NodeFacts> facts = new TreeMap<>(Map.of(
+                "n1",
+                healthy.facts(peersOf("n1"), measured.get("n1")),
+                "n3",
+                healthy.facts(peersOf("n3"), measured.get("n3"))));
         if (reports) {
-            facts.put("n2", facts(peersOf("n2")));
+            facts.put("n2", facts(peersOf("n2"), measured.get("n2")));
         }
         Top.Name key = new Top.Name("carts", null, "ann", "YW5u", null, null);
         Top top = new Top(
@@ -163,7 +174,7 @@ public final class ExaminedCluster {
                 List.of(new Top.HotKey(key, keyReadsPerSecond, keyWritesPerSecond)),
                 List.of(),
                 List.of(new Top.KeyWithSiblings(key, siblings)),
-                List.of(),
+                slowRequests,
                 List.of(),
                 false);
         return Rule.diagnose(new Evidence(status(), loads(), askingMillis, facts, top))

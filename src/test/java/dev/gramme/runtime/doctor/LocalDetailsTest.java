@@ -34,7 +34,7 @@ class LocalDetailsTest {
         NodeConfig config =
                 new NodeConfig(setting -> NodeConfig.Given.of(setting == Settings.OIDC_AUDIENCE ? url : null, "test"));
 
-        assertThat(LocalDetails.of(new NodeId("n1"), config, new SimpleMeterRegistry(), log)
+        assertThat(LocalDetails.of(new NodeId("n1"), config, new SimpleMeterRegistry(), log, null)
                         .toString())
                 .contains(
                         "member n2 is down",

@@ -3,6 +3,7 @@ package dev.gramme.runtime.doctor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.api.cluster.Diagnosis.Finding;
+import dev.gramme.api.cluster.Top;
 import dev.gramme.runtime.vitals.Vitals;
 import dev.gramme.runtime.vitals.Vitals.PeerView;
 import java.util.List;
@@ -10,7 +11,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class SymptomsTest {
-    private static final PeerView SLOW = new PeerView(300, 1, 0, 0, null, 0);
+    private static final PeerView SLOW = new PeerView(300, 1, 0, 0, null, 0, 0);
     private static final String ALL = "n1>n2 n2>n1 n1>n3 n3>n1 n2>n3 n3>n2";
     private static final String TO_N2 = "n1>n2 n3>n2";
 
@@ -41,14 +42,14 @@ class SymptomsTest {
 
     @Test
     void the_links_to_a_dead_member_are_no_finding() {
-        set(TO_N2, new PeerView(0, 1, 0, 60, "refused", 0));
+        set(TO_N2, new PeerView(0, 1, 0, 60, "refused", 0, 0));
         cluster.liveness = "down";
         assertThat(titles()).containsExactly("n2 is down");
     }
 
     @Test
     void a_busy_host_that_delays_all_members_alike_is_no_finding() {
-        set(ALL, new PeerView(40, 0.4, 0.9, 0, null, 0));
+        set(ALL, new PeerView(40, 0.4, 0.9, 0, null, 0, 0));
         cluster.pausedShare = 0.4;
         cluster.pausedShareOfOthers = 0.2;
         assertThat(titles()).isEmpty();
@@ -56,15 +57,15 @@ class SymptomsTest {
 
     @Test
     void a_member_that_requests_avoid_is_named_although_no_client_suffers() {
-        set(TO_N2, new PeerView(0.2, 0, 0.9, 0, null, 0));
+        set(TO_N2, new PeerView(0.2, 0, 0.9, 0, null, 0, 0));
         assertThat(titles()).singleElement().asString().contains("n2", "avoided it 90%");
     }
 
     @Test
     void errors_and_restarts_of_a_member_are_one_finding() {
-        set(TO_N2, new PeerView(0.2, 0, 0, 0, null, 3));
+        set(TO_N2, new PeerView(0.2, 0, 0, 0, null, 3, 0));
         cluster.errors = 7;
-        assertThat(cluster.findings()).singleElement().asString().contains("7 mishaps", "restarted 3 times");
+        assertThat(cluster.findings()).first().asString().contains("7 mishaps", "restarted 3 times");
     }
 
     @Test
@@ -72,5 +73,55 @@ class SymptomsTest {
         set("n1>n3", SLOW);
         cluster.stalls.add(new Vitals.Stall("Knitting", 50, ""));
         assertThat(cluster.findings().getLast().advice()).contains("Possible cause: The link from n1 to n3");
+    }
+
+    @Test
+    void a_quick_restart_is_mentioned() {
+        set(TO_N2, new PeerView(0.2, 0, 0, 0, null, 1, 0));
+        assertThat(titles()).containsExactly("n2 restarted a moment ago");
+    }
+
+    @Test
+    void a_steady_link_that_is_far_slower_than_the_others_is_named_unless_it_joins_sites() {
+        set("n1>n3", new PeerView(60, 0, 0, 0, null, 0, 50));
+        assertThat(titles()).isEmpty();
+        set("n1>n3", new PeerView(60, 0, 0, 0, null, 0, 0));
+        assertThat(titles()).containsExactly("The link from n1 to n3 is slow or unsteady");
+    }
+
+    @Test
+    void a_member_that_only_answers_pings_is_named_unless_it_is_older() {
+        cluster.reports = false;
+        assertThat(titles()).contains("n2 is degraded: it answers the pings of n1, but sends no report");
+        cluster.version = "0.4.0";
+        assertThat(cluster.findings()).map(Finding::level).containsOnly("info");
+    }
+
+    private void logSlowRequests(int secondsAgo, String wait, String... nodes) {
+        Top.Name bank = new Top.Name("bank", null, null, null, null, null);
+        List<Top.Waited> waits = List.of(new Top.Waited(wait, List.of(nodes), 2_000));
+        for (int i = 0; i < 3; i++) {
+            cluster.slowRequests.add(
+                    new Top.SlowRequest(-1_000L * secondsAgo, "n1", "put", bank, 0, 2_000, waits, null));
+        }
+    }
+
+    @Test
+    void the_member_that_suffering_clients_wait_for_is_named_without_any_other_symptom() {
+        logSlowRequests(60, "replica", "n2");
+        logSlowRequests(5, "replica", "n3");
+        assertThat(titles()).isEmpty();
+        cluster.requests = new Vitals.Requests(548, 12, 0);
+        assertThat(titles())
+                .containsExactly(
+                        "n3 is degraded: slow requests waited for it 100% of their time",
+                        "2% of the requests to n2 failed");
+    }
+
+    @Test
+    void no_member_is_blamed_for_transactions_that_wait_for_each_other() {
+        logSlowRequests(5, "lock");
+        cluster.requests = new Vitals.Requests(548, 12, 0);
+        assertThat(cluster.findings()).singleElement().asString().contains("keys of bank that other transactions");
     }
 }

@@ -118,4 +118,15 @@ class CommitLogTest {
         assertThat(recover(found).damage()).isEmpty();
         assertThat(found).isEqualTo(queued);
     }
+
+    @Test
+    void the_log_counts_as_stalled_while_a_record_waits_even_without_an_fsync_in_progress() throws IOException {
+        CommitLog queue = open(settings);
+        assertThat(queue.stalledNanos()).isZero();
+        queue.append(LogRecord.of(List.of(mutation(1, 10))), outcome -> {});
+        assertThat(queue.stalledNanos()).isPositive();
+        queue.start();
+        queue.close();
+        assertThat(queue.stalledNanos()).isZero();
+    }
 }

@@ -1,0 +1,63 @@
+package dev.gramme.runtime.doctor;
+
+import dev.gramme.api.cluster.NodeLoads;
+import dev.gramme.api.cluster.Top;
+import dev.gramme.runtime.vitals.Vitals;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * What the requests that have just taken over a second were waiting for, from the members' slow logs. It points to a
+ * member whatever is wrong with it, or to a bucket whose transactions wait for each other.
+ */
+final class RequestWaits {
+    private static final int MIN_REQUESTS = 3;
+    private static final double MIN_MILLIS = 1_000;
+    private static final double MIN_LOCKED_SHARE = 0.3;
+
+    private final Map<String, Double> shareByNode = new TreeMap<>();
+    private final Map<String, Double> lockedShareByBucket = new TreeMap<>();
+
+    RequestWaits(Evidence evidence) {
+        Map<String, NodeLoads.Report> loads = evidence.reportedLoads();
+        List<Top.SlowRequest> recent = Stream.ofNullable(evidence.top())
+                .flatMap(top -> top.slowRequests().stream())
+                .filter(request -> request.millis() > MIN_MILLIS)
+                .filter(request -> loads.get(request.node()) instanceof NodeLoads.Report load
+                        && load.atMillis() - request.atMillis() < Vitals.WINDOW_SECONDS * 1_000L)
+                .toList();
+        if (recent.size() >= MIN_REQUESTS) {
+            double allMillis =
+                    recent.stream().mapToDouble(Top.SlowRequest::millis).sum();
+            recent.forEach(request -> request.waits().forEach(wait -> add(request, wait, wait.millis() / allMillis)));
+        }
+    }
+
+    private void add(Top.SlowRequest request, Top.Waited wait, double share) {
+        switch (wait.kind()) {
+            case "replica" ->
+                wait.nodes()
+                        .forEach(node ->
+                                shareByNode.merge(node, share / wait.nodes().size(), Double::sum));
+            case "queue", "disk" -> shareByNode.merge(request.node(), share, Double::sum);
+            case "lock" -> lockedShareByBucket.merge(request.name().bucket(), share, Double::sum);
+            default -> {}
+        }
+    }
+
+    double shareOf(String node) {
+        return shareByNode.getOrDefault(node, 0.0);
+    }
+
+    /** A sentence and a space if they waited much for the locks of one bucket; otherwise empty. */
+    String contention() {
+        return lockedShareByBucket.entrySet().stream()
+                .max(Map.Entry.comparingByValue())
+                .filter(most -> most.getValue() >= MIN_LOCKED_SHARE)
+                .map(most -> "Slow requests waited " + Findings.percent(most.getValue()) + " of their time for keys of "
+                        + most.getKey() + " that other transactions had locked. ")
+                .orElse("");
+    }
+}
