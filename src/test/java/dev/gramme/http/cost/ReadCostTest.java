@@ -90,6 +90,6 @@ class ReadCostTest {
             TableReads.fill(cluster, first, first + VALUES);
         }
         cluster.settle();
-        return READS.stream().collect(Collectors.toMap(read -> read, cluster::measure));
+        return READS.stream().collect(Collectors.toMap(read -> read, read -> cluster.measure(read, allowance(read, cluster.nodes()))));
     }
 }

@@ -45,7 +45,7 @@ final class RestReads {
                 page("strong-records/ann/?", 1),
                 page("strong-records/ann/?values=true&", 1),
                 page("strong-records/ann/?values=true&from=r2&", 1),
-                page("plain?", 4).ofEveryNode(),
+                page("plain?", PAGE).ofEveryNode(),
                 page("plain?values=true&", 3 * PAGE).ofEveryNode(),
                 page("strong?values=true&", 2 * PAGE).ofEveryNode(),
                 page("strong-records?values=true&", 2).ofEveryNode(),
