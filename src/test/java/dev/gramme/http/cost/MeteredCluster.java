@@ -22,8 +22,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 
 /** A simulated cluster that serves both APIs on a loopback port. JSON may have single quotes and unquoted names. */
 final class MeteredCluster implements AutoCloseable {
@@ -84,7 +82,9 @@ final class MeteredCluster implements AutoCloseable {
                 least = least == null ? meter.take() : least.min(meter.take());
             }
         }
-        assertThat(least).withFailMessage("%s has the wrong answer %s", read, answer).isNotNull();
+        assertThat(least)
+                .withFailMessage("%s has the wrong answer %s", read, answer)
+                .isNotNull();
         return least;
     }
 

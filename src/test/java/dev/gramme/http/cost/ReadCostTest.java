@@ -90,6 +90,8 @@ class ReadCostTest {
             TableReads.fill(cluster, first, first + VALUES);
         }
         cluster.settle();
-        return READS.stream().collect(Collectors.toMap(read -> read, read -> cluster.measure(read, allowance(read, cluster.nodes()))));
+        return READS.stream()
+                .collect(Collectors.toMap(
+                        read -> read, read -> cluster.measure(read, allowance(read, cluster.nodes()))));
     }
 }

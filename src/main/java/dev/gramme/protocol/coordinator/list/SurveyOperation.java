@@ -32,7 +32,7 @@ import java.util.function.Predicate;
  * Coordinates a {@link ListCommand.Survey}. It chooses R owners of each partition, and sends each node one request for
  * all of its partitions. If a node is slow or leaves a partition out, the next owners are asked in the same way.
  *
- * <p>A survey never settles for fewer than R intact copies, and asks no suspect and no older member. Whatever remains
+ * <p>A survey never settles for fewer than R intact copies, and asks no older member. Whatever remains
  * is for {@link ListOperation}, which has the rules for those cases.
  */
 public final class SurveyOperation extends Operation {
@@ -108,8 +108,9 @@ public final class SurveyOperation extends Operation {
     private Map<NodeId, Integer> rankMembers(EventContext event) {
         ClusterView view = event.cluster().view();
         List<NodeId> members = new ArrayList<>(view.ring().memberIds());
-        members.removeIf(node -> !view.isReadable(node) || !view.understands(node, Formats.SURVEYS));
-        members.sort(Comparator.comparing((NodeId node) -> !view.sites().isNear(node))
+        members.removeIf(node -> !view.mayAnswer(node) || !view.understands(node, Formats.SURVEYS));
+        members.sort(Comparator.comparing((NodeId node) -> !view.isReadable(node))
+                .thenComparing(node -> !view.sites().isNear(node))
                 .thenComparing(node -> context.hedging().isSlow(node, event.nanos()))
                 .thenComparing(node -> !node.equals(context.self()))
                 .thenComparingDouble(context.latency()::meanNanos));
@@ -189,7 +190,13 @@ public final class SurveyOperation extends Operation {
 
     @Override
     public void viewChanged(EventContext event) {
-        giveUpOn(node -> !event.cluster().view().isReadable(node), event);
+        giveUpOnUnlikelyNodes(event);
+    }
+
+    /** A suspect is awaited only until it is overdue, because a sloppy listing can do without it. */
+    private void giveUpOnUnlikelyNodes(EventContext event) {
+        ClusterView view = event.cluster().view();
+        giveUpOn(node -> !view.mayAnswer(node) || (overdue.contains(node) && !view.isReadable(node)), event);
     }
 
     private void giveUpOn(Predicate<NodeId> isGone, EventContext event) {
@@ -209,7 +216,7 @@ public final class SurveyOperation extends Operation {
             inFlight.stream()
                     .filter(request -> !overdue.contains(request.node))
                     .forEach(request -> hedgeIfDue(request, event));
-            advance(event);
+            giveUpOnUnlikelyNodes(event);
         }
     }
 

@@ -6,6 +6,7 @@ import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.request.ListCommand;
 import dev.gramme.model.request.ListOutcome;
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topologies;
 import dev.gramme.model.ring.Views;
@@ -92,6 +93,13 @@ class SurveyTest {
 
         assertThat(survey(2, false)).hasSize(partitions);
         assertThat(asked).hasSize(2).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void a_suspect_is_asked_if_no_other_owner_is_left() {
+        cluster.publish(cluster.ids.getLast(), new Liveness(Liveness.State.SUSPECT, true));
+
+        assertThat(survey(3, false)).hasSize(partitions);
     }
 
     @Test
