@@ -1,5 +1,5 @@
 # Five nodes in three zones on one machine, and a sixth to add later. Needs a build and
-# certificates: see deploy/README.md.
+# certificates: see docs/operate/deployment.md.
 #
 #   docker compose -f deploy/compose.yaml up --build
 #   docker compose -f deploy/compose.yaml --profile grow up -d n6

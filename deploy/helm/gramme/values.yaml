@@ -97,7 +97,7 @@ networkPolicy: true
 # Others that may reach it, such as the nodes of a second site: [{ipBlock: {cidr: 10.2.0.0/16}}].
 networkPolicyPeers: []
 
-# Scheduled backups: docs/operate/scheduled-backups.md.
+# Scheduled backups: docs/operate/backup-and-restore.md.
 backup:
   # An s3:// URL, or a directory below /backups on the volume of existingClaim. Empty for no backups.
   to: ""

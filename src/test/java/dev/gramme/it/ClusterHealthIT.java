@@ -20,10 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Checks the answers of all probes while a node is killed, paused, cut off or draining. docs/operate/monitoring.md has
- * the same table.
- */
+/** Checks the answers of all probes while a node is killed, paused, cut off or draining. */
 @Tag("native-in-ci")
 @Tag("mostly-waits")
 class ClusterHealthIT {

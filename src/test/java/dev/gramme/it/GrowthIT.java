@@ -89,10 +89,10 @@ class GrowthIT {
 
     /** Runs the commands of one section, and then lets clients use its new nodes. */
     private void follow(String heading, TestCluster serving) throws IOException, InterruptedException {
-        List<String> commands = Files.readAllLines(Path.of("docs/operate/growing.md")).stream()
-                .dropWhile(line -> !line.equals("## " + heading))
+        List<String> commands = Files.readAllLines(Path.of("docs/operate/scaling.md")).stream()
+                .dropWhile(line -> !line.equals("### " + heading))
                 .skip(1)
-                .takeWhile(line -> !line.startsWith("## "))
+                .takeWhile(line -> !line.startsWith("#"))
                 .filter(line -> line.startsWith("gramme "))
                 .toList();
         for (String command : commands) {

@@ -73,7 +73,7 @@ class UndoIT {
 
     @Test
     void the_manual_undoes_a_bad_deployment() throws Exception {
-        assertThat(new DocumentedExamples(directory, cluster).run(Path.of("docs/operate/undo.md")))
+        assertThat(new DocumentedExamples(directory, cluster).run(Path.of("docs/operate/backup-and-restore.md")))
                 .isEqualTo(12);
     }
 

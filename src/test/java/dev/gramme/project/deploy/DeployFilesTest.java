@@ -319,7 +319,7 @@ class DeployFilesTest {
     /** "cp -r" would put a renewed directory into the one that is there. */
     @Test
     void renewed_certificates_can_be_copied_by_the_same_command() throws IOException {
-        assertFalse(Files.readString(Path.of("deploy/README.md")).contains("cp -r certificates"));
+        assertFalse(Files.readString(Path.of("docs/operate/deployment.md")).contains("cp -r certificates"));
     }
 
     /** A backup, a restore and a repair ask each node at the address that it advertises. */
