@@ -113,9 +113,9 @@ public record Retention(Duration age, int minimum, boolean acceptsLoss) {
     }
 
     /**
-     * New keys can make up for the number of lost ones. So the last backup before a sudden collapse stays even then, and
-     * the first after it, by which later runs still see the collapse. A queue collapses again and again, so a pair gives
-     * way to a later one of at least half its size.
+     * New keys can make up for the number of lost ones. So the last backup before a sudden collapse stays even then,
+     * and the first after it, by which later runs still see the collapse. A queue collapses again and again, so a pair
+     * gives way to a later one of at least half its size.
      */
     private static Set<String> aroundCollapses(List<Backup> all) {
         List<Backup> good = all.stream()
