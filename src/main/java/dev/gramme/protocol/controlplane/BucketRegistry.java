@@ -87,15 +87,15 @@ final class BucketRegistry {
      * Sets properties unless they are invalid. An {@link ControlEffect.BucketSet} answers the client in either case.
      *
      * @param members all nodes that have been heard of since this node started
-     * @param ringMembers some of them may not be among {@code members}
+     * @param possiblyOlder members of the ring, which need not be among {@code members}
      */
     void set(
             ControlEvent.SetBucket set,
             SortedMap<NodeId, MemberDescriptor> members,
-            SortedSet<NodeId> ringMembers,
+            SortedSet<NodeId> possiblyOlder,
             Now now,
             List<ControlEffect> effects) {
-        ControlEffect.BucketSet answer = prepare(set, /* after= */ 0, members, ringMembers, now);
+        ControlEffect.BucketSet answer = prepare(set, /* after= */ 0, members, possiblyOlder, now);
         if (answer.error().isEmpty()) {
             changes.addAll(publish(List.of(answer.properties()), effects));
         }
@@ -109,10 +109,10 @@ final class BucketRegistry {
     ControlEffect.BucketSet draft(
             ControlEvent.DraftBucket draft,
             SortedMap<NodeId, MemberDescriptor> members,
-            SortedSet<NodeId> ringMembers,
+            SortedSet<NodeId> possiblyOlder,
             Now now) {
         BucketProperties asked = draft.properties();
-        return prepare(new ControlEvent.SetBucket(draft.request(), asked), asked.time(), members, ringMembers, now);
+        return prepare(new ControlEvent.SetBucket(draft.request(), asked), asked.time(), members, possiblyOlder, now);
     }
 
     /**
@@ -125,7 +125,7 @@ final class BucketRegistry {
             ControlEvent.SetBucket set,
             long after,
             SortedMap<NodeId, MemberDescriptor> members,
-            SortedSet<NodeId> ringMembers,
+            SortedSet<NodeId> possiblyOlder,
             Now now) {
         BucketProperties asked = set.properties();
         BucketProperties present = table.catalogue()
@@ -152,7 +152,7 @@ final class BucketRegistry {
             objection = Objection.of("the bucket " + asked.bucket() + " is strong, and stays so: use another bucket");
         }
         if (objection.isEmpty() && MessageCodec.formatFor(next) > MessageCodec.formatFor(present)) {
-            objection = objectionToUnknown(members, ringMembers, next);
+            objection = objectionToUnknown(members, possiblyOlder, next);
         }
         if (members.values().stream().allMatch(member -> member.wireFormat() >= Formats.ENDED_STREAMS)) {
             next = keepingEndedStream(present, next);
@@ -252,13 +252,13 @@ final class BucketRegistry {
     }
 
     /**
-     * Objects to a feature that needs a newer format if this node has not heard from every member of the ring since it
-     * started; empty if it has. Such a member may run an older version, and {@link #objectionTo} would then refuse it
+     * Objects to a feature that needs a newer format if this node knows nothing of the version of some member of the
+     * ring. Such a member may run an older version, and {@link #objectionTo} would then refuse it
      * when it comes back.
      */
     private static Optional<Objection> objectionToUnknown(
-            SortedMap<NodeId, MemberDescriptor> members, SortedSet<NodeId> ringMembers, BucketProperties asked) {
-        for (NodeId id : ringMembers) {
+            SortedMap<NodeId, MemberDescriptor> members, SortedSet<NodeId> possiblyOlder, BucketProperties asked) {
+        for (NodeId id : possiblyOlder) {
             if (!members.containsKey(id)) {
                 return Objection.of(
                         id + " has been down since this node started, and may run a version that does not support "

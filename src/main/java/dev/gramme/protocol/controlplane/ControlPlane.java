@@ -162,10 +162,9 @@ public final class ControlPlane {
                 messages.undeliverable(undelivered.to(), undelivered.message());
             case ControlEvent.SelfChanged changed -> self.changed(changed);
             case ControlEvent.SetBucket set ->
-                buckets.set(set, messages.swim().records(), ring.topology().members(), now, effects);
+                buckets.set(set, messages.swim().records(), publisher.possiblyOlder(), now, effects);
             case ControlEvent.DraftBucket draft ->
-                effects.add(buckets.draft(
-                        draft, messages.swim().records(), ring.topology().members(), now));
+                effects.add(buckets.draft(draft, messages.swim().records(), publisher.possiblyOlder(), now));
             case ControlEvent.LearnBuckets agreed -> {
                 buckets.merge(new Message.CataloguePage(agreed.buckets()), now, effects);
                 effects.add(new ControlEffect.BucketSet(

@@ -83,6 +83,13 @@ final class ViewPublisher {
         return view;
     }
 
+    /** The members of the ring that are not known to run this version or a later one. */
+    SortedSet<NodeId> possiblyOlder() {
+        SortedSet<NodeId> members = new TreeSet<>(view.topology().members());
+        members.removeIf(id -> view.bootIds().containsKey(id) && view.understands(id, MessageCodec.FORMAT));
+        return members;
+    }
+
     void publishPeers(ControlMessageHandler messages, List<ControlEffect> effects) {
         if (messages.swim().changes() == lastPeersChange) {
             return;

@@ -6,10 +6,9 @@ import dev.gramme.runtime.vitals.Vitals;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /**
- * What the requests that have just taken over a second were waiting for, from the members' slow logs. It points to a
+ * Adds up the waits of the requests that have just taken over a second, from the members' slow logs. They point to a
  * member whatever is wrong with it, or to a bucket whose transactions wait for each other.
  */
 final class RequestWaits {
@@ -22,8 +21,8 @@ final class RequestWaits {
 
     RequestWaits(Evidence evidence) {
         Map<String, NodeLoads.Report> loads = evidence.reportedLoads();
-        List<Top.SlowRequest> recent = Stream.ofNullable(evidence.top())
-                .flatMap(top -> top.slowRequests().stream())
+        List<Top.SlowRequest> logged = evidence.top() instanceof Top top ? top.slowRequests() : List.of();
+        List<Top.SlowRequest> recent = logged.stream()
                 .filter(request -> request.millis() > MIN_MILLIS)
                 .filter(request -> loads.get(request.node()) instanceof NodeLoads.Report load
                         && load.atMillis() - request.atMillis() < Vitals.WINDOW_SECONDS * 1_000L)

@@ -15,6 +15,7 @@ import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Sites;
 import dev.gramme.model.ring.Topologies;
 import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.protocol.catalogue.AbsentMembers;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.controlplane.ControlCluster.Process;
@@ -200,6 +201,13 @@ class StrictRequestsAfterRestartTest {
         restart(cluster, 2, kept.get(1));
         cluster.run(3_000);
 
+        first.handle(new ControlEvent.SetBucket(
+                1, BucketProperties.builder("b").policy(ConflictPolicy.STRONG).build()));
+        assertEquals(
+                hasMark,
+                first.effects.stream()
+                        .anyMatch(effect -> effect instanceof ControlEffect.BucketSet set
+                                && set.error().isEmpty()));
         AbsentMembers absent = new AbsentMembers(List.of(ControlCluster.node(3)), first.plane.view());
         assertEquals(
                 hasMark,
