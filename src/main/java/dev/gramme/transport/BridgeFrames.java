@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * no escaping.
  */
 final class BridgeFrames {
-    /** The only event-bus address that the bridge of a node permits. */
+    /** The event-bus address to which nodes send. */
     static final String ADDRESS = "gramme.node";
 
     static final int HEADER_BYTES = 4;
@@ -37,14 +37,13 @@ final class BridgeFrames {
     private static final byte[] SEND_START = ascii("{\"type\":\"send\",\"address\":\"" + ADDRESS + "\",\"body\":\"");
     private static final byte[] SEND_END = ascii("\"}");
 
-    /** The frame that the bridge gets in place of one whose body was decoded already. For reading only. */
-    static final byte[] SEND_WITHOUT_BODY = ByteBuffer.allocate(HEADER_BYTES + SEND_START.length + SEND_END.length)
-            .putInt(SEND_START.length + SEND_END.length)
-            .put(SEND_START)
-            .put(SEND_END)
-            .array();
-
     private BridgeFrames() {}
+
+    /** Returns the frame that the bridge gets in place of one whose body was decoded already. */
+    static byte[] sendWithoutBody(String address) {
+        return frame("{\"type\":\"send\",\"address\":\"" + address + "\",\"body\":\"\"}")
+                .getBytes();
+    }
 
     /**
      * Returns a ping, which the bridge answers with a frame of type {@code pong}. The buffer is created each time,

@@ -4,7 +4,6 @@ import dev.gramme.model.encoding.MalformedException;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.runtime.rate.TokenBucket;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.buffer.Buffer;
@@ -26,93 +25,89 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node's bridge, which reads frames of JSON from a socket and puts them on the local bus. Gramme permits one
- * event-bus address, and the body of each frame is a {@link Batch} sealed with the cluster key.
+ * The bridge on one event loop, which reads frames of JSON from its sockets and puts them on the local bus. Nodes send
+ * to one event-bus address, and the body of each frame is a {@link Batch} sealed with the cluster key.
  *
  * <p>A frame first passes the limits of {@link InboundConnection}, and then the parser of the bridge. The bridge's
  * hook, {@link #frame}, authenticates and decodes the batch, because there its connection can still be cut. Finally the
- * batch goes over the local event bus to the receiver. Everything runs on one event loop.
+ * batch goes over the local event bus to the receiver. It is readdressed to the consumer on this loop, because
+ * consumers of one address would take turns, and so reorder the batches of a connection. Event loop only.
  */
 final class BridgeServer {
-    private static final Logger LOG = Logger.getLogger(BridgeServer.class);
     /**
      * Peers ping their connections regularly. A connection that is silent for this many times the peer's own limit
-     * belongs to no peer any more.
+     * belongs to no peer any more. After a valid batch, the longest pause between two pings is added.
      */
     private static final int SILENCE_FACTOR = 3;
 
-    /** The most refused connections per second that are told a reason. Beyond that, they are cut without one. */
-    private static final int MAX_REFUSAL_NOTICES_PER_SECOND = 100;
+    /** Makes Vert.x choose one free port for all servers. With 0, each would get its own. */
+    private static final int SHARED_FREE_PORT = -1;
 
+    private final TransportLoop loop;
+    private final String localAddress;
     private final TransportCounts counts;
-
-    private final VertxInternal vertx;
     private final TransportSettings settings;
     private final @Nullable TlsConnections tls;
     private final BatchFormat format;
     private final Consumer<Batch> receiver;
-    private final RefusalLog refusalLog = new RefusalLog(LOG, System::nanoTime);
-    private final TokenBucket refusalNotices = new TokenBucket(MAX_REFUSAL_NOTICES_PER_SECOND, System.nanoTime());
+    private final InboundLimits limits;
     private final Map<NetSocket, InboundConnection> connections = new IdentityHashMap<>();
     private final TcpEventBusBridge bridge;
     private final NetServer server;
     private @Nullable MessageConsumer<Batch> consumer;
 
     /**
-     * Must be created on the event loop that runs the transport.
+     * Must be created on its loop.
      *
      * @param tls null for plain TCP
      */
-    BridgeServer(
-            VertxInternal vertx,
-            TransportSettings settings,
-            @Nullable TlsConnections tls,
-            TransportCounts counts,
-            Consumer<Batch> receiver) {
-        this.counts = counts;
-        this.vertx = vertx;
-        this.settings = settings;
+    BridgeServer(TransportLoop loop, @Nullable TlsConnections tls, InboundLimits limits, Consumer<Batch> receiver) {
+        this.loop = loop;
+        this.localAddress = BridgeFrames.ADDRESS + (loop.number() == 0 ? "" : "." + loop.number());
+        this.counts = loop.counts();
+        this.settings = loop.settings();
         this.tls = tls;
+        this.limits = limits;
         this.receiver = receiver;
-        this.format = settings.format();
-        BridgeOptions permitted =
-                new BridgeOptions().addInboundPermitted(new PermittedOptions().setAddress(BridgeFrames.ADDRESS));
+        this.format = loop.format();
+        BridgeOptions permitted = new BridgeOptions()
+                .addInboundPermitted(new PermittedOptions().setAddress(localAddress))
+                .addInboundPermitted(new PermittedOptions().setAddress(BridgeFrames.ADDRESS));
         NetServerOptions options = new NetServerOptions()
                 .setIdleTimeoutUnit(TimeUnit.MILLISECONDS)
                 .setReadIdleTimeout(SILENCE_FACTOR * settings.bounds().silentMillis());
-        ServerCapture capture = new ServerCapture(vertx);
+        ServerCapture capture = new ServerCapture((VertxInternal) loop.vertx());
         this.bridge = TcpEventBusBridge.create(capture, permitted, options, this::frame);
         this.server = capture.server();
         Handler<NetSocket> bridgeHandler = server.connectHandler();
         server.connectHandler(socket -> accept(socket, bridgeHandler));
     }
 
+    TransportLoop loop() {
+        return loop;
+    }
+
     Future<Integer> listen() {
-        try {
-            vertx.eventBus().registerDefaultCodec(Batch.class, new LocalBatchCodec());
-        } catch (IllegalStateException e) {
-            return Future.failedFuture(
-                    new IllegalStateException("this Vert.x instance carries a transport already", e));
-        }
-        consumer = vertx.eventBus().consumer(BridgeFrames.ADDRESS, message -> receiver.accept(message.body()));
-        return bridge.listen(settings.listen().port(), settings.listen().host())
-                .map(listening -> server.actualPort())
-                .onFailure(failure -> leaveEventBus());
+        consumer = loop.vertx().eventBus().consumer(localAddress, message -> receiver.accept(message.body()));
+        int port = settings.listen().port();
+        return bridge.listen(
+                        port == 0 ? SHARED_FREE_PORT : port, settings.listen().host())
+                .map(listening -> server.actualPort());
     }
 
     Future<Void> close() {
-        leaveEventBus();
+        if (consumer != null) {
+            consumer.unregister();
+        }
         return bridge.close();
     }
 
     /**
      * Sends a message back over every connection whose last sender was {@code to}, and so to all processes that claim
-     * that id. This tells a node that it is refused, even if this node has no connection of its own to it. Event loop
-     * only.
+     * that id. This tells a node that it is refused, even if this node has no connection of its own to it.
      *
      * @return whether there was such a connection
      */
@@ -125,36 +120,24 @@ final class BridgeServer {
         return answered;
     }
 
-    private void leaveEventBus() {
-        if (consumer != null) {
-            consumer.unregister();
-            consumer = null;
-            vertx.eventBus().unregisterDefaultCodec(Batch.class);
-        }
-    }
-
     private void accept(NetSocket socket, Handler<NetSocket> bridgeHandler) {
-        if (connections.size() >= settings.bounds().maxInboundConnections()) {
-            counts.refusedConnections.increment();
-            refusalLog.warn(
-                    "refused a connection",
-                    socket.remoteAddress(),
-                    "there are " + connections.size() + " already, which is the limit");
+        if (!limits.admit(socket)) {
             socket.close();
             return;
         }
         InboundConnection connection = new InboundConnection(
-                socket, settings.bounds().maxFrameBytes(), counts.receivedPings::increment, why -> {
-                    counts.refusedFrames.increment();
-                    refusalLog.warn("cut the connection", socket.remoteAddress(), "it sent " + why);
-                    return refusalNotices.tryTake(System.nanoTime());
-                });
+                socket,
+                localAddress,
+                settings.bounds().maxFrameBytes(),
+                counts.receivedPings::increment,
+                why -> limits.frameRefused(socket, why));
         connection.guard();
         connections.put(socket, connection);
-        counts.inboundConnections.increment();
         socket.closeHandler(closed -> {
             connections.remove(socket);
-            counts.inboundConnections.decrement();
+            limits.closed();
+            // Its last batches may still be on the event bus.
+            loop.run(() -> loop.receiver().connectionEnded(connection.number()));
             if (connection.isPlain()) {
                 counts.plainConnections.decrement();
             }
@@ -185,11 +168,7 @@ final class BridgeServer {
                                 "a frame without TLS, and this node needs TLS: start the other one with --tls");
                     }
                 })
-                .onFailure(failure -> {
-                    counts.refusedHandshakes.increment();
-                    refusalLog.warn(
-                            "refused a connection", socket.remoteAddress(), ConnectionFailure.describe(failure));
-                });
+                .onFailure(failure -> limits.handshakeFailed(socket, failure));
     }
 
     /** The hook of the bridge, which gets every parsed frame before the bridge acts on it. */
@@ -216,7 +195,8 @@ final class BridgeServer {
         if (frame.containsKey("headers") || frame.containsKey("replyAddress")) {
             return "a frame with headers or a reply address, which Gramme's nodes do not use";
         }
-        if (!BridgeFrames.ADDRESS.equals(frame.getValue("address"))) {
+        Object address = frame.getValue("address");
+        if (!localAddress.equals(address) && !BridgeFrames.ADDRESS.equals(address)) {
             return null;
         }
         if (event.type() != BridgeEventType.SEND || !(frame.getValue("body") instanceof String text)) {
@@ -225,7 +205,12 @@ final class BridgeServer {
         try {
             ByteBuffer decoded = connection.body();
             Batch batch = decoded == null ? format.read(text) : format.read(decoded);
-            frame.put("body", batch);
+            frame.put("body", batch.over(connection.number()));
+            if (!connection.hasSender()) {
+                TransportBounds bounds = settings.bounds();
+                connection.allowSilence((long) SILENCE_FACTOR * bounds.silentMillis()
+                        + (long) PingSchedule.MAX_QUIET_TICKS * bounds.pingMillis());
+            }
             connection.setLastSender(batch.from());
             if (!batch.skipped().isEmpty()) {
                 connection.sendNotice(

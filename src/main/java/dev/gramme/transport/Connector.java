@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Connects to a host by name or address. Names are looked up on separate threads, because the JDK blocks until the name
- * service answers, which may take seconds, and the event loop carries all traffic between nodes. The connection's
+ * service answers, which may take seconds, and the event loops carry the traffic between nodes. The connection's
  * remote address keeps the host name. If TLS is configured, it is started on the new connection. Event loop only.
  */
 final class Connector {

@@ -5,12 +5,16 @@ import dev.gramme.runtime.rate.TokenBucket;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.timeout.IdleStateHandler;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.NetSocket;
 import io.vertx.core.net.impl.NetSocketInternal;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +40,9 @@ final class InboundConnection extends ByteToMessageDecoder {
 
     private static final int MAX_SCRATCH_BYTES = 256 << 10;
 
+    private final long number = ThreadLocalRandom.current().nextLong();
     private final NetSocket socket;
+    private final byte[] sendWithoutBody;
     private final int maxFrameBytes;
     private final Predicate<String> onRefusal;
     private final Runnable onPing;
@@ -49,10 +55,13 @@ final class InboundConnection extends ByteToMessageDecoder {
     private boolean refused;
 
     /**
+     * @param localAddress the event-bus address to which the frames of nodes are passed on
      * @param onRefusal called once with the reason when the connection is cut; returns whether the other side may be
      *     told the reason
      */
-    InboundConnection(NetSocket socket, int maxFrameBytes, Runnable onPing, Predicate<String> onRefusal) {
+    InboundConnection(
+            NetSocket socket, String localAddress, int maxFrameBytes, Runnable onPing, Predicate<String> onRefusal) {
+        this.sendWithoutBody = BridgeFrames.sendWithoutBody(localAddress);
         this.onPing = onPing;
         this.socket = socket;
         this.maxFrameBytes = maxFrameBytes;
@@ -92,6 +101,22 @@ final class InboundConnection extends ByteToMessageDecoder {
 
     boolean isPlain() {
         return plain;
+    }
+
+    /** Tells this connection from the sender's others. */
+    long number() {
+        return number;
+    }
+
+    /** Replaces the server's idle timeout for this connection. */
+    void allowSilence(long millis) {
+        ChannelPipeline pipeline =
+                ((NetSocketInternal) socket).channelHandlerContext().pipeline();
+        pipeline.replace(IdleStateHandler.class, "idle", new IdleStateHandler(millis, 0, 0, TimeUnit.MILLISECONDS));
+    }
+
+    boolean hasSender() {
+        return lastSender != null;
     }
 
     /** Notes the sender of the last batch. */
@@ -159,7 +184,7 @@ final class InboundConnection extends ByteToMessageDecoder {
         if (body == null) {
             onPing.run();
         }
-        context.fireChannelRead(body == null ? frame.retain() : Unpooled.wrappedBuffer(BridgeFrames.SEND_WITHOUT_BODY));
+        context.fireChannelRead(body == null ? frame.retain() : Unpooled.wrappedBuffer(sendWithoutBody));
         body = null;
         if (socket.writeQueueFull()) {
             refuse("many frames without reading the answers");

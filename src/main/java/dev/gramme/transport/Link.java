@@ -1,5 +1,6 @@
 package dev.gramme.transport;
 
+import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.link.SendWindow;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.DecodeException;
@@ -9,13 +10,14 @@ import io.vertx.core.net.impl.NetSocketInternal;
 import io.vertx.core.parsetools.RecordParser;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One TCP connection to the bridge of another node. The link counts as open once the bridge has answered a first ping,
- * because the kernel of a stopped process still accepts connections. It is pinged regularly, and ends when nothing
- * comes back.
+ * because the kernel of a stopped process still accepts connections. It is pinged by a {@link PingSchedule}, and ends
+ * when nothing comes back.
  *
  * <p>The answers to the pings also show how far the peer has read. That limits how much the kernels on both sides
  * buffer for a slow connection, which could otherwise be megabytes, so an urgent message does not wait behind that.
@@ -40,6 +42,12 @@ final class Link {
         void writable();
 
         void ended(Link link, String reason);
+
+        /** The number of ticks between two pings while the link is quiet. */
+        int quietTicks();
+
+        /** The newest message format that the peer is known to understand. */
+        int peerFormat();
     }
 
     /**
@@ -60,11 +68,12 @@ final class Link {
      */
     private record Ping(long writtenBytes, long unansweredBytes, long sentNanos) {}
 
-    private final Peer.Environment environment;
+    private final TransportLoop loop;
     private final NetSocket socket;
     private final TransportBounds bounds;
     private final Owner owner;
     private final RecordParser parser = RecordParser.newFixed(BridgeFrames.HEADER_BYTES);
+    private final PingSchedule schedule;
     private final long timer;
     private final long startedNanos = System.nanoTime();
     /** When the peer was last heard, or when the first ping since then was sent. */
@@ -93,20 +102,20 @@ final class Link {
     private boolean open;
     private boolean ended;
 
-    Link(Peer.Environment environment, NetSocket socket, Owner owner) {
-        this.environment = environment;
+    Link(TransportLoop loop, NetSocket socket, Owner owner, boolean carriesGossip) {
+        this.loop = loop;
         this.socket = socket;
-        this.bounds = environment.settings().bounds();
+        this.bounds = loop.settings().bounds();
         this.owner = owner;
         this.window = new SendWindow(bounds.maxUnansweredBytes());
+        this.schedule =
+                new PingSchedule(carriesGossip, ThreadLocalRandom.current().nextInt(Integer.MAX_VALUE));
         parser.handler(this::record);
         socket.handler(parser)
                 .drainHandler(drained -> owner.writable())
                 .exceptionHandler(failure -> end("the connection failed: " + ConnectionFailure.describe(failure)))
                 .closeHandler(closed -> end("the peer closed the connection"));
-        timer = environment
-                .vertx()
-                .setPeriodic(Math.min(bounds.pingMillis(), bounds.connectTimeoutMillis()), this::tick);
+        timer = loop.vertx().setPeriodic(Math.min(bounds.pingMillis(), bounds.connectTimeoutMillis()), this::tick);
         ping();
     }
 
@@ -133,6 +142,7 @@ final class Link {
 
     void write(Buffer frame) {
         socket.write(frame);
+        schedule.frameWritten();
         writtenBytes += frame.length();
         // A ping follows the first frame at once, so that the owner soon learns that the peer accepts frames.
         boolean first = writtenBeforePing == 0;
@@ -147,7 +157,7 @@ final class Link {
             return;
         }
         ended = true;
-        environment.vertx().cancelTimer(timer);
+        loop.vertx().cancelTimer(timer);
         // Not socket.close(), which waits until everything written has been sent. To a stopped peer that never happens.
         ((NetSocketInternal) socket).channelHandlerContext().close();
         owner.ended(this, reason);
@@ -167,10 +177,11 @@ final class Link {
     private void tick(long timerId) {
         long silentMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - silentSinceNanos);
         int patienceMillis = open ? bounds.silentMillis() : bounds.connectTimeoutMillis();
+        boolean isPeerPatient = answeredBytes > 0 && owner.peerFormat() >= Formats.STRIPES;
         // Without an unanswered ping, this process may have paused itself.
         if (silentMillis >= patienceMillis && !unansweredPings.isEmpty()) {
             end("its bridge has not answered for " + patienceMillis + " ms");
-        } else {
+        } else if (schedule.tick(owner.quietTicks(), isPeerPatient)) {
             ping();
         }
     }
@@ -210,6 +221,7 @@ final class Link {
             return;
         }
         lastRoundTripNanos = System.nanoTime() - answered.sentNanos;
+        schedule.answered(lastRoundTripNanos);
         oldestPing = unansweredPings.peek();
         if (!open) {
             open = true;
@@ -240,7 +252,7 @@ final class Link {
             if (type.equals("pong")) {
                 pong();
             } else if (type.equals(BridgeFrames.MESSAGE) && frame.getValue("body") instanceof String body) {
-                environment.answers().accept(body);
+                loop.receiver().receiveAnswer(body, loop.format());
             } else if (type.equals(BridgeFrames.ERROR) && Boolean.FALSE.equals(frame.getValue(BridgeFrames.FATAL))) {
                 owner.messagesSkipped(shortened(frame.getString("message", "")));
             } else if (type.equals(BridgeFrames.ERROR)) {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Passes the messages from other nodes to this node's receiver one by one, and counts them. They arrive in batches,
  * already authenticated and decoded. A large message arrives in fragments, which are joined here. Messages that could
- * not be decoded are logged and skipped. Event loop only.
+ * not be decoded are logged and skipped. Thread-safe.
  */
 final class MessageReceiver {
     private static final Logger LOG = Logger.getLogger(MessageReceiver.class);
@@ -42,9 +42,17 @@ final class MessageReceiver {
         }
     }
 
+    void connectionEnded(long connection) {
+        synchronized (reassembly) {
+            reassembly.forget(connection);
+        }
+    }
+
     private @Nullable Message join(Batch batch, Message.Fragment fragment) {
         try {
-            return reassembly.add(batch.from(), fragment);
+            synchronized (reassembly) {
+                return reassembly.add(batch.from(), batch.connection(), fragment);
+            }
         } catch (MalformedException e) {
             skipped(batch, new Batch.Skipped(e instanceof UnsupportedMessageException, String.valueOf(e.getMessage())));
             return null;

@@ -1,354 +1,131 @@
 package dev.gramme.transport;
 
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.model.version.Bytes;
+import dev.gramme.protocol.codec.Formats;
+import dev.gramme.protocol.codec.Lane;
 import dev.gramme.protocol.codec.MessageCodec;
-import dev.gramme.protocol.compat.FormatDowngrade;
-import dev.gramme.protocol.core.Backoff;
-import dev.gramme.protocol.link.SendQueue;
+import dev.gramme.protocol.dataplane.RequestIds;
 import dev.gramme.protocol.message.Message;
-import io.vertx.core.Context;
-import io.vertx.core.Handler;
-import io.vertx.core.Vertx;
-import io.vertx.core.net.NetSocket;
 import java.util.List;
-import java.util.SplittableRandom;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
-import org.jboss.logging.Logger;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sending side of the connection to one other node: a queue of messages, and a {@link Link} that is opened again
- * whenever it ends.
+ * Sends messages to one other node. One thread serves a connection at each end, so a node with more event loops than
+ * peers opens several connections to each, called <i>stripes</i>.
  *
- * <p>Senders queue encoded messages, and the first one schedules a flush on the event loop. A flush sends everything
- * that is queued by then, packed into as few batches as their size limit allows, one per frame, until the socket is
- * full. So batches grow when the loop is busy or the peer is slow, which lowers the cost per message.
- *
- * <p>Any thread may {@link #send}; connecting and writing happen on the event loop. Without a connection, a message is
- * returned to its sender as undeliverable at once, except that replies wait for the next attempt to connect if the peer
- * has just sent something.
+ * <p>The <i>main</i> stripe is always kept open, and decides whether the peer is reachable. The extra ones are opened by
+ * the first message that needs one, and carry only requests and replies about keys. The data loop that made a request
+ * selects the stripe, so the messages about one key stay in order. The main stripe stands in for one that is not open.
+ * Any thread.
  */
-final class Peer implements Link.Owner, Dialer.Target {
-    /**
-     * The parts that all peers of a transport share.
-     *
-     * @param progress receives reports that a large request of this node is still being sent, as if they came from the
-     *     peer, so that the request is not repeated meanwhile
-     * @param answers receives the batches that come back over connections of this node
-     */
-    record Environment(
-            Vertx vertx,
-            Context loop,
-            Connector connector,
-            Dialer dialer,
-            TransportSettings settings,
-            BatchFormat format,
-            MessageEncoder encoder,
-            PeerTransport.Undelivered undelivered,
-            PeerTransport.Receiver progress,
-            Consumer<String> answers,
-            TransportCounts counts) {}
-
-    private static final Logger LOG = Logger.getLogger(Peer.class);
-    private static final long NO_TIMER = -1;
-    /** The shortest wait before the next attempt to connect to a peer that sends messages but can't be reached. */
-    private static final long EARLIEST_RETRY_MILLIS = 50;
-
+final class Peer {
     private final NodeId id;
     private final HostAndPort address;
-    private final Environment environment;
-    private final TransportBounds bounds;
+    private final Peers peers;
+    private final long maxQueuedBytes;
+    private final Stripe main;
+    private final LongAdder receivedBatches = new LongAdder();
+    private volatile List<Stripe> extra = List.of();
 
-    /** Guarded by itself. Nothing is called back under its lock. */
-    private final SendQueue queue;
-
-    private final Backoff backoff;
-    private final RateLimitedLog rateLimitedLog = new RateLimitedLog(LOG, System::nanoTime);
-    private final RateLimitedLog skipLog = new RateLimitedLog(LOG, System::nanoTime, RateLimitedLog.MINUTE_NANOS);
-    private final int largestMessageBytes;
-    private final int batchBytes;
-    private final Handler<Void> flush = ignored -> flush();
-    private final AtomicBoolean flushScheduled = new AtomicBoolean();
-    /** Whether the link is open. Senders on other threads read this instead of {@link #link}. */
-    private volatile boolean open;
-
-    private volatile int peerFormat = MessageCodec.RELEASED_FORMAT;
-
-    /**
-     * Whether replies are queued although there is no connection. It is set when a message from the peer arrives, and
-     * cleared when the next attempt to connect has ended: see {@link #messageReceived}.
-     */
-    private volatile boolean holdsReplies;
-
-    private volatile String lastError = "";
-    private final AtomicLong connections = new AtomicLong();
-    private final AtomicLong receivedBatches = new AtomicLong();
-
-    private volatile @Nullable Link link;
-    private boolean outageLogged;
-    /**
-     * Set from a refusal until the peer accepts a frame again. Meanwhile connections open and close again, which is not
-     * logged each time.
-     */
-    private boolean refused;
-
-    private boolean closed;
-    /** The timer of the next attempt to connect. */
-    private long retryTimer = NO_TIMER;
-
-    private long failedNanos;
-
-    Peer(NodeId id, HostAndPort address, Environment environment) {
+    Peer(NodeId id, HostAndPort address, Peers peers) {
+        TransportLoop loop = peers.nextLoop();
         this.id = id;
         this.address = address;
-        this.environment = environment;
-        this.bounds = environment.settings().bounds();
-        this.queue = new SendQueue(bounds.maxQueuedBytes(), new SplittableRandom().nextLong(1L << 48));
-        this.backoff = new Backoff(bounds.reconnectMinMillis(), bounds.reconnectMaxMillis());
-        this.largestMessageBytes = BatchFormat.largestMessageBytes(bounds.maxFrameBytes());
-        this.batchBytes = Math.min(bounds.batchBytes(), largestMessageBytes);
+        this.peers = peers;
+        this.maxQueuedBytes = loop.settings().bounds().maxQueuedBytes();
+        this.main = new Stripe(this, /* isMain= */ true, loop);
     }
 
-    @Override
-    public HostAndPort address() {
+    NodeId id() {
+        return id;
+    }
+
+    HostAndPort address() {
         return address;
     }
 
-    /**
-     * Any thread.
-     *
-     * @param newestFormat the newest version of the message format that the peer understands, or null if it is not
-     *     known yet, in which case the peer is sent only what every member understands
-     */
+    void start() {
+        main.start();
+    }
+
+    /** The extra stripes end with the main one. */
+    void stop() {
+        main.stop();
+    }
+
+    /** See {@link Stripe#send}. */
     void send(Message message, long deadlineNanos, @Nullable Integer newestFormat) {
-        // A message is queued if the link is open, or if it may be a reply that waits for the link. holdsReplies is
-        // read first, because opened() sets open before it clears holdsReplies; otherwise both could seem false.
-        if (!(holdsReplies && mayBeReply(message)) && !open) {
-            returnToSender(message);
-            return;
+        boolean acceptsStripes = newestFormat != null && newestFormat >= Formats.STRIPES;
+        stripeFor(message, acceptsStripes ? peers.stripes() : 1).send(message, deadlineNanos, newestFormat);
+    }
+
+    private Stripe stripeFor(Message message, int stripes) {
+        int number = stripes == 1 ? 0 : RequestIds.loopOf(stripedRequestId(message), stripes);
+        if (number == 0) {
+            return main;
         }
-        int newest = newestFormat == null ? MessageCodec.RELEASED_FORMAT : newestFormat;
-        peerFormat = newest;
-        Message understood = FormatDowngrade.of(message, newest);
-        if (MessageCodec.formatOf(understood) > newest) {
-            if (newestFormat != null) {
-                skipLog.warn(id + " understands messages up to format " + newestFormat + ", but a "
-                        + message.getClass().getSimpleName() + " needs format " + MessageCodec.formatOf(understood)
-                        + ". Upgrade " + id);
-            }
-            returnToSender(message);
-            return;
+        List<Stripe> started = extra;
+        if (number > started.size()) {
+            startExtraStripes(stripes - 1);
+            return main;
         }
-        Bytes encoded = environment.encoder().encode(understood);
-        if (encoded.size() > largestMessageBytes) {
-            rateLimitedLog.warn("a " + message.getClass().getSimpleName() + " for " + id + " takes " + encoded.size()
-                    + " bytes and was not sent: a frame can hold " + largestMessageBytes);
-            returnToSender(message);
-        } else if (!offer(message, encoded, deadlineNanos)) {
-            returnToSender(message);
-        } else if (flushScheduled.compareAndSet(false, true)) {
-            environment.loop().runOnContext(flush);
+        Stripe stripe = started.get(number - 1);
+        return stripe.isOpen() ? stripe : main;
+    }
+
+    /** Returns 0 for a message that belongs on the main stripe. */
+    private static long stripedRequestId(Message message) {
+        return switch (message) {
+            case Message.KeyRequest request -> request.id();
+            case Message.KeyReply reply when MessageCodec.laneOf(reply, 0) != Lane.TRANSFERS -> reply.id();
+            default -> 0;
+        };
+    }
+
+    private synchronized void startExtraStripes(int count) {
+        while (main.isOpen() && extra.size() < count) {
+            Stripe stripe = new Stripe(this, /* isMain= */ false, peers.nextLoop());
+            extra = Stream.concat(extra.stream(), Stream.of(stripe)).toList();
+            stripe.start();
         }
     }
 
-    private boolean offer(Message message, Bytes encoded, long deadlineNanos) {
-        synchronized (queue) {
-            return queue.offer(message, encoded, deadlineNanos);
-        }
+    /** Called when the main connection has ended. The others are seldom pinged, and may be dead without a sign. */
+    synchronized void stopExtraStripes() {
+        extra.forEach(Stripe::stop);
+        extra = List.of();
+    }
+
+    /** Keeps the queues of all stripes together from holding much more than a single one may. */
+    boolean hasRoomFor(Message message, int sizeBytes) {
+        return extra.isEmpty()
+                || switch (MessageCodec.laneOf(message, sizeBytes)) {
+                    case MEMBERS, TRANSFERS -> true;
+                    case MEDIUM, LARGE -> queuedBytes() < maxQueuedBytes;
+                    case SMALL -> queuedBytes() < 2 * maxQueuedBytes;
+                };
     }
 
     private long queuedBytes() {
-        synchronized (queue) {
-            return queue.bytes();
+        long bytes = main.queuedBytes();
+        for (Stripe stripe : extra) {
+            bytes += stripe.queuedBytes();
         }
+        return bytes;
     }
 
-    private void returnQueued() {
-        List<Message> unsent;
-        synchronized (queue) {
-            unsent = queue.drain();
-        }
-        unsent.forEach(this::returnToSender);
+    int quietTicks() {
+        return PingSchedule.quietTicks(peers.size());
     }
 
-    private static boolean mayBeReply(Message message) {
-        return message instanceof Message.KeyReply
-                || message instanceof Message.Ack
-                || message instanceof Message.Sync
-                || message instanceof Message.LoadReport
-                || message instanceof Message.Report;
+    void batchReceived() {
+        receivedBatches.increment();
+        main.messageReceived();
     }
 
-    /** Starts to connect. Event loop only, like all methods below. */
-    void connect() {
-        if (!closed) {
-            environment.dialer().connect(this);
-        }
-    }
-
-    /**
-     * Notes that a message from this peer has arrived. If there is no connection to the peer, for example after it was
-     * restarted, the next attempt is brought forward. Replies wait for it, or the peer would wait for its deadline.
-     * Requests are still returned at once, because another node can take them.
-     */
-    void messageReceived() {
-        receivedBatches.incrementAndGet();
-        if (open || holdsReplies) {
-            return;
-        }
-        holdsReplies = true;
-        if (retryTimer != NO_TIMER) {
-            environment.vertx().cancelTimer(retryTimer);
-            retryIn(Math.max(
-                    1, EARLIEST_RETRY_MILLIS - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - failedNanos)));
-        }
-    }
-
-    void close() {
-        closed = true;
-        environment.dialer().cancel(this);
-        if (retryTimer != NO_TIMER) {
-            environment.vertx().cancelTimer(retryTimer);
-            retryTimer = NO_TIMER;
-        }
-        if (link != null) {
-            link.end("this node closed the connection");
-        }
-        open = false;
-        holdsReplies = false;
-        returnQueued();
-    }
-
-    @Override
-    public void opened() {
-        environment.counts().reconnects.add(connections.getAndIncrement() > 0 ? 1 : 0);
-        open = true;
-        holdsReplies = false;
-        flush();
-        if (!refused) {
-            outageLogged = false;
-            LOG.infof("connected to %s at %s", id, address);
-        }
-    }
-
-    @Override
-    public void accepted() {
-        if (refused) {
-            refused = false;
-            outageLogged = false;
-            LOG.infof("%s at %s accepts messages of this node again", id, address);
-        }
-    }
-
-    @Override
-    public void messagesSkipped(String notice) {
-        skipLog.warn("from " + id + " at " + address + ": " + notice);
-    }
-
-    @Override
-    public void writable() {
-        flush();
-    }
-
-    @Override
-    public void ended(Link former, String reason) {
-        open = false;
-        link = null;
-        refused |= former.isRefused();
-        // Only a link that lasted resets the backoff, so a peer that cuts every connection is tried less and less.
-        if (former.ageMillis() > bounds.silentMillis()) {
-            backoff.reset();
-        }
-        failed(reason);
-    }
-
-    /** Any thread. */
     PeerStatus status() {
-        Link current = link;
-        long roundTripNanos = current == null ? 0 : current.roundTripNanos();
-        return new PeerStatus(
-                address, open, queuedBytes(), lastError, roundTripNanos, connections.get(), receivedBatches.get());
-    }
-
-    @Override
-    public void connected(NetSocket socket) {
-        if (closed) {
-            socket.close();
-        } else {
-            link = new Link(environment, socket, this);
-        }
-    }
-
-    @Override
-    public void connectFailed(Throwable why) {
-        failed("can't connect: " + ConnectionFailure.describe(why));
-    }
-
-    private void failed(String reason) {
-        holdsReplies = false;
-        returnQueued();
-        if (closed) {
-            return;
-        }
-        if (!outageLogged || !reason.equals(lastError)) {
-            outageLogged = rateLimitedLog.warn(
-                    "no connection to " + id + " at " + address + ": " + reason + "; trying again until it is back");
-        }
-        lastError = reason;
-        failedNanos = System.nanoTime();
-        retryIn((int) backoff.nextJitteredMillis(System.nanoTime()));
-    }
-
-    private void retryIn(long millis) {
-        retryTimer = environment.vertx().setTimer(millis, waited -> {
-            retryTimer = NO_TIMER;
-            connect();
-        });
-    }
-
-    private void flush() {
-        // This comes first, so that a message queued after it schedules the next flush.
-        flushScheduled.set(false);
-        environment.encoder().forget();
-        if (link == null || !link.isOpen()) {
-            if (!holdsReplies) {
-                returnQueued();
-            }
-            return;
-        }
-        while (link != null && link.isWritable() && queuedBytes() > 0) {
-            SendQueue.Turn turn;
-            synchronized (queue) {
-                turn = queue.take(Math.min(batchBytes, link.windowBytes() / 2), peerFormat, System.nanoTime());
-            }
-            write(link, turn.encoded());
-            turn.expired().forEach(this::returnToSender);
-            turn.progress().forEach(report -> environment.progress().received(id, report));
-        }
-    }
-
-    private void write(Link link, List<Bytes> batch) {
-        if (!batch.isEmpty()) {
-            link.write(BridgeFrames.send(
-                    environment.format().write(id.name(), batch, BatchFormat.largeBatchSeal(peerFormat))));
-            environment.counts().sentFrames.increment();
-            environment.counts().sentMessages.add(batch.size());
-            batch.forEach(message -> environment.counts().sentBytes.add(message.size()));
-        }
-    }
-
-    private void returnToSender(Message message) {
-        environment.counts().undeliverable.increment();
-        try {
-            environment.undelivered().undeliverable(id, message);
-        } catch (RuntimeException e) {
-            // The messages behind it must be returned too, and the link must be opened again.
-            rateLimitedLog.warn("failed to return an undeliverable "
-                    + message.getClass().getSimpleName() + " for " + id + " to its sender: " + e);
-        }
+        return main.status(queuedBytes(), receivedBatches.sum());
     }
 }

@@ -3,24 +3,28 @@ package dev.gramme.transport;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.message.Message;
+import io.netty.channel.EventLoop;
+import io.netty.util.concurrent.EventExecutor;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.impl.VertxInternal;
 import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetClientOptions;
 import java.net.BindException;
 import java.net.InetAddress;
-import java.util.Objects;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends messages to the other nodes and receives theirs. It runs this node's bridge, and keeps one outgoing connection
+ * Sends messages to the other nodes and receives theirs. It runs this node's bridge, and keeps an outgoing connection
  * to the bridge of each <i>peer</i>, a node whose id and address it was given.
  *
  * <p>A message is delivered at most once. It may be lost with its connection without notice to the sender. Urgent and
@@ -30,9 +34,12 @@ public final class PeerTransport implements AutoCloseable {
     private static final Logger LOG = Logger.getLogger(PeerTransport.class);
     private static final long CLOSE_TIMEOUT_MILLIS = 5_000;
 
+    /** With fewer event loops, one is no bottleneck, and makes larger batches with fewer changes of thread. */
+    private static final int MIN_LOOPS_TO_SPREAD = 4;
+
     /**
      * Receives messages. {@code from} is this node itself if it has contacted its own address, or if another process
-     * has the same id. Called on a Vert.x event loop: it must neither block nor throw.
+     * has the same id. Called on several Vert.x event loops at once: it must neither block nor throw.
      */
     public interface Receiver {
         void received(NodeId from, Message message);
@@ -49,19 +56,22 @@ public final class PeerTransport implements AutoCloseable {
     private final TransportSettings settings;
     private final MessageReceiver messageReceiver;
     private final TransportCounts counts = new TransportCounts();
-    private final Context loop;
-    private final Peer.Environment environment;
+    private final Undelivered undelivered;
+    private final Connector connector;
+    /** The first one also serves the {@link #unidentifiedPeers}. */
+    private final List<TransportLoop> loops;
+
+    private final BridgeServers servers;
     private final @Nullable TlsConnections tls;
     private final Peers peers;
     private final UnidentifiedPeers unidentifiedPeers;
     private volatile int port;
-    private @Nullable BridgeServer server;
     private @Nullable Future<Void> stopped;
 
     private PeerTransport(VertxInternal vertx, TransportSettings settings, Receiver receiver, Undelivered undelivered) {
         this.settings = settings;
         this.messageReceiver = new MessageReceiver(receiver, counts);
-        this.loop = vertx.createEventLoopContext();
+        this.undelivered = undelivered;
         NetClient client = vertx.createNetClient(new NetClientOptions()
                 .setConnectTimeout(settings.bounds().connectTimeoutMillis())
                 .setReconnectAttempts(0));
@@ -69,22 +79,38 @@ public final class PeerTransport implements AutoCloseable {
                 ? null
                 : new TlsConnections(
                         settings.tls(), vertx.getInternalWorkerPool().executor());
-        Connector connector = new Connector(vertx, client, InetAddress::getByName, tls, settings.plainToo());
-        BatchFormat format = settings.format();
-        this.environment = new Peer.Environment(
-                vertx,
-                loop,
-                connector,
-                new Dialer(connector, settings.bounds().maxConnecting()),
-                settings,
-                format,
-                new MessageEncoder(),
-                undelivered,
-                messageReceiver::deliver,
-                body -> messageReceiver.receiveAnswer(body, format),
-                counts);
-        this.peers = new Peers(environment);
-        this.unidentifiedPeers = new UnidentifiedPeers(environment);
+        this.connector = new Connector(vertx, client, InetAddress::getByName, tls, settings.plainToo());
+        this.loops = createLoops(contextsOf(vertx));
+        this.peers = new Peers(settings.self(), loops);
+        this.unidentifiedPeers = new UnidentifiedPeers(loops.getFirst());
+        this.servers = new BridgeServers(loops, tls, this::received);
+    }
+
+    private static List<Context> contextsOf(VertxInternal vertx) {
+        ClassLoader classes = Thread.currentThread().getContextClassLoader();
+        List<Context> all = new ArrayList<>();
+        for (EventExecutor thread : vertx.getEventLoopGroup()) {
+            all.add(vertx.createEventLoopContext((EventLoop) thread, vertx.getWorkerPool(), classes));
+        }
+        return all.size() < MIN_LOOPS_TO_SPREAD ? List.of(vertx.createEventLoopContext()) : all;
+    }
+
+    private List<TransportLoop> createLoops(List<Context> contexts) {
+        MessageEncoder encoder = new MessageEncoder();
+        int maxConnecting = Math.max(1, settings.bounds().maxConnecting() / contexts.size());
+        return IntStream.range(0, contexts.size())
+                .mapToObj(number -> new TransportLoop(
+                        number,
+                        contexts.get(number),
+                        new Dialer(connector, maxConnecting),
+                        settings.format(),
+                        connector,
+                        settings,
+                        encoder,
+                        undelivered,
+                        messageReceiver,
+                        counts))
+                .toList();
     }
 
     /**
@@ -96,7 +122,7 @@ public final class PeerTransport implements AutoCloseable {
     public static Future<PeerTransport> open(
             Vertx vertx, TransportSettings settings, Receiver receiver, Undelivered undelivered) {
         PeerTransport transport = new PeerTransport((VertxInternal) vertx, settings, receiver, undelivered);
-        return transport.listen((VertxInternal) vertx);
+        return transport.listen();
     }
 
     /** Returns the port on which the bridge listens. */
@@ -122,11 +148,11 @@ public final class PeerTransport implements AutoCloseable {
     }
 
     /**
-     * Runs {@code work} on the event loop that carries all messages, so that its own messages need no other thread. Any
-     * thread; never blocks.
+     * Runs {@code work} on one of the event loops that carry messages. If there is only one, the messages of that work
+     * need no other thread. Any thread; never blocks.
      */
     public void runOnEventLoop(Runnable work) {
-        loop.runOnContext(ignored -> work.run());
+        loops.get(ThreadLocalRandom.current().nextInt(loops.size())).run(work);
     }
 
     /** Queues a message. Any thread; never blocks. */
@@ -137,7 +163,7 @@ public final class PeerTransport implements AutoCloseable {
     /** The same for a message that is undeliverable if it is still queued at this {@link System#nanoTime}. */
     public void send(NodeId to, Message message, long deadlineNanos) {
         if (message instanceof Message.Refusal refusal) {
-            loop.runOnContext(ignored -> refuse(to, refusal));
+            refuse(to, refusal);
         } else {
             queue(to, message, deadlineNanos, /* isDelivered= */ false);
         }
@@ -152,7 +178,7 @@ public final class PeerTransport implements AutoCloseable {
         if (peer != null) {
             peer.send(message, deadlineNanos, peers.newestFormatOf(to));
         } else if (!isDelivered) {
-            environment.undelivered().undeliverable(to, message);
+            undelivered.undeliverable(to, message);
         }
     }
 
@@ -168,7 +194,7 @@ public final class PeerTransport implements AutoCloseable {
             throw new IllegalArgumentException("a " + message.getClass().getSimpleName()
                     + " can't be sent to the unknown node at " + address + ": only messages between members can");
         }
-        loop.runOnContext(ignored -> unidentifiedPeers.send(address, control));
+        loops.getFirst().run(() -> unidentifiedPeers.send(address, control));
     }
 
     /**
@@ -201,14 +227,9 @@ public final class PeerTransport implements AutoCloseable {
     public synchronized Future<Void> stop() {
         if (stopped == null) {
             peers.close();
-            Promise<Void> done = Promise.promise();
-            stopped = done.future();
-            loop.runOnContext(ignored -> {
-                unidentifiedPeers.close();
-                Future.join(environment.connector().close(), serving().close())
-                        .<Void>mapEmpty()
-                        .onComplete(done);
-            });
+            loops.getFirst().run(unidentifiedPeers::close);
+            // Each server closes on its own loop, and so after the stripes there, which then report no failure.
+            stopped = servers.close().eventually(() -> connector.close());
         }
         return stopped;
     }
@@ -229,21 +250,13 @@ public final class PeerTransport implements AutoCloseable {
         }
     }
 
-    private Future<PeerTransport> listen(VertxInternal vertx) {
-        Promise<PeerTransport> listening = Promise.promise();
-        loop.runOnContext(ignored -> {
-            BridgeServer made = new BridgeServer(vertx, settings, tls, counts, this::received);
-            server = made;
-            made.listen()
-                    .map(actual -> {
-                        port = actual;
-                        return this;
-                    })
-                    .recover(failure ->
-                            environment.connector().close().compose(closed -> Future.failedFuture(withReason(failure))))
-                    .onComplete(listening);
-        });
-        return listening.future();
+    private Future<PeerTransport> listen() {
+        return servers.listen()
+                .map(actual -> {
+                    port = actual;
+                    return this;
+                })
+                .recover(failure -> connector.close().compose(closed -> Future.failedFuture(withReason(failure))));
     }
 
     private IllegalStateException withReason(Throwable failure) {
@@ -258,7 +271,7 @@ public final class PeerTransport implements AutoCloseable {
     private void received(Batch batch) {
         Peer sender = peers.get(batch.from());
         if (sender != null) {
-            sender.messageReceived();
+            sender.batchReceived();
         }
         messageReceiver.received(batch);
     }
@@ -269,10 +282,6 @@ public final class PeerTransport implements AutoCloseable {
      * too.
      */
     private void refuse(NodeId to, Message.Refusal refusal) {
-        queue(to, refusal, Effects.NO_DEADLINE, serving().answer(to, refusal));
-    }
-
-    private BridgeServer serving() {
-        return Objects.requireNonNull(server, "not listening yet");
+        servers.answer(to, refusal).onSuccess(isDelivered -> queue(to, refusal, Effects.NO_DEADLINE, isDelivered));
     }
 }

@@ -1,10 +1,12 @@
 package dev.gramme.transport;
 
 import dev.gramme.model.ring.NodeId;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,13 +14,33 @@ import org.jspecify.annotations.Nullable;
  * Any thread.
  */
 final class Peers {
-    private final Peer.Environment environment;
+    /** Each further stripe makes the batches smaller. */
+    static final int MAX_STRIPES = 8;
+
+    private final NodeId self;
+    private final List<TransportLoop> loops;
+    private final AtomicInteger assignedLoops = new AtomicInteger();
     private final ConcurrentMap<NodeId, Integer> formats = new ConcurrentHashMap<>();
     private volatile SortedMap<NodeId, Peer> current = new TreeMap<>();
     private boolean closed;
 
-    Peers(Peer.Environment environment) {
-        this.environment = environment;
+    Peers(NodeId self, List<TransportLoop> loops) {
+        this.self = self;
+        this.loops = loops;
+    }
+
+    int size() {
+        return current.size();
+    }
+
+    /** Returns how many stripes each peer needs, so that every loop has a connection. */
+    int stripes() {
+        return Math.clamp(loops.size() / Math.max(1, size()), 1, MAX_STRIPES);
+    }
+
+    /** Returns the loop for a new stripe. They go backwards, because accepted connections begin at the first loop. */
+    TransportLoop nextLoop() {
+        return loops.get(Math.floorMod(-assignedLoops.incrementAndGet(), loops.size()));
     }
 
     /**
@@ -33,16 +55,14 @@ final class Peers {
         SortedMap<NodeId, Peer> next = new TreeMap<>();
         wanted.forEach((id, address) -> {
             Peer known = before.get(id);
-            if (!id.equals(environment.settings().self())) {
-                next.put(
-                        id,
-                        known != null && known.address().equals(address) ? known : new Peer(id, address, environment));
+            if (!id.equals(self)) {
+                next.put(id, known != null && known.address().equals(address) ? known : new Peer(id, address, this));
             }
         });
         replace(next);
         next.forEach((id, peer) -> {
             if (before.get(id) != peer) {
-                environment.loop().runOnContext(ignored -> peer.connect());
+                peer.start();
             }
         });
     }
@@ -58,7 +78,7 @@ final class Peers {
         current = next;
         before.forEach((id, peer) -> {
             if (next.get(id) != peer) {
-                environment.loop().runOnContext(ignored -> peer.close());
+                peer.stop();
             }
             if (!next.containsKey(id)) {
                 formats.remove(id);

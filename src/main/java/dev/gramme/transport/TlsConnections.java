@@ -29,8 +29,8 @@ import org.jboss.logging.Logger;
  * Secures connections between nodes with TLS. Each one uses the certificates that are current when it opens. When a CA
  * is no longer trusted, the connections that depend on it are closed.
  *
- * <p>Signatures and checks run on {@code workers}: a node may get a thousand connections at once, and the event loop
- * carries all traffic between nodes.
+ * <p>Signatures and checks run on {@code workers}: a node may get a thousand connections at once, and the event loops
+ * carry the traffic between nodes.
  */
 final class TlsConnections {
     private static final Logger LOG = Logger.getLogger(TlsConnections.class);

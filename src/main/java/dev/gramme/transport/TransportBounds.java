@@ -9,7 +9,7 @@ package dev.gramme.transport;
  * @param maxQueuedBytes for each peer, the most queued bytes of requests and replies about keys. Copies of partitions
  *     may use half as much in addition, and control messages such as gossip 1 MiB. Messages beyond that are
  *     undeliverable
- * @param maxUnansweredBytes for each peer, the most bytes that were handed to the socket and that the peer has not
+ * @param maxUnansweredBytes for each connection, the most bytes handed to the socket and that the peer has not
  *     confirmed to have read. Beyond that, and one batch, messages wait in the queue, where urgent ones come first
  * @param maxInboundConnections further connections are closed as soon as they are accepted
  * @param maxContacts the most addresses with unknown nodes ({@link PeerTransport#contact}), each with at most one
@@ -18,8 +18,8 @@ package dev.gramme.transport;
  * @param contactIdleMillis after this time without use, such a connection is closed
  * @param maxConnecting the most simultaneous attempts to connect to peers; others wait
  * @param connectTimeoutMillis for the TCP connection, and again for the first answer of the bridge
- * @param pingMillis the time between two pings on a connection
- * @param silentMillis a connection is closed after this time without any received data
+ * @param pingMillis the time between two pings on a busy connection, and the tick of its {@link PingSchedule}
+ * @param silentMillis a connection is closed if a ping is followed by this time without any received data
  * @param reconnectMinMillis the wait before the second attempt to connect. It doubles with each failure, and is
  *     randomly shortened by up to half
  * @param reconnectMaxMillis the longest such wait

@@ -22,7 +22,7 @@ final class UnidentifiedPeer implements Link.Owner {
     private static final Logger LOG = Logger.getLogger(UnidentifiedPeer.class);
 
     private final HostAndPort address;
-    private final Peer.Environment environment;
+    private final TransportLoop loop;
     private final TransportBounds bounds;
     private final SendQueue queue;
     private final int batchBytes;
@@ -37,10 +37,10 @@ final class UnidentifiedPeer implements Link.Owner {
 
     private long idleTimer;
 
-    UnidentifiedPeer(HostAndPort address, Peer.Environment environment) {
+    UnidentifiedPeer(HostAndPort address, TransportLoop loop) {
         this.address = address;
-        this.environment = environment;
-        this.bounds = environment.settings().bounds();
+        this.loop = loop;
+        this.bounds = loop.settings().bounds();
         this.queue = new SendQueue(SendQueue.MAX_CONTROL_BYTES, 0);
         this.batchBytes = Math.min(bounds.batchBytes(), BatchFormat.largestMessageBytes(bounds.maxFrameBytes()));
     }
@@ -83,7 +83,7 @@ final class UnidentifiedPeer implements Link.Owner {
     @Override
     public void opened() {
         open = true;
-        idleTimer = environment.vertx().setTimer(bounds.contactIdleMillis(), this::closeIfIdle);
+        idleTimer = loop.vertx().setTimer(bounds.contactIdleMillis(), this::closeIfIdle);
         flush();
     }
 
@@ -105,7 +105,7 @@ final class UnidentifiedPeer implements Link.Owner {
     @Override
     public void ended(Link former, String reason) {
         if (open) {
-            environment.vertx().cancelTimer(idleTimer);
+            loop.vertx().cancelTimer(idleTimer);
         }
         open = false;
         link = null;
@@ -116,9 +116,19 @@ final class UnidentifiedPeer implements Link.Owner {
         closing = false;
     }
 
+    @Override
+    public int quietTicks() {
+        return 1;
+    }
+
+    @Override
+    public int peerFormat() {
+        return MessageCodec.RELEASED_FORMAT;
+    }
+
     private void connect() {
         connecting = true;
-        environment.connector().connect(address).onSuccess(this::connected).onFailure(failure -> {
+        loop.connector().connect(address).onSuccess(this::connected).onFailure(failure -> {
             connecting = false;
             dropQueued();
             failed("can't connect: " + ConnectionFailure.describe(failure));
@@ -131,7 +141,7 @@ final class UnidentifiedPeer implements Link.Owner {
             socket.close();
             dropQueued();
         } else {
-            link = new Link(environment, socket, this);
+            link = new Link(loop, socket, this, /* carriesGossip= */ true);
         }
     }
 
@@ -139,14 +149,14 @@ final class UnidentifiedPeer implements Link.Owner {
         while (link != null && link.isWritable() && !queue.isEmpty()) {
             List<Bytes> batch = queue.take(batchBytes, MessageCodec.RELEASED_FORMAT, System.nanoTime())
                     .encoded();
-            link.write(BridgeFrames.send(environment.format().write(BatchFormat.ANY_NODE, batch, MessageSeal.HMAC)));
+            link.write(BridgeFrames.send(loop.format().write(BatchFormat.ANY_NODE, batch, MessageSeal.HMAC)));
         }
     }
 
     private void closeIfIdle(long timer) {
         long restMillis = bounds.contactIdleMillis() - idleMillis();
         if (restMillis > 0) {
-            idleTimer = environment.vertx().setTimer(restMillis, this::closeIfIdle);
+            idleTimer = loop.vertx().setTimer(restMillis, this::closeIfIdle);
         } else {
             close();
         }

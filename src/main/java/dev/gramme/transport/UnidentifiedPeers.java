@@ -20,15 +20,15 @@ final class UnidentifiedPeers {
      */
     private static final int IDLE_TIMES_REPORTED = 6;
 
-    private final Peer.Environment environment;
+    private final TransportLoop loop;
     private final TransportBounds bounds;
     private final RateLimitedLog rateLimitedLog = new RateLimitedLog(LOG, System::nanoTime);
     private final ConcurrentNavigableMap<HostAndPort, UnidentifiedPeer> contacts = new ConcurrentSkipListMap<>();
     private boolean closed;
 
-    UnidentifiedPeers(Peer.Environment environment) {
-        this.environment = environment;
-        this.bounds = environment.settings().bounds();
+    UnidentifiedPeers(TransportLoop loop) {
+        this.loop = loop;
+        this.bounds = loop.settings().bounds();
     }
 
     /** Event loop only. */
@@ -43,7 +43,7 @@ final class UnidentifiedPeers {
                         + " other addresses are in use, which is the limit");
                 return;
             }
-            unidentifiedPeer = new UnidentifiedPeer(address, environment);
+            unidentifiedPeer = new UnidentifiedPeer(address, loop);
             contacts.put(address, unidentifiedPeer);
         }
         unidentifiedPeer.send(message);

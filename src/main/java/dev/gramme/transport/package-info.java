@@ -6,20 +6,23 @@
  * <ul>
  *   <li>A message is delivered at most once. A message that is returned as undeliverable was certainly not sent; any
  *       other may still be lost with its connection.
- *   <li>Small messages about keys arrive in order while the connection lasts. They overtake large ones.
+ *   <li>Small messages about one key arrive in order, unless a connection opens or ends. They overtake large ones.
  *   <li>Nothing blocks, and everything that can grow has a limit in {@link TransportBounds}.
  *   <li>Only nodes that have the cluster key are accepted, and with TLS only those with a certificate of the cluster.
  * </ul>
  *
  * <h2>Connections and batches</h2>
  *
- * <p>Each node serves one {@linkplain BridgeServer bridge}, which accepts messages for one address and sends none by
- * itself. Each node also keeps one {@linkplain Link connection} to the bridge of every {@linkplain Peer peer}. A reply
+ * <p>Each node serves one {@linkplain BridgeServers bridge}, which accepts messages for one address and sends none by
+ * itself. Each node also keeps a {@linkplain Link connection} to the bridge of every {@linkplain Peer peer}. A reply
  * travels over the connection of the node that replies, and waits for one attempt to open it.
  *
  * <p>JSON, the event bus, system calls and the seal have a fixed cost per frame. So all messages that were queued while
  * the loop was busy go into one frame as a {@linkplain BatchFormat batch}. Under load, that more than halves the CPU
- * time per message. A transport runs on one event loop.
+ * time per message.
+ *
+ * <p>With four or more event loops, the connections are spread over all of them, and a node with few peers opens
+ * several {@linkplain Stripe stripes} to each. Quiet connections {@linkplain PingSchedule take turns} to be pinged.
  *
  * <h2>Urgent messages first</h2>
  *

@@ -18,9 +18,11 @@ import io.vertx.core.VertxOptions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -39,13 +41,19 @@ final class Node implements AutoCloseable {
     final NodeId id;
     final List<Message> received = new CopyOnWriteArrayList<>();
     final List<Message> undelivered = new CopyOnWriteArrayList<>();
+    final Set<Thread> receivingThreads = ConcurrentHashMap.newKeySet();
     final PeerTransport transport;
-    private final Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1));
+    private final Vertx vertx;
 
-    private Node(TransportSettings settings) {
+    private Node(TransportSettings settings, int eventLoops) {
+        vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(eventLoops));
         id = settings.self();
-        transport = join(PeerTransport.open(
-                vertx, settings, (from, message) -> received.add(message), (to, message) -> undelivered.add(message)));
+        transport = join(PeerTransport.open(vertx, settings, this::receive, (to, message) -> undelivered.add(message)));
+    }
+
+    private void receive(NodeId from, Message message) {
+        receivingThreads.add(Thread.currentThread());
+        received.add(message);
     }
 
     static Node open(String name) {
@@ -53,11 +61,15 @@ final class Node implements AutoCloseable {
     }
 
     static Node open(String name, int port, TransportBounds bounds) {
-        return new Node(bounded(settings(name, port), bounds));
+        return open(bounded(settings(name, port), bounds));
     }
 
     static Node open(TransportSettings settings) {
-        return new Node(settings);
+        return open(settings, Integer.getInteger("transport.loops", 1));
+    }
+
+    static Node open(TransportSettings settings, int eventLoops) {
+        return new Node(settings, eventLoops);
     }
 
     static TransportSettings settings(String name, int port) {

@@ -166,6 +166,12 @@ public final class Formats {
     /** The times of a write that its client may hedge, and the resent writes of a state. */
     public static final int HEDGED_WRITES = 16;
 
+    /** No new message: such members keep quiet connections open, and accept several from one node. */
+    public static final int STRIPES = 16;
+
+    /** The digest of a state, as the answer to a get. */
+    public static final int DIGEST_READS = 16;
+
     /** The messages by which members compare their clocks. */
     public static final int CLOCKS = 16;
     /** Asking the coordinator of a document's change for its result. */

@@ -16,14 +16,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Joins the fragments into which other nodes split large messages, so that urgent messages can pass between them. A
- * sender splits one message per lane at a time. A message that misses a fragment, because its connection has ended, is
- * lost like any other. Not thread-safe.
+ * sender splits one message per connection and lane at a time. A message that misses a fragment, because its connection
+ * has ended, is lost like any other. Not thread-safe.
  */
 public final class Reassembly {
     /** Beyond this, the messages whose last fragment came longest ago are dropped. */
     static final long MAX_BYTES = 32 << 20;
 
-    private record Source(NodeId node, int lane) {}
+    private record Source(NodeId node, long connection, int lane) {}
 
     private static final class Partial {
         final long number;
@@ -43,11 +43,11 @@ public final class Reassembly {
      *
      * @throws dev.gramme.model.encoding.MalformedException if the joined bytes are no message
      */
-    public @Nullable Message add(NodeId from, Message.Fragment fragment) {
+    public @Nullable Message add(NodeId from, long connection, Message.Fragment fragment) {
         if (fragment.lane() >= Lane.values().length) {
             throw new MalformedException("a fragment in the unknown lane " + fragment.lane());
         }
-        Source source = new Source(from, fragment.lane());
+        Source source = new Source(from, connection, fragment.lane());
         Partial partial = partials.get(source);
         // The first fragment of another message ends the unfinished one in this lane.
         if (fragment.offset() == 0 && (partial == null || partial.number != fragment.number())) {
@@ -70,6 +70,14 @@ public final class Reassembly {
             drop(partials.firstEntry().getKey());
         }
         return null;
+    }
+
+    /** Drops the unfinished messages of a connection that has ended. */
+    public void forget(long connection) {
+        partials.keySet().stream()
+                .filter(source -> source.connection == connection)
+                .toList()
+                .forEach(this::drop);
     }
 
     private static Message joined(Partial partial) {

@@ -6,6 +6,7 @@ import dev.gramme.runtime.beans.RingAdmin;
 import dev.gramme.runtime.metrics.LoadMeters;
 import dev.gramme.transport.PeerStatus;
 import dev.gramme.transport.PeerTransport;
+import dev.gramme.transport.PingSchedule;
 import dev.gramme.transport.RateLimitedLog;
 import java.util.HashMap;
 import java.util.List;
@@ -132,8 +133,9 @@ public final class VitalsWatch implements AutoCloseable {
         Map<NodeId, PeerStatus> members = new HashMap<>(peers);
         members.keySet().retainAll(view.ring().members().keySet());
         boolean wasBlocked = isBlocked;
-        isBlocked =
-                inboundBlock.sample(members, transport.counts().receivedPings.sum(), nowNanos) && view.serves(self);
+        long pings = transport.counts().receivedPings.sum();
+        isBlocked = inboundBlock.sample(members, pings, PingSchedule.quietTicks(peers.size()), nowNanos)
+                && view.serves(self);
         if (!wasBlocked) {
             inboundBlock().ifPresent(LOG::warn);
         }

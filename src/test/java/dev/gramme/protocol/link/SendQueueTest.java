@@ -60,7 +60,7 @@ class SendQueueTest {
         progress.addAll(turn.progress());
         for (Bytes encoded : turn.encoded()) {
             Message message = MessageCodec.decode(encoded);
-            Message whole = message instanceof Message.Fragment fragment ? reassembly.add(PEER, fragment) : message;
+            Message whole = message instanceof Message.Fragment fragment ? reassembly.add(PEER, 0, fragment) : message;
             if (whole != null) {
                 arrived.add(whole);
             }
@@ -174,7 +174,7 @@ class SendQueueTest {
     @Test
     void unfinished_messages_of_many_nodes_stay_within_their_limit() {
         Message.Fragment first = new Message.Fragment(1, 3, 2 * MEGABYTE, 0, Bytes.of(new byte[MEGABYTE]));
-        IntStream.range(0, 100).forEach(node -> reassembly.add(new NodeId("n" + node), first));
+        IntStream.range(0, 100).forEach(node -> reassembly.add(new NodeId("n" + node), 0, first));
         assertThat(reassembly.bytes()).isEqualTo(Reassembly.MAX_BYTES);
     }
 

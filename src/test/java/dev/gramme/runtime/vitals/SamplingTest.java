@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.transport.HostAndPort;
 import dev.gramme.transport.PeerStatus;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 import java.util.stream.LongStream;
@@ -32,6 +34,7 @@ class SamplingTest {
             return block.sample(
                     Map.of(new NodeId("n2"), status, new NodeId("n3"), status),
                     second * pingsPerSecond,
+                    1,
                     second * SECOND);
         });
     }
@@ -52,6 +55,27 @@ class SamplingTest {
         assertThat(isEverBlocked(2, second -> peer(true, FAST, 1, 0)))
                 .as("idle")
                 .isFalse();
+    }
+
+    /** Each of 99 links is pinged once in 20 seconds, until no more pings arrive at second 100. */
+    private static OptionalLong blockedAmongHundred(boolean areOthersCutOff) {
+        InboundBlock block = new InboundBlock();
+        return LongStream.range(0, 200)
+                .filter(second -> {
+                    Map<NodeId, PeerStatus> members = new HashMap<>();
+                    for (int n = 0; n < 99; n++) {
+                        long unansweredNanos = areOthersCutOff ? (second - 100 - n % 20) * SECOND : 0;
+                        members.put(new NodeId("n" + n), peer(true, Math.max(FAST, unansweredNanos), 1, 0));
+                    }
+                    return block.sample(members, Math.min(second, 100) * 99 / 20, 20, second * SECOND);
+                })
+                .findFirst();
+    }
+
+    @Test
+    void links_that_take_turns_still_tell_a_firewall_from_a_network_partition() {
+        assertThat(blockedAmongHundred(false).orElseThrow()).isBetween(100L, 140L);
+        assertThat(blockedAmongHundred(true)).isEmpty();
     }
 
     @Test

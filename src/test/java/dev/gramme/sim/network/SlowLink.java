@@ -61,7 +61,7 @@ final class SlowLink {
 
     private void pass(Bytes encoded) {
         Message message = MessageCodec.decode(encoded);
-        Message whole = message instanceof Message.Fragment fragment ? reassembly.add(to, fragment) : message;
+        Message whole = message instanceof Message.Fragment fragment ? reassembly.add(to, 0, fragment) : message;
         if (whole != null) {
             onward.accept(whole);
         }
