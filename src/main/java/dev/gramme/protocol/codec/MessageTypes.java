@@ -49,6 +49,8 @@ final class MessageTypes {
                 .codec(QuorumCodec::writeGetReply, QuorumCodec::readGetReply)
                 .withSize(m -> SMALL_BYTES + StateCodec.sizeHint(m.state()))
                 .withLaterFormats(MessageFormats::of),
+        row(112, Message.ReplicaDigest.class, Formats.DIGEST_READS, BY_SIZE)
+                .codec(QuorumCodec::writeDigest, QuorumCodec::readDigest),
         row(1, Message.CoordinatePut.class, Formats.FIRST, BY_SIZE)
                 .codec(QuorumCodec::writeForward, QuorumCodec::readForward)
                 .withSize(m -> SMALL_BYTES + QuorumCodec.payloadBytes(m.command()))

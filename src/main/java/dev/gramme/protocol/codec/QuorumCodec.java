@@ -111,6 +111,20 @@ final class QuorumCodec {
                 FieldCodec.readFence(in, format));
     }
 
+    static void writeDigest(ByteWriter out, int format, Message.ReplicaDigest m) {
+        out.varint(m.id()).int64(m.digest());
+        FieldCodec.writeFence(out, format, m.fence());
+        FieldCodec.writeFence(out, format, m.purgedFence());
+    }
+
+    static Message.ReplicaDigest readDigest(ByteReader in, int format) {
+        return new Message.ReplicaDigest(
+                FieldCodec.readId(in),
+                in.int64("a digest"),
+                FieldCodec.readFence(in, format),
+                FieldCodec.readFence(in, format));
+    }
+
     private static void writeStrictRing(ByteWriter out, int format, long ring) {
         if (format >= Formats.STRICT_RINGS) {
             out.varint(ring);

@@ -3,6 +3,7 @@ package dev.gramme.protocol.dataplane;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.coordinator.dispatch.Coordinator;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.WriteWaiters;
@@ -74,12 +75,15 @@ final class DiskWaits {
             case Message.CoordinatePutReply reply ->
                 isNeededFor(coordinator.onlyKeyAfterReply(reply.id()), clusterState);
             case Vote vote -> isNeededFor(coordinator.onlyKeyAfterReply(vote.id()), clusterState);
-            case Message.ReplicaGetReply reply -> {
-                Key key = coordinator.onlyKeyAfterReply(reply.id());
-                yield key == null || isNeededFor(key, clusterState) || tellsOfPurge(reply, key, clusterState);
-            }
+            case Message.ReplicaGetReply reply -> isNeededAfterRead(reply.id(), reply.purgedFence(), clusterState);
+            case Message.ReplicaDigest reply -> isNeededAfterRead(reply.id(), reply.purgedFence(), clusterState);
             default -> true;
         };
+    }
+
+    private boolean isNeededAfterRead(long id, PurgeFence purgedFence, ClusterState clusterState) {
+        Key key = coordinator.onlyKeyAfterReply(id);
+        return key == null || isNeededFor(key, clusterState) || tellsOfPurge(purgedFence, key, clusterState);
     }
 
     /**
@@ -109,7 +113,7 @@ final class DiskWaits {
      * Whether the reply shows that this node has missed a purge of tombstones: the sender has carried out a later one
      * than this node has agreed to. This node then moves the partition's data to quarantine, which needs the disk.
      */
-    private static boolean tellsOfPurge(Message.ReplicaGetReply reply, Key key, ClusterState clusterState) {
-        return reply.purgedFence().isNewerThan(clusterState.purgeFences().promisedFence(clusterState.partitionOf(key)));
+    private static boolean tellsOfPurge(PurgeFence purgedFence, Key key, ClusterState clusterState) {
+        return purgedFence.isNewerThan(clusterState.purgeFences().promisedFence(clusterState.partitionOf(key)));
     }
 }

@@ -57,6 +57,7 @@ public sealed interface Message
                     Outdated,
                     Progress,
                     ReplicaGetReply,
+                    ReplicaDigest,
                     Vote,
                     StatesPage,
                     IntactReply,
@@ -261,12 +262,15 @@ public sealed interface Message
     /**
      * Asks a node for its state of a key, hints included.
      *
-     * @param knownDigest the {@link StateDigest} of the sender's own state, so that an equal one need not be sent back;
-     *     0 if it has none
+     * @param knownDigest the {@link StateDigest} of a state that the sender has, so that an equal one need not be sent
+     *     back; 0 if it has none, or {@link #DIGEST_SUFFICES}
      * @param ring for a strict quorum, the version of the ring by which the sender reads. Only an owner in that very
      *     ring answers. Otherwise 0
      */
     record ReplicaGet(long id, Key key, long knownDigest, long ring) implements KeyRequest {
+        /** Allows a {@link ReplicaDigest} as the answer. An older version sees a digest that does not match. */
+        public static final long DIGEST_SUFFICES = -1;
+
         /** A request of a sloppy quorum. */
         public ReplicaGet(long id, Key key, long knownDigest) {
             this(id, key, knownDigest, 0);
@@ -293,6 +297,9 @@ public sealed interface Message
             this(id, status, unchanged, hinted, state, PurgeFence.NONE, PurgeFence.NONE);
         }
     }
+
+    /** Stands for the {@link ReplicaGetReply} of a complete replica, while another replica sends the state itself. */
+    record ReplicaDigest(long id, long digest, PurgeFence fence, PurgeFence purgedFence) implements KeyReply {}
 
     /**
      * Asks an owner for a page of a partition. The answer is a {@link StatesPage}.

@@ -3,6 +3,7 @@ package dev.gramme.protocol.replica;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.EventContext;
@@ -24,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * is 0 and is not checked.
  */
 public final class PeerRequestHandler {
+    /** A smaller state is sent whole, because its digest saves little, and costs a round trip if replicas differ. */
+    private static final int MIN_DIGESTED_BYTES = 256;
+
     private final NodeId self;
     private final Replica replica;
 
@@ -65,19 +69,24 @@ public final class PeerRequestHandler {
         if (readResult.incomplete()) {
             out.count(MetricEvent.READ_OF_LACKING);
         }
-        // The coordinator has sent the digest of its own state, or 0. An equal state need not be sent back.
-        boolean same =
-                message.knownDigest() != 0 && message.knownDigest() == replica.digestOf(partition, readResult.state());
-        out.send(
-                from,
-                new Message.ReplicaGetReply(
-                        message.id(),
-                        clusterState.statusFor(message.ring(), readResult.status()),
-                        same,
-                        readResult.hinted(),
-                        same ? VersionSet.EMPTY : readResult.state(),
-                        readResult.fence(),
-                        clusterState.purgeFences().purgedFence(partition)));
+        out.send(from, reply(message, readResult, partition, clusterState));
+    }
+
+    /** Leaves the state out if the coordinator has an equal one, or gets it from another replica. */
+    private Message.KeyReply reply(Message.ReplicaGet get, ReadResult read, int partition, ClusterState cluster) {
+        ReplicaStatus status = cluster.statusFor(get.ring(), read.status());
+        PurgeFence purgedFence = cluster.purgeFences().purgedFence(partition);
+        long digest = get.knownDigest() == 0 ? 0 : replica.digestOf(partition, read.state());
+        boolean digestSuffices = get.knownDigest() == Message.ReplicaGet.DIGEST_SUFFICES;
+        if (digestSuffices
+                && status == ReplicaStatus.OK
+                && !read.hinted()
+                && StateCodec.sizeHint(read.state()) >= MIN_DIGESTED_BYTES) {
+            return new Message.ReplicaDigest(get.id(), digest, read.fence(), purgedFence);
+        }
+        boolean same = !digestSuffices && digest != 0 && digest == get.knownDigest();
+        VersionSet state = same ? VersionSet.EMPTY : read.state();
+        return new Message.ReplicaGetReply(get.id(), status, same, read.hinted(), state, read.fence(), purgedFence);
     }
 
     private static Message.ReplicaGetReply refusal(long id, ReplicaStatus status) {

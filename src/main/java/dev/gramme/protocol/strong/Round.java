@@ -20,6 +20,7 @@ import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.UnsentChanges;
 import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.core.WriteWaiter;
+import dev.gramme.protocol.core.hedge.RequestKind;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.message.Vote;
@@ -107,7 +108,10 @@ final class Round extends Operation {
         this.proposer = proposer;
         this.acceptor = proposer.acceptor();
         this.context = context;
-        this.timers = new RoundTimers(context.limits().replicaTimeoutMillis(), proposer.voteLatency());
+        this.timers = new RoundTimers(
+                context.limits().replicaTimeoutMillis(),
+                proposer.voteLatency(),
+                context.hedging().usual(RequestKind.VOTE));
     }
 
     /** Lets a command wait for the next proposal. */
@@ -309,6 +313,11 @@ final class Round extends Operation {
         if (phase == Phase.LINGERING) {
             votedLate(from, vote, event);
         } else if (poll != null && !vote.lacksBase()) {
+            if (!from.equals(context.self())
+                    && vote.isGranted()
+                    && vote.ballot().equals(lastBallot)) {
+                context.hedging().answered(RequestKind.VOTE, from, pollOpenedNanos, event);
+            }
             poll.add(from, vote);
             if (poll.lacksOnlyOwnVote()) {
                 timers.othersVoted(event);

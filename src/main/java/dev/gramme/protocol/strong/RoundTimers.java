@@ -35,6 +35,7 @@ final class RoundTimers {
 
     private final long replicaTimeoutMillis;
     private final VoteLatency voteLatency;
+    private final UsualLatency otherVotes;
     private final Backoff repeats;
     private final Backoff lostPauses = new Backoff(LOST_PAUSE_MILLIS, LOST_PAUSE_MILLIS << MAX_LOST_POLLS);
     private final Backoff outbidPauses = new Backoff(FIRST_OUTBID_PAUSE_MILLIS, MAX_OUTBID_PAUSE_MILLIS);
@@ -57,9 +58,10 @@ final class RoundTimers {
     /** The end of a pause, or of lingering. */
     private long pauseEndNanos = NEVER;
 
-    RoundTimers(long replicaTimeoutMillis, VoteLatency voteLatency) {
+    RoundTimers(long replicaTimeoutMillis, VoteLatency voteLatency, UsualLatency otherVotes) {
         this.replicaTimeoutMillis = replicaTimeoutMillis;
         this.voteLatency = voteLatency;
+        this.otherVotes = otherVotes;
         this.repeats = new Backoff(FIRST_REPEAT_MILLIS, replicaTimeoutMillis);
     }
 
@@ -86,7 +88,7 @@ final class RoundTimers {
     /** @param latencyNanos how long this node's own vote took to become durable. The others may need as long */
     void ownVoteEnded(long latencyNanos, EventContext event) {
         votesDueNanos = event.nanos() + 2 * latencyNanos;
-        repeatNanos = event.nanosIn(slowMillis + repeats.nextMillis()) + latencyNanos;
+        repeatNanos = event.nanosIn(nextRepeatMillis(event)) + latencyNanos;
     }
 
     /** Notes that the other owners are a majority, while this node's own vote is not durable yet. */
@@ -115,7 +117,13 @@ final class RoundTimers {
     }
 
     void scheduleRepeat(EventContext event) {
-        repeatNanos = event.nanosIn(slowMillis + repeats.nextMillis());
+        repeatNanos = event.nanosIn(nextRepeatMillis(event));
+    }
+
+    /** While all votes are slow, a silent owner most likely has the request, and a repeat would add to its load. */
+    private long nextRepeatMillis(EventContext event) {
+        long underLoadMillis = Math.min(otherVotes.underLoadMillis(event.nanos()), 2 * replicaTimeoutMillis);
+        return slowMillis + Math.max(repeats.nextMillis(), underLoadMillis);
     }
 
     /** Gives more time to an owner that has reported progress. */

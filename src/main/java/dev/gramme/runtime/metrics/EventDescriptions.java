@@ -31,8 +31,10 @@ final class EventDescriptions {
             case GET_HEDGED -> "Reads that asked one more replica because another was slow";
             case GET_ASKED_AGAIN -> "Requests to replicas that a read repeated because no answer came";
             case GET_QUORUM_FAILED -> "Reads that failed because too few replicas answered";
+            case GET_DIGEST_DIFFERED ->
+                "Replicas that a get asked for their value after their digest matched no other answer";
             case GET_DIGEST_MATCHED ->
-                "Read responses without data, because the replica's digest matched the coordinator's";
+                "Read responses without data, because the replica's digest matched another replica's";
             case GET_ANSWERED_FROM_HINTS -> "Read responses that included hints for other nodes";
             case GET_SIBLINGS_RETURNED -> "Reads that returned siblings";
             case READ_REPAIR -> "Stale replicas that were repaired after a read";

@@ -148,7 +148,11 @@ final class RandomMessages {
             case 0 -> new Message.CoordinatePut(number(), command(), PurgeFence.of(fence()), fence());
             case 1 -> new Message.CoordinatePutReply(number(), outcome());
             case 2 -> new Message.ReplicaPut(number(), key(), state(), nodeOrNone(), PurgeFence.of(fence()), fence());
-            case 3 -> new Message.ReplicaPutReply(number(), status());
+            case 3 ->
+                random.nextBoolean()
+                        ? new Message.ReplicaPutReply(number(), status())
+                        : new Message.ReplicaDigest(
+                                number(), random.nextLong(), PurgeFence.of(fence()), PurgeFence.of(fence()));
             case 4 -> new Message.ReplicaGet(number(), key(), number(), fence());
             case 5 ->
                 new Message.ReplicaGetReply(

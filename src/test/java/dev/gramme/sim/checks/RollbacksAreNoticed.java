@@ -69,6 +69,7 @@ public final class RollbacksAreNoticed extends LiveChecker {
         return switch (message) {
             case Vote vote -> vote.isGranted();
             case VoteRequest request -> true;
+            case Message.ReplicaDigest reply -> strictReads.contains(new Request(to, from, reply.id()));
             case Message.ReplicaGetReply reply ->
                 reply.status() == ReplicaStatus.OK && strictReads.contains(new Request(to, from, reply.id()));
             default -> false;

@@ -198,7 +198,8 @@ public final class AntiEntropyMutants {
     public static final class NoReadRepair implements Tampering {
         @Override
         public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
-            if (!(cause instanceof DataEvent.Received(NodeId from, Message.ReplicaGetReply reply))) {
+            if (!(cause instanceof DataEvent.Received(NodeId from, Message reply))
+                    || !(reply instanceof Message.ReplicaGetReply || reply instanceof Message.ReplicaDigest)) {
                 return effects;
             }
             return effects.stream()

@@ -20,7 +20,6 @@ import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.Tampering;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -98,10 +97,9 @@ class HedgedForwardsTest {
             String value = "{\"n\":" + n + "}";
             PutCommand write =
                     isCounter ? run.increment(key) : run.put(key, value).withSeen(seen);
-            assertThat(HedgedForwardsTest.<PutOutcome>await(run, then -> entry.put(write, then)))
-                    .isInstanceOf(PutOutcome.Written.class);
+            assertThat(run.<PutOutcome>await(then -> entry.put(write, then))).isInstanceOf(PutOutcome.Written.class);
 
-            GetOutcome read = await(run, then -> entry.get(new GetCommand(key, RequestOptions.STRICT), then));
+            GetOutcome read = run.await(then -> entry.get(new GetCommand(key, RequestOptions.STRICT), then));
             VersionSet found = ((GetOutcome.Read) read).visible();
             List<String> values = found.values().stream()
                     .map(each -> each.content().value().text())
@@ -113,14 +111,5 @@ class HedgedForwardsTest {
         }
         assertThat(run.count(MetricEvent.PUT_HEDGED)).isPositive();
         return wrong;
-    }
-
-    private static <T> T await(LoadedCluster run, Consumer<Consumer<T>> request) {
-        List<T> answers = new ArrayList<>();
-        request.accept(answers::add);
-        for (int i = 0; i < 6_000 && answers.isEmpty(); i++) {
-            run.pass(1);
-        }
-        return answers.getFirst();
     }
 }

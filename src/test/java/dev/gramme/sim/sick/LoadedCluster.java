@@ -54,6 +54,9 @@ final class LoadedCluster {
 
     static final Change INCREMENT = Change.patch(Bytes.utf8("{\"increment\":{\"/n\":1}}"));
 
+    /** Large enough for replicas to answer with its digest. */
+    static final String VALUE = "v".repeat(1_000);
+
     private static final int KEYS = 3_000;
 
     final SimCluster cluster;
@@ -79,6 +82,16 @@ final class LoadedCluster {
 
     void pass(long millis) {
         cluster.timeline().runUntil(cluster.timeline().nowNanos() + millis * Timeline.MILLI);
+    }
+
+    /** Sends a request, and lets time pass until it is answered. */
+    <T> T await(Consumer<Consumer<T>> request) {
+        List<T> answers = new ArrayList<>();
+        request.accept(answers::add);
+        for (int i = 0; i < 6_000 && answers.isEmpty(); i++) {
+            pass(1);
+        }
+        return answers.getFirst();
     }
 
     long count(MetricEvent event) {
@@ -124,7 +137,7 @@ final class LoadedCluster {
         Key strong = key(ConflictPolicy.STRONG, number);
         switch (request) {
             case GET -> process.get(new GetCommand(plain, RequestOptions.DEFAULT), then::accept);
-            case PUT -> process.put(put(plain, "v"), then::accept);
+            case PUT -> process.put(put(plain, VALUE), then::accept);
             case DOCUMENT -> process.put(increment(key(ConflictPolicy.MERGE, number)), then::accept);
             case PAGE -> process.list(page(plain), then::accept);
             case SURVEY ->

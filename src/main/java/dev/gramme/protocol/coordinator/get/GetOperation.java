@@ -164,19 +164,26 @@ public final class GetOperation extends Operation {
 
     @Override
     public void replied(NodeId from, Message.KeyReply message, EventContext event) {
-        if (message instanceof Message.ReplicaGetReply reply) {
-            ReadAttempt attempt = attempts.stopWaitingFor(from);
-            if (attempt != null) {
-                // The reply may tell of a purge that makes earlier answers too old to count.
-                if (attempts.purged(reply.purgedFence(), event) && !isAnswered) {
-                    askUntilEnough(event);
-                }
-                if (!isAnswered) {
-                    context.hedging().answered(RequestKind.READ, from, attempt.askedNanos, event);
-                }
-                replicas.take(reply, attempt, event);
-                replaceUnlessComplete(attempt, event);
-            }
+        if (message instanceof Message.ReplicaGetReply reply
+                && attempts.stopWaitingFor(from) instanceof ReadAttempt attempt) {
+            noteReply(attempt, reply.purgedFence(), event);
+            replicas.take(reply, attempt, event);
+            replaceUnlessComplete(attempt, event);
+        } else if (message instanceof Message.ReplicaDigest reply
+                && attempts.awaitingDigestOf(from) instanceof ReadAttempt attempt) {
+            noteReply(attempt, reply.purgedFence(), event);
+            replicas.take(reply, attempt, event);
+            answerIfDecided(event);
+        }
+    }
+
+    private void noteReply(ReadAttempt attempt, PurgeFence purgedFence, EventContext event) {
+        // The reply may tell of a purge that makes earlier answers too old to count.
+        if (attempts.purged(purgedFence, event) && !isAnswered) {
+            askUntilEnough(event);
+        }
+        if (!isAnswered) {
+            context.hedging().answered(RequestKind.READ, attempt.node, attempt.askedNanos, event);
         }
     }
 
@@ -268,9 +275,9 @@ public final class GetOperation extends Operation {
     /** Asks the silent replicas again: a message may be lost, and there may be no other replica. */
     private void repeat(EventContext event) {
         for (ReadAttempt attempt : attempts.all()) {
-            if (attempt.isWaiting() && schedule.isRepeatDue(attempt.askedNanos, event.nanos())) {
+            if (attempt.isSilent() && schedule.isRepeatDue(attempt.askedNanos, event.nanos())) {
                 event.out().count(MetricEvent.GET_ASKED_AGAIN);
-                replicas.send(attempt.node, event);
+                replicas.askForState(attempt, event);
             }
         }
         schedule.repeated(event.nanos());
@@ -278,6 +285,10 @@ public final class GetOperation extends Operation {
 
     /** Answers the client if the get is decided, and finishes once it is answered and no replica is silent. */
     private void answerIfDecided(EventContext event) {
+        // Asking may read this node's own state, which may resolve further digests.
+        while (replicas.resolveDigests(event) && !isAnswered) {
+            askUntilEnough(event);
+        }
         Ring ring = event.cluster().view().ring();
         if (!isAnswered && attempts.isAbsenceInDoubt(ring)) {
             replicas.askRemainingOwners(event);
@@ -344,7 +355,7 @@ public final class GetOperation extends Operation {
     }
 
     private void answerFailed(Failure failure, String why, EventContext event) {
-        String detail = attempts.tracker().replies() + " of " + request.needed() + why;
+        String detail = (attempts.tracker().replies() + attempts.heldDigests()) + " of " + request.needed() + why;
         answerFailed(new GetOutcome.Failed(failure, detail), event);
     }
 
@@ -381,7 +392,7 @@ public final class GetOperation extends Operation {
     @Override
     public void describeWait(Wait.Observer observer) {
         Stream<NodeId> silent =
-                attempts.all().stream().filter(ReadAttempt::isWaiting).map(attempt -> attempt.node);
+                attempts.all().stream().filter(ReadAttempt::isSilent).map(attempt -> attempt.node);
         observer.waits(request.key(), Wait.forSilent(silent, context.self()));
     }
 

@@ -3,6 +3,7 @@ package dev.gramme.protocol.coordinator.get;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +20,7 @@ final class ReadAttempt {
     }
 
     final NodeId node;
-    final long askedNanos;
+    long askedNanos;
     State state = State.WAITING;
     /** Null unless the replica has answered. */
     @Nullable
@@ -29,6 +30,19 @@ final class ReadAttempt {
     /** How recent {@link #found} is, by a number that grows with each purge of tombstones. */
     PurgeFence fence = PurgeFence.NONE;
 
+    /** The digest of {@link #found}; 0 until it is needed. */
+    long foundDigest;
+
+    /** The answer whose digest the requests to this replica carry. It is set once, because replies may come late. */
+    @Nullable
+    ReadAttempt baseline;
+
+    /** Whether the replica was last asked only for a digest. */
+    boolean isAskedForDigest;
+
+    /** Its answer to that. The attempt keeps waiting until the state with this digest is known. */
+    Message.@Nullable ReplicaDigest digest;
+
     ReadAttempt(NodeId node, long askedNanos) {
         this.node = node;
         this.askedNanos = askedNanos;
@@ -36,6 +50,15 @@ final class ReadAttempt {
 
     boolean isWaiting() {
         return state == State.WAITING;
+    }
+
+    /** Whether the replica owes an answer. */
+    boolean isSilent() {
+        return isWaiting() && digest == null;
+    }
+
+    boolean holdsDigest() {
+        return isWaiting() && digest != null;
     }
 
     /** Whether {@code found} is merged into the result of the get. */

@@ -138,6 +138,42 @@ final class ReadAttempts {
         return null;
     }
 
+    /** Returns the attempt that has asked {@code node} for a digest and lacks it; null if there is none. */
+    @Nullable
+    ReadAttempt awaitingDigestOf(NodeId node) {
+        for (ReadAttempt attempt : all) {
+            if (attempt.node.equals(node) && attempt.isAskedForDigest && attempt.isSilent()) {
+                return attempt;
+            }
+        }
+        return null;
+    }
+
+    /** Returns the first attempt that has a state; null if there is none. */
+    @Nullable
+    ReadAttempt firstMerged() {
+        for (int i = 0; i < all.size(); i++) {
+            if (all.get(i).isMerged()) {
+                return all.get(i);
+            }
+        }
+        return null;
+    }
+
+    /** Whether no state has arrived yet, but a replica has been asked for one. */
+    boolean awaitsFirstState() {
+        boolean isAsked = false;
+        for (int i = 0; i < all.size(); i++) {
+            isAsked |= all.get(i).isWaiting() && !all.get(i).isAskedForDigest;
+        }
+        return isAsked && firstMerged() == null;
+    }
+
+    /** How many digests wait for their state. */
+    long heldDigests() {
+        return all.stream().filter(ReadAttempt::holdsDigest).count();
+    }
+
     void refused(ReadAttempt attempt) {
         attempt.state = ReadAttempt.State.REFUSED;
         tracker = tracker.withRefusal();
@@ -222,16 +258,13 @@ final class ReadAttempts {
     /** Returns the latest attempt without an answer; null if there is none. */
     @Nullable
     ReadAttempt lastSilent() {
-        return all.reversed().stream()
-                .filter(ReadAttempt::isWaiting)
-                .findFirst()
-                .orElse(null);
+        return all.reversed().stream().filter(ReadAttempt::isSilent).findFirst().orElse(null);
     }
 
     /** The silent replicas take longer than expected: their latency is at least the time since they were asked. */
     void measureSilent(long nowNanos) {
         for (ReadAttempt attempt : all) {
-            if (attempt.isWaiting()) {
+            if (attempt.isSilent()) {
                 latency.measured(attempt.node, nowNanos - attempt.askedNanos);
             }
         }

@@ -15,7 +15,6 @@ import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import java.util.Comparator;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the key from the replicas for one {@link GetOperation}. It knows the <i>candidates</i>, the nodes that the get
@@ -23,7 +22,10 @@ import org.jspecify.annotations.Nullable;
  * when to ask, and when the answers are enough.
  *
  * <p>If this node is a replica, it is normally read first. The requests to the others then carry the digest of its
- * state, so that a replica with the same state need not send it.
+ * state, so that a replica with the same state need not send it. Otherwise the first replica is asked for its state,
+ * and the others for their digests. A digest counts as an answer once a state with that digest has arrived; if a
+ * different one arrives, its replica is asked again. Hedges always ask for the state, and so do requests to other
+ * sites, where a second round trip would take long.
  *
  * <p>The candidates are the key's owners and, unless the quorum is strict, fallbacks.
  */
@@ -37,12 +39,6 @@ final class ReplicaReader {
 
     /** The index of the first candidate that has not been asked. */
     private int next;
-
-    /** This node's own state; null if it has not been read, or can't be. */
-    private @Nullable ReadResult own;
-
-    /** The digest of {@link #own}; 0 until a request needs it. */
-    private long ownDigest;
 
     /** @param id of the operation, which its messages carry */
     ReplicaReader(
@@ -98,7 +94,6 @@ final class ReplicaReader {
         NodeId node = candidates.get(next++);
         ReadAttempt attempt = attempts.add(node, event.nanos());
         if (node.equals(context.self())) {
-            own = context.local().read(partition, request.key(), event.cluster());
             takeOwn(attempt, event);
             return;
         }
@@ -106,7 +101,17 @@ final class ReplicaReader {
             event.out().count(MetricEvent.FALLBACK_ASKED);
         }
         context.latency().sent(node);
-        send(node, event);
+        attempt.isAskedForDigest = next <= request.needed()
+                && next > 1
+                && attempts.all().getFirst().isWaiting()
+                && attempts.firstMerged() == null
+                && event.cluster().owns(node, partition)
+                && event.cluster().sites().isNear(node);
+        if (attempt.isAskedForDigest) {
+            send(node, Message.ReplicaGet.DIGEST_SUFFICES, event);
+        } else {
+            askForState(attempt, event);
+        }
     }
 
     void askRemainingOwners(EventContext event) {
@@ -118,6 +123,7 @@ final class ReplicaReader {
     }
 
     private void takeOwn(ReadAttempt attempt, EventContext event) {
+        ReadResult own = context.local().read(partition, request.key(), event.cluster());
         attempt.status = own == null ? ReplicaStatus.STORAGE_BROKEN : own.status();
         if (own == null) {
             attempts.refused(attempt);
@@ -129,14 +135,30 @@ final class ReplicaReader {
         attempts.read(attempt, own, event);
     }
 
-    /** Sends the request to another node, for the first time or again. */
-    void send(NodeId node, EventContext event) {
-        if (own != null && ownDigest == 0) {
-            ownDigest = context.local().digestOf(partition, own.state());
+    /** Asks another node for its state, for the first time or again. */
+    void askForState(ReadAttempt attempt, EventContext event) {
+        if (attempt.digest != null) {
+            attempt.digest = null;
+            attempt.askedNanos = event.nanos();
         }
+        attempt.isAskedForDigest = false;
+        if (attempt.baseline == null) {
+            attempt.baseline = attempts.firstMerged();
+        }
+        send(attempt.node, attempt.baseline == null ? 0 : digestOf(attempt.baseline), event);
+    }
+
+    private long digestOf(ReadAttempt answered) {
+        if (answered.foundDigest == 0) {
+            answered.foundDigest = context.local().digestOf(partition, answered.found);
+        }
+        return answered.foundDigest;
+    }
+
+    private void send(NodeId node, long knownDigest, EventContext event) {
         // A strict get names its ring, so that a node that is no owner in that ring refuses. 0 skips the check.
         long ring = event.cluster().strictRing(request.strictRing(), node);
-        event.out().send(node, new Message.ReplicaGet(id, request.key(), ownDigest, ring), request.deadlineNanos());
+        event.out().send(node, new Message.ReplicaGet(id, request.key(), knownDigest, ring), request.deadlineNanos());
     }
 
     /** Records the reply of another node, and how long it took. */
@@ -154,8 +176,48 @@ final class ReplicaReader {
         if (incomplete) {
             context.incompleteReplicas().add(attempt.node, partition, event.nanos());
         }
-        VersionSet state = reply.unchanged() && own != null ? own.state() : reply.state();
+        VersionSet state = reply.unchanged() && attempt.baseline != null ? attempt.baseline.found : reply.state();
         attempts.read(attempt, new ReadResult(state, reply.hinted(), reply.status(), reply.fence()), event);
+    }
+
+    /** Keeps a digest for {@link #resolveDigests}, and records how long it took. */
+    void take(Message.ReplicaDigest reply, ReadAttempt attempt, EventContext event) {
+        attempt.digest = reply;
+        context.latency().measured(attempt.node, event.nanos() - attempt.askedNanos);
+    }
+
+    /**
+     * Counts the digests whose states are known, and asks for the other states, unless the first is still to come.
+     *
+     * @return whether a digest did not become an answer that counts
+     */
+    boolean resolveDigests(EventContext event) {
+        boolean isAnyUnusable = false;
+        for (int i = 0; i < attempts.all().size(); i++) {
+            ReadAttempt attempt = attempts.all().get(i);
+            if (attempt.digest != null && attempt.isWaiting() && !attempts.awaitsFirstState()) {
+                resolve(attempt, attempt.digest, event);
+                isAnyUnusable |= !attempt.isMerged();
+            }
+        }
+        return isAnyUnusable;
+    }
+
+    private void resolve(ReadAttempt attempt, Message.ReplicaDigest reply, EventContext event) {
+        for (ReadAttempt other : attempts.all()) {
+            if (other.isMerged() && digestOf(other) == reply.digest()) {
+                event.out().count(MetricEvent.GET_DIGEST_MATCHED);
+                attempts.stopWaitingFor(attempt.node);
+                attempt.status = ReplicaStatus.OK;
+                attempts.read(
+                        attempt,
+                        new ReadResult(other.found, /* hinted= */ false, ReplicaStatus.OK, reply.fence()),
+                        event);
+                return;
+            }
+        }
+        event.out().count(MetricEvent.GET_DIGEST_DIFFERED);
+        askForState(attempt, event);
     }
 
     /** Adapts the candidates to a new view. A strict get adds no owners of another ring than it began with. */

@@ -14,6 +14,8 @@ public enum RequestKind {
     BUCKET_SURVEY,
     /** A replica stores a version. */
     STORE,
+    /** An owner stores its vote on a strong key. */
+    VOTE,
     /** An owner coordinates a put. */
     FORWARDED_PUT,
     /** An owner coordinates the read of a strong key. */
