@@ -506,6 +506,8 @@ public class MemoryNode
                                                         false,
                                                         RequestOptions.DEFAULT),
                                                 partition);
+                                    case ListCommand.Sorted sorted ->
+                                        new ListOutcome.Failed(Failure.UNAVAILABLE, "nothing is sorted");
                                     case ListCommand.Buckets buckets ->
                                         new ListOutcome.Buckets(StatePages.buckets(partition, buckets.after()));
                                     case ListCommand.Survey survey -> survey(survey);

@@ -317,6 +317,8 @@ class DynamoDbIT {
     void only_the_named_origin_may_use_the_api_from_a_browser_and_nothing_else() {
         HttpResponse<String> preflight = fromPage("OPTIONS", "/", "https://shop.example");
         assertThat(preflight.statusCode()).isEqualTo(200);
+        assertThat(preflight.headers().firstValue("Access-Control-Expose-Headers"))
+                .isPresent();
         assertThat(preflight.headers().firstValue("Access-Control-Allow-Origin"))
                 .contains("https://shop.example");
         assertThat(fromPage("POST", "/", "https://shop.example").body()).contains("__type");

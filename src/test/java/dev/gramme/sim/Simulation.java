@@ -48,6 +48,7 @@ import dev.gramme.sim.history.History;
 import dev.gramme.sim.history.PurgedStates;
 import dev.gramme.sim.history.Read;
 import dev.gramme.sim.history.Write;
+import dev.gramme.sim.tables.LocalIndexesAreConsistent;
 import dev.gramme.sim.tables.OnlyDueItemsVanish;
 import dev.gramme.sim.tables.SessionTables;
 import java.util.ArrayList;
@@ -176,6 +177,8 @@ public final class Simulation {
         bank.begin();
         List<IndexedBucket> indexed = IndexedBucket.of(cluster);
         indexed.forEach(IndexedBucket::begin);
+        LocalIndexesAreConsistent localIndexes = new LocalIndexesAreConsistent(cluster);
+        localIndexes.begin(indexed);
         List<SessionTables> tables = SessionTables.of(cluster);
         tables.forEach(SessionTables::begin);
         List<CatalogueClient> catalogueClients = CatalogueClient.of(cluster);
@@ -202,6 +205,7 @@ public final class Simulation {
         bank.finish();
         tables.forEach(SessionTables::finish);
         indexed.forEach(IndexedBucket::finish);
+        localIndexes.finish();
         catalogueClients.forEach(CatalogueClient::finish);
         streamed.forEach(StreamedBucket::finish);
         advance(DRAIN_NANOS);
@@ -215,6 +219,7 @@ public final class Simulation {
         missedBuckets.ifPresent(checker -> report(MissedBucketsKeepPromises.class, checker.check()));
         report(NoLockIsLeft.class, NoLockIsLeft.await(cluster));
         report(TransactionsAreSerializable.class, bank.auditAndCheck());
+        report(LocalIndexesAreConsistent.class, localIndexes.violations());
         report(IndexesEqualTheirValues.class, new IndexesEqualTheirValues(cluster, indexed).await());
         catalogueClients.forEach(client -> report(CatalogueKeepsChanges.class, client.settleAndCheck()));
         tables.forEach(each -> report(OnlyDueItemsVanish.class, each.lostItems()));

@@ -29,28 +29,19 @@ final class DevelopmentNode {
     private static final long CLEANUP_SECONDS = 30;
 
     private final Path temporary = Path.of(System.getProperty("java.io.tmpdir"), "gramme-dev-" + UUID.randomUUID());
-    private final Map<Setting<?>, String> defaults = Map.of(
-            Settings.NODE_ID,
-            "dev",
+    private final Map<Setting<?>, String> defaults = Map.ofEntries(
+            Map.entry(Settings.NODE_ID, "dev"),
             // The usual default, but set explicitly so that QUARKUS_HTTP_HOST does not override it.
-            Settings.HTTP,
-            Settings.HTTP.preset(),
-            Settings.BRIDGE,
-            "127.0.0.1:0",
-            Settings.DATA,
-            temporary.toString(),
-            Settings.PARTITIONS,
-            "8",
-            Settings.REPLICAS,
-            "1",
-            Settings.CAP_QUORUMS,
-            "true",
-            Settings.DYNAMODB,
-            "true",
-            Settings.ENCRYPTED_VOLUMES,
-            "true",
-            Settings.SCHEDULED_BACKUPS,
-            "true");
+            Map.entry(Settings.HTTP, Settings.HTTP.preset()),
+            Map.entry(Settings.BRIDGE, "127.0.0.1:0"),
+            Map.entry(Settings.DATA, temporary.toString()),
+            Map.entry(Settings.PARTITIONS, "8"),
+            Map.entry(Settings.REPLICAS, "1"),
+            Map.entry(Settings.CAP_QUORUMS, "true"),
+            Map.entry(Settings.DYNAMODB, "true"),
+            Map.entry(Settings.ENCRYPTED_VOLUMES, "true"),
+            Map.entry(Settings.SCHEDULED_BACKUPS, "true"),
+            Map.entry(Settings.LENIENT_TABLES, "true"));
 
     Optional<Given> defaultOf(Setting<?> setting) {
         return Given.of(defaults.get(setting), "--dev");

@@ -13,6 +13,9 @@ import dev.gramme.model.item.ItemWrite;
 import dev.gramme.model.item.MergedItemWrite;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.KeyRange;
+import dev.gramme.model.request.ListCommand;
+import dev.gramme.model.request.ListOutcome;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.request.Reservation;
 import dev.gramme.model.ring.Key;
@@ -49,11 +52,12 @@ class ItemStore {
 
     private final RequestCoordinator coordinator;
     private final RingAdmin ring;
-    private final RecentEntries recentEntries = new RecentEntries(System::nanoTime);
+    private final RecentEntries recentEntries;
 
     ItemStore(RequestCoordinator coordinator, RingAdmin ring) {
         this.coordinator = coordinator;
         this.ring = ring;
+        this.recentEntries = new RecentEntries(coordinator::nanoTime);
     }
 
     RecentEntries recentEntries() {
@@ -105,6 +109,14 @@ class ItemStore {
                 .recoverWithUni(() -> new KeyListing(coordinator, from.with(MergedItemWrite.ANY_NODE), memory).read());
     }
 
+    /** Reads a consistent page of one partition key's items, in the order of an attribute. */
+    Uni<ListOutcome> listSorted(StoredTable stored, String attribute, KeyRange range, int limit, Reservation memory) {
+        int partition = range.firstPartition(stored.partitions());
+        return coordinator.list(new ListCommand.Sorted(
+                new ListCommand.Keys(partition, range, limit, /* values= */ true, consistent(stored), memory),
+                attribute));
+    }
+
     /** Carries out a client's write. A client without the read permission learns only whether it has failed. */
     Uni<ItemResult> write(StoredTable stored, ItemWrite write, Call call) {
         BodyMemory.Share memory = call.memory();
@@ -149,11 +161,14 @@ class ItemStore {
             StoredTable stored, ItemCall call, Reservation memory, Consumer<GetOutcome.Read> found) {
         return Uni.createFrom()
                 .deferred(() -> run(call.begin(ItemRouting.hasOlderOwners(call.key(), ring.view())), memory, found))
-                .invoke(result -> noteEntries(stored, result));
+                .invoke(result -> noteEntries(stored, call.key(), result));
     }
 
     /** Remembers the index entries of a written item, so that queries at this node find it at once. */
-    void noteEntries(StoredTable stored, ItemResult result) {
+    void noteEntries(StoredTable stored, Key item, ItemResult result) {
+        if (stored.table().indexes().stream().anyMatch(index -> index.projected() != null)) {
+            recentEntries.add(item);
+        }
         if (!result.indexed().attributes().isEmpty()) {
             stored.entriesOf(result.indexed(), stored.bucket().indexes().all()).forEach(recentEntries::add);
         }

@@ -1,8 +1,10 @@
 package dev.gramme.http.dynamodb;
 
+import dev.gramme.model.expression.Interval;
 import dev.gramme.model.expression.KeyCondition;
 import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.ring.FullName;
+import dev.gramme.model.table.ItemPositions;
 import dev.gramme.model.table.StoredItems;
 import dev.gramme.model.table.Table;
 import dev.gramme.model.table.TableIndex;
@@ -11,6 +13,7 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.index.Entries;
 import java.nio.ByteBuffer;
 import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,68 +22,45 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An item is stored under its partition key, as a record whose sort key is the item's, in an encoding that sorts
  * bytewise. An index entry is a record too. Its key is the index's partition key, and its sort key begins with the
- * index's sort key and goes on with the key of the item. A condition computes its bounds from a
- * {@link KeyCondition.Order}, which says for each of the two layouts where a value's bytes begin and end.
+ * index's sort key and goes on with the key of the item.
  */
 final class KeyRanges {
-    /** The sort keys of a table's items. */
-    private static final KeyCondition.Order OF_ITEMS = new KeyCondition.Order() {
-        @Override
-        public Bytes first(Value.Scalar value) {
-            return value.ordered();
-        }
-
-        @Override
-        public Bytes behind(Value.Scalar value) {
-            return value.ordered().next();
-        }
-
-        @Override
-        public @Nullable Bytes behindPrefix(Value.Scalar prefix) {
-            return prefix.ordered().afterPrefix();
-        }
-    };
-
-    /**
-     * The sort keys of an index's entries. The value is only their beginning, so it stands for all with that prefix.
-     */
-    private static final KeyCondition.Order OF_ENTRIES = new KeyCondition.Order() {
-        @Override
-        public Bytes first(Value.Scalar value) {
-            return Entries.beginningOfSortKeys(Bytes.utf8(StoredItems.text(value)), value instanceof Value.Decimal);
-        }
-
-        @Override
-        public Bytes behind(Value.Scalar value) {
-            return Objects.requireNonNull(first(value).afterPrefix());
-        }
-
-        @Override
-        public @Nullable Bytes behindPrefix(Value.Scalar prefix) {
-            Bytes behind = Bytes.utf8(StoredItems.text(prefix)).afterPrefix();
-            return behind == null ? null : Entries.beginningOfSortKeys(behind, false);
-        }
-    };
-
     private KeyRanges() {}
 
     static KeyRange ofItems(StoredTable stored, KeyCondition condition, boolean backwards) {
+        return inCollection(stored, condition, Interval.Cut::bytes, backwards);
+    }
+
+    /** Returns the {@linkplain ItemPositions positions} that a condition on a local index selects. */
+    static KeyRange ofPositions(StoredTable stored, KeyCondition condition, boolean backwards) {
+        return inCollection(
+                stored,
+                condition,
+                cut -> cut.bytes() instanceof Bytes value ? ItemPositions.firstWith(value) : null,
+                backwards);
+    }
+
+    private static KeyRange inCollection(
+            StoredTable stored,
+            KeyCondition condition,
+            Function<Interval.Cut, @Nullable Bytes> bound,
+            boolean backwards) {
         return KeyRange.ofRecords(
                 stored.bucket().bucket(),
                 Table.nameOf(condition.hash()),
-                condition.from(OF_ITEMS),
-                condition.to(OF_ITEMS),
+                Objects.requireNonNull(bound.apply(condition.range().from())),
+                bound.apply(condition.range().to()),
                 backwards);
     }
 
     static KeyRange ofEntries(StoredTable stored, TableIndex index, KeyCondition condition, boolean backwards) {
-        Bytes from = condition.from(OF_ENTRIES);
-        Bytes to = condition.to(OF_ENTRIES);
+        Bytes from = Objects.requireNonNull(firstEntryAbove(condition.range().from()));
+        Bytes to = firstEntryAbove(condition.range().to());
         if (index.key().ranges().size() > 1) {
             // This index has a sort key of several attributes. A query fixes the first ones by equality and may bound
             // the next, so the bounds are prefixed with the fixed values. An entry stores all the attributes as one
             // field, which is escaped once more by joined().
-            Bytes fixed = condition.fixed().stream().map(OF_ENTRIES::first).reduce(Bytes.EMPTY, KeyRanges::concat);
+            Bytes fixed = condition.fixed().stream().map(KeyRanges::beginningOf).reduce(Bytes.EMPTY, KeyRanges::concat);
             Bytes end = to == null ? fixed.afterPrefix() : concat(fixed, to);
             from = fixed.isEmpty() && from.isEmpty()
                     ? from
@@ -92,6 +72,27 @@ final class KeyRanges {
                 .toList());
         return KeyRange.ofRecords(
                 Entries.bucketOf(stored.bucket().bucket(), stored.inBucket(index)), key, from, to, backwards);
+    }
+
+    /** Returns the lowest sort key of an entry above the cut; null if there is none. */
+    private static @Nullable Bytes firstEntryAbove(Interval.Cut cut) {
+        Value.Scalar value = cut.value();
+        if (value == null) {
+            return cut.bytes();
+        }
+        return switch (cut.side()) {
+            case BEFORE -> beginningOf(value);
+            case AFTER -> beginningOf(value).afterPrefix();
+            case AFTER_PREFIX ->
+                Bytes.utf8(StoredItems.text(value)).afterPrefix() instanceof Bytes behind
+                        ? Entries.beginningOfSortKeys(behind, false)
+                        : null;
+        };
+    }
+
+    /** Returns the bytes with which the sort keys of all entries with this value begin. */
+    private static Bytes beginningOf(Value.Scalar value) {
+        return Entries.beginningOfSortKeys(Bytes.utf8(StoredItems.text(value)), value instanceof Value.Decimal);
     }
 
     private static Bytes concat(Bytes first, Bytes second) {

@@ -18,6 +18,7 @@ import io.smallrye.mutiny.Uni;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +46,7 @@ final class Page {
     private final Set<String> keyNames;
     private final @Nullable TableIndex index;
     private final Walk walk;
+    private final Predicate<Item> isLastKey;
     private final Capacity capacity;
     /** Whether the request needs attributes that the index lacks, which DynamoDB charges as reads of the table. */
     private final boolean fetchesItems;
@@ -61,7 +63,14 @@ final class Page {
     /** The key of the last item that was examined, which becomes the LastEvaluatedKey. */
     private Item last = Item.EMPTY;
 
-    Page(Call call, PageParameters asked, Table table, @Nullable TableIndex index, Walk walk) {
+    /** @param isLastKey tells whether the request allows no key after this one, so that no page follows */
+    Page(
+            Call call,
+            PageParameters asked,
+            Table table,
+            @Nullable TableIndex index,
+            Walk walk,
+            Predicate<Item> isLastKey) {
         this.call = call;
         this.asked = asked;
         Condition filter = asked.filter();
@@ -70,6 +79,7 @@ final class Page {
         this.keyNames = keyNames(table, index);
         this.index = index;
         this.walk = walk;
+        this.isLastKey = isLastKey;
         this.capacity = new Capacity(table, asked.capacity());
         this.fetchesItems = index != null && asked.needsMoreThan(index);
     }
@@ -112,16 +122,13 @@ final class Page {
         if (index != null && !index.contains(item)) {
             return;
         }
-        // An item has three forms here: as the index projects it (inIndex), as the filter sees it (known), and as the
-        // client gets it (shown).
+        // The filter sees only what the index projects, but a local index can show other attributes too.
         Item inIndex = index == null ? item : index.project(item);
-        // A local index fetches other attributes from the table. A global one has only its own.
-        Item known = index != null && index.isGlobal() ? inIndex : item;
         Condition filter = asked.filter();
         Projection projection = asked.projection();
-        boolean isWanted = filter == null || filter.holdsFor(known);
+        boolean isWanted = filter == null || filter.holdsFor(inIndex);
         if (isWanted && !asked.onlyCounts()) {
-            Item shown = projection != null ? projection.of(known) : asked.wantsAllAttributes() ? known : inIndex;
+            Item shown = projection != null ? projection.of(item) : asked.wantsAllAttributes() ? item : inIndex;
             // Without memory for the first item the request fails, because a page needs one item to say where the next
             // page begins. For a later item, the page just ends.
             JsonNode json = scanned == 0 ? call.shown(shown) : call.shownIfRoom(shown);
@@ -145,7 +152,7 @@ final class Page {
         if (!asked.onlyCounts()) {
             answer.set("Items", items);
         }
-        if (isFull()) {
+        if (isFull() && !isLastKey.test(last)) {
             answer.set("LastEvaluatedKey", WireItems.json(last));
         }
         capacity.read(index, bytes, asked.isConsistent());

@@ -8,12 +8,15 @@ import dev.gramme.http.listing.IndexBuilds;
 import dev.gramme.http.listing.ListPosition;
 import dev.gramme.model.access.Permission;
 import dev.gramme.model.expression.Condition;
+import dev.gramme.model.expression.Interval;
 import dev.gramme.model.expression.KeyCondition;
 import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.request.Reservation;
+import dev.gramme.model.ring.FullName;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.table.Item;
+import dev.gramme.model.table.ItemPositions;
 import dev.gramme.model.table.KeySchema;
 import dev.gramme.model.table.Refusal;
 import dev.gramme.model.table.Table;
@@ -27,6 +30,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>{@link TableWalk} for the table itself, and for a consistent scan of a local index;
- *   <li>{@link SortingWalk} for a consistent query of a local index;
+ *   <li>{@link LocalIndexWalk} for a consistent query of a local index;
  *   <li>{@link IndexWalk} for all other reads of an index.
  * </ul>
  *
@@ -73,7 +78,7 @@ class PageOperations implements Operations {
         checkFilter(asked, key, call.input().has(Expressions.FILTER) ? "Filter Expression" : "QueryFilter");
         asked.paths().forEach(path -> path.checkAgainst(stored.table()));
         Item start = asked.start();
-        if (start != null && !condition.whole().holdsFor(start)) {
+        if (start != null && !condition.holdsFor(start)) {
             throw Refusal.invalid(
                     condition.hash().equals(key.hash().of(start))
                             ? "The provided starting key does not match the range key predicate"
@@ -82,61 +87,72 @@ class PageOperations implements Operations {
         if (start != null && index == null && key.range() == null) {
             throw Refusal.invalid("The query can return at most one row and cannot be restarted");
         }
-        return query(call, stored, asked, List.of(condition), backwards);
+        // A table without sort keys has one item for a partition key, so no page follows.
+        return query(call, stored, asked, List.of(condition), backwards, last -> index == null && key.range() == null);
     }
 
     /** Reads a page of the items of several conditions, one after the other. The starting key belongs to the first. */
     Uni<ObjectNode> query(
-            Call call, StoredTable stored, PageParameters asked, List<KeyCondition> conditions, boolean backwards) {
+            Call call,
+            StoredTable stored,
+            PageParameters asked,
+            List<KeyCondition> conditions,
+            boolean backwards,
+            Predicate<Item> isLastKey) {
         Table table = stored.table();
         TableIndex index = asked.indexIn(table);
-        List<Walk> walks = new ArrayList<>();
+        if (index != null) {
+            asked.checkFilterOfQuery(index);
+        }
+        List<Supplier<Walk>> walks = new ArrayList<>();
         for (KeyCondition condition : conditions) {
             // Permissions may be limited to some partition keys. A global index spans all of them, so it needs the
             // permission for the whole table (null).
             call.require(Permission.READ, table.name(), index != null && index.isGlobal() ? null : condition.hash());
             Item start = walks.isEmpty() ? asked.start() : null;
-            walks.add(
-                    index == null
-                            ? collection(stored, condition, start, backwards, asked.isConsistent())
-                            : entries(stored, index, condition, start, backwards, asked.isConsistent()));
+            if (condition.range().isEmpty()) {
+                continue;
+            }
+            if (index == null) {
+                walks.add(() -> collection(stored, condition, start, backwards, asked.isConsistent()));
+            } else if (asked.isConsistent()) {
+                walks.add(() -> sorted(stored, condition, start, backwards));
+            } else {
+                walks.add(() -> new IndexWalk(
+                        items,
+                        stored,
+                        index,
+                        firstEntry(stored, index, condition, start, backwards),
+                        condition::holdsFor,
+                        asked.needsMoreThan(index)));
+            }
         }
-        Walk all = new ChainedWalk(walks);
-        Page page = new Page(call, asked, table, index, all);
-        if (index != null) {
-            return whenBuilt(stored, index, page);
-        }
-        // A table without sort keys has one item for a partition key, so no page follows.
-        boolean isOnlyItem = table.key().range() == null && walks.size() == 1;
-        return page.read().map(answer -> isOnlyItem ? answer.without("LastEvaluatedKey") : answer);
+        Page page = new Page(call, asked, table, index, new ChainedWalk(walks), isLastKey);
+        return index == null ? page.read() : whenBuilt(stored, index, page);
     }
 
-    /**
-     * Walks the items that a condition selects in an index. Index entries are written asynchronously, so a consistent
-     * query does not use them: it reads all items of the partition key from the table, and sorts them as the index
-     * would.
-     */
-    private Walk entries(
-            StoredTable stored,
-            TableIndex index,
-            KeyCondition condition,
-            @Nullable Item start,
-            boolean backwards,
-            boolean isConsistent) {
+    private static ListPosition firstEntry(
+            StoredTable stored, TableIndex index, KeyCondition condition, @Nullable Item start, boolean backwards) {
         KeyRange all = KeyRanges.ofEntries(stored, index, condition, backwards);
-        KeyRange entries = start == null
-                ? all
-                : all.behind(
-                        Objects.requireNonNull(stored.entryOf(start, index)).fullName());
-        // The same partition key, without the bounds on the sort key.
-        KeyCondition whole = new KeyCondition(condition.hashes(), List.of(), null, condition.whole());
-        return isConsistent
-                ? new SortingWalk(
-                        () -> collection(
-                                stored, whole, /* start= */ null, /* backwards= */ false, /* isConsistent= */ true),
-                        item -> stored.entryOf(item, index),
-                        entries)
-                : new IndexWalk(items, stored, index, first(entries, stored), condition.whole());
+        return first(
+                start == null
+                        ? all
+                        : all.behind(Objects.requireNonNull(stored.entryOf(start, index))
+                                .fullName()),
+                stored);
+    }
+
+    /** Walks the items that a condition selects in a local index, consistently. */
+    Walk sorted(StoredTable stored, KeyCondition condition, @Nullable Item start, boolean backwards) {
+        String attribute = condition.key().names().getLast();
+        Function<Item, @Nullable FullName> positionOf =
+                item -> ItemPositions.of(stored.table().nameOf(item), item, attribute);
+        KeyRange all = KeyRanges.ofPositions(stored, condition, backwards);
+        KeyRange range = start == null ? all : all.behind(Objects.requireNonNull(positionOf.apply(start)));
+        KeyCondition whole = new KeyCondition(stored.table().key(), condition.hashes(), Interval.ALL);
+        Supplier<Walk> scan =
+                () -> collection(stored, whole, /* start= */ null, /* backwards= */ false, /* isConsistent= */ true);
+        return new LocalIndexWalk(items, stored, attribute, range, rest -> new SortingWalk(scan, positionOf, rest));
     }
 
     private static void checkFilter(PageParameters asked, KeySchema key, String parameter) {
@@ -151,9 +167,8 @@ class PageOperations implements Operations {
                 });
     }
 
-    /** Yields the one item that a partition key has in a table without sort keys. */
-    private Walk only(StoredTable stored, KeyCondition condition, boolean isConsistent) {
-        Key key = new Key(stored.bucket().bucket(), Table.nameOf(condition.hash()));
+    /** Yields the item with this key, if there is one. */
+    private Walk only(StoredTable stored, Key key, boolean isConsistent) {
         return new Walk() {
             @Override
             public Uni<Stream<Item>> next(int wanted, Reservation memory) {
@@ -170,8 +185,9 @@ class PageOperations implements Operations {
     /** Walks the items of one partition key, which DynamoDB calls an item collection. */
     private Walk collection(
             StoredTable stored, KeyCondition condition, @Nullable Item start, boolean backwards, boolean isConsistent) {
-        if (stored.table().key().range() == null) {
-            return start == null ? only(stored, condition, isConsistent) : new ChainedWalk(List.of());
+        Item named = condition.constants();
+        if (stored.table().key().isIn(named)) {
+            return start == null ? only(stored, stored.keyOf(named), isConsistent) : new ChainedWalk(List.of());
         }
         KeyRange all = KeyRanges.ofItems(stored, condition, backwards);
         return new TableWalk(
@@ -229,8 +245,8 @@ class PageOperations implements Operations {
         }
         Walk walk = listed == null
                 ? new TableWalk(items, stored, position, asked.isConsistent())
-                : new IndexWalk(items, stored, listed, position, new Condition.All(List.of()));
-        Page page = new Page(call, asked, stored.table(), index, walk);
+                : new IndexWalk(items, stored, listed, position, item -> true, asked.needsMoreThan(listed));
+        Page page = new Page(call, asked, stored.table(), index, walk, last -> false);
         return index == null ? page.read() : whenBuilt(stored, index, page);
     }
 

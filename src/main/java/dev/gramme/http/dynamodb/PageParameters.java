@@ -49,7 +49,7 @@ record PageParameters(
         String indexName = input.get("IndexName").name().text();
         String select = input.get("Select").oneOf(SPECIFIC, COUNT, ALL, PROJECTED);
         Capacity.Wanted capacity = Capacity.Wanted.of(input);
-        long limit = (isQuery ? input.terse() : input).get("Limit").number(1, Integer.MAX_VALUE, Integer.MAX_VALUE);
+        long limit = (isQuery ? input.terse() : input).get("Limit").number(1, Long.MAX_VALUE, Long.MAX_VALUE);
         boolean isConsistent = input.get("ConsistentRead").flag(false);
         input.check();
         String olderFilter = isQuery ? "QueryFilter" : "ScanFilter";
@@ -115,17 +115,38 @@ record PageParameters(
 
     /** Returns the paths that the projection and the filter read. */
     Stream<Path> paths() {
-        return Stream.concat(
-                projection == null ? Stream.empty() : projection.paths().stream(),
-                filter == null ? Stream.empty() : filter.paths());
+        return Stream.concat(shownPaths(), filteredPaths());
     }
 
     /** Whether DynamoDB would fetch each item from the table, because a local index lacks attributes. */
     boolean needsMoreThan(TableIndex index) {
+        return index.projected() != null
+                && (wantsAllAttributes() || !missingIn(index, shownPaths()).isEmpty());
+    }
+
+    private Stream<Path> shownPaths() {
+        return projection == null ? Stream.empty() : projection.paths().stream();
+    }
+
+    private Stream<Path> filteredPaths() {
+        return filter == null ? Stream.empty() : filter.paths();
+    }
+
+    private static List<String> missingIn(TableIndex index, Stream<Path> paths) {
         Set<String> projected = index.projected();
-        return !index.isGlobal()
-                && projected != null
-                && (wantsAllAttributes() || !paths().map(Path::attribute).allMatch(projected::contains));
+        return paths.map(Path::attribute)
+                .filter(name -> projected != null && !projected.contains(name))
+                .distinct()
+                .toList();
+    }
+
+    /** A query can filter only by what its index projects. A scan takes other attributes as missing. */
+    void checkFilterOfQuery(TableIndex index) {
+        List<String> missing = missingIn(index, filteredPaths());
+        if (!missing.isEmpty()) {
+            throw Refusal.invalidParameter(
+                    "Secondary index " + indexName + " does not project one or more filter attributes: " + missing);
+        }
     }
 
     /** Returns the index that is asked; null for the table itself. Checks all that depends on it. */
@@ -159,13 +180,7 @@ record PageParameters(
             throw Refusal.invalidParameter("Select type " + ALL + " is not supported for global secondary index "
                     + indexName + " because its projection type is not ALL");
         }
-        List<String> missing = projected == null || projection == null
-                ? List.of()
-                : projection.paths().stream()
-                        .map(Path::attribute)
-                        .filter(name -> !projected.contains(name))
-                        .distinct()
-                        .toList();
+        List<String> missing = missingIn(index, shownPaths());
         if (!missing.isEmpty()) {
             throw Refusal.invalidParameter("Global secondary index " + indexName + " does not project " + missing);
         }

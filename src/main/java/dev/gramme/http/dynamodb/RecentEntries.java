@@ -14,7 +14,8 @@ import java.util.function.LongSupplier;
  * Remembers the index entries of the items that this node has written in the last two seconds. An entry is the hidden
  * key by which a secondary index points to an item. {@link IndexWalk} merges them with those in the index, which is
  * updated asynchronously. So a program that talks to one node finds its own writes at once, as it does with DynamoDB
- * emulators. Thread-safe.
+ * emulators. It also remembers the keys of these items if an index may still hold an earlier projection of them.
+ * Thread-safe.
  */
 final class RecentEntries {
     private static final int MAX_ENTRIES = 4_096;
@@ -28,6 +29,10 @@ final class RecentEntries {
 
     RecentEntries(LongSupplier nanos) {
         this.nanos = nanos;
+    }
+
+    long nowNanos() {
+        return nanos.getAsLong();
     }
 
     synchronized void add(Key entry) {
@@ -60,6 +65,11 @@ final class RecentEntries {
         return byName.tailSet(Key.of(range.bucket(), range.from(), partitions)).stream()
                 .takeWhile(range::contains)
                 .toList();
+    }
+
+    synchronized boolean contains(Key item) {
+        forgetOld();
+        return noted.containsKey(item);
     }
 
     private void forgetOld() {

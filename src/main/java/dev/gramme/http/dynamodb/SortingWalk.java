@@ -4,7 +4,6 @@ import dev.gramme.http.BodyMemory;
 import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.request.Reservation;
 import dev.gramme.model.ring.FullName;
-import dev.gramme.model.ring.Key;
 import dev.gramme.model.table.Item;
 import dev.gramme.model.table.StoredItems;
 import dev.gramme.model.version.Bytes;
@@ -18,12 +17,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves a Query of a local secondary index with {@code ConsistentRead}.
+ * Serves a consistent Query of a local index when the owners can't sort the items for a {@link LocalIndexWalk}.
  *
- * <p>Indexes are updated asynchronously, so a consistent query can't use their entries. A local index holds only items
- * of one partition key, however, so this class reads those from the table and sorts them itself. They may not fit into
- * memory. Each call of {@link #next} therefore works like {@code ORDER BY} with {@code LIMIT}: it scans all of them,
- * keeps the first few in the index's order, and remembers the last one, behind which the next call continues.
+ * <p>It reads all items of the partition key from the table, and sorts them itself. They may not fit into memory. Each
+ * call of {@link #next} therefore works like {@code ORDER BY} with {@code LIMIT}: it scans all of them, keeps the first
+ * few in the index's order, and remembers the last one, behind which the next call continues.
  *
  * <p>For example, if the table yields the index keys 7, 2, 9, 4 and two items are wanted, the first call returns 2 and
  * 4. The second call scans all four again, ignores those up to 4, and returns 7 and 9.
@@ -33,7 +31,7 @@ final class SortingWalk implements Walk {
     private static final int MAX_KEPT_BYTES = 2 << 20;
 
     private final Supplier<Walk> startTableScan;
-    private final Function<Item, @Nullable Key> indexKeyOf;
+    private final Function<Item, @Nullable FullName> indexKeyOf;
 
     /** The index keys that the query asks for and that no call has returned yet. */
     private KeyRange remaining;
@@ -45,7 +43,7 @@ final class SortingWalk implements Walk {
      * @param indexKeyOf returns the key that an item has in the index; null if the item lacks the indexed attribute
      * @param range the index keys that the query asks for
      */
-    SortingWalk(Supplier<Walk> startTableScan, Function<Item, @Nullable Key> indexKeyOf, KeyRange range) {
+    SortingWalk(Supplier<Walk> startTableScan, Function<Item, @Nullable FullName> indexKeyOf, KeyRange range) {
         this.startTableScan = startTableScan;
         this.indexKeyOf = indexKeyOf;
         this.remaining = range;
@@ -104,12 +102,12 @@ final class SortingWalk implements Walk {
         }
 
         void offer(Item item) {
-            Key indexKey = indexKeyOf.apply(item);
+            FullName indexKey = indexKeyOf.apply(item);
             if (indexKey == null || !remaining.contains(indexKey) || mayFollowEvicted(indexKey)) {
                 return;
             }
             Bytes json = StoredItems.encode(item);
-            kept.put(indexKey.fullName(), json);
+            kept.put(indexKey, json);
             keptBytes += json.size();
             while (kept.size() > wanted || (keptBytes > MAX_KEPT_BYTES && kept.size() > 1)) {
                 keptBytes -= kept.pollLastEntry().getValue().size();
@@ -125,8 +123,8 @@ final class SortingWalk implements Walk {
          * Whether an evicted item may come before this one. A small item must then be refused even if there is room
          * for it, or the next call would continue behind it and skip the evicted one.
          */
-        private boolean mayFollowEvicted(Key indexKey) {
-            return hasEvicted && remaining.order().compare(indexKey.fullName(), kept.lastKey()) >= 0;
+        private boolean mayFollowEvicted(FullName indexKey) {
+            return hasEvicted && remaining.order().compare(indexKey, kept.lastKey()) >= 0;
         }
     }
 }

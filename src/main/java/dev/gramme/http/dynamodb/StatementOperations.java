@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gramme.http.dynamodb.request.Call;
 import dev.gramme.http.dynamodb.request.Capacity;
 import dev.gramme.http.dynamodb.request.Input;
+import dev.gramme.model.access.Permission;
 import dev.gramme.model.expression.KeyCondition;
 import dev.gramme.model.statement.SelectPlan;
 import dev.gramme.model.statement.Statement;
@@ -17,6 +18,7 @@ import dev.gramme.model.table.WireItems;
 import dev.gramme.model.version.Bytes;
 import io.smallrye.mutiny.Uni;
 import jakarta.inject.Singleton;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
@@ -51,7 +53,7 @@ class StatementOperations implements Operations {
 
     private Uni<ObjectNode> execute(Call call) {
         Capacity.Wanted wanted = Capacity.Wanted.of(call.input());
-        long limit = call.input().get("Limit").number(1, Integer.MAX_VALUE, Integer.MAX_VALUE);
+        long limit = call.input().get("Limit").number(1, Long.MAX_VALUE, Long.MAX_VALUE);
         StatementParameters asked = StatementParameters.of(call.input());
         StoredTable stored = tables.require(call, asked.tableName());
         if (asked.statement() instanceof Statement.Select select) {
@@ -81,24 +83,30 @@ class StatementOperations implements Operations {
         TableIndex index = asked.indexIn(stored.table());
         asked.paths().forEach(path -> path.checkAgainst(stored.table()));
         SelectPlan plan = SelectPlan.of(select, index == null ? stored.table().key() : index.key());
-        // The plan has one query for each partition key that the WHERE clause names, or none if the table must be
-        // scanned. "left" holds the queries that earlier pages have not finished.
-        List<KeyCondition> left = plan.from(asked.start());
-        if (left.size() > 1) {
-            call.countOperations(left.size());
-        }
-        if (left.isEmpty() && !plan.queries().isEmpty()) {
-            throw invalidToken();
-        }
-        Uni<ObjectNode> read = left.isEmpty()
+        Uni<ObjectNode> read = plan.isScan()
                 ? pages.scan(call, stored, asked, /* segment= */ 0, /* segments= */ 1)
-                : pages.query(call, stored, asked, left, plan.backwards());
+                : query(call, stored, plan, asked);
         return read.map(page -> {
             if (page.has("LastEvaluatedKey")) {
                 page.put("NextToken", nextToken(call.input(), page.get("LastEvaluatedKey")));
             }
             return page.remove(List.of("Count", "ScannedCount"));
         });
+    }
+
+    private Uni<ObjectNode> query(Call call, StoredTable stored, SelectPlan plan, PageParameters asked) {
+        List<KeyCondition> left = plan.from(asked.start());
+        if (left.size() > 1) {
+            call.countOperations(left.size());
+        }
+        if (left.isEmpty()) {
+            if (asked.start() != null) {
+                throw invalidToken();
+            }
+            // The clause allows no partition key whose permission would do.
+            call.require(Permission.READ, stored.table().name(), null);
+        }
+        return pages.query(call, stored, asked, left, plan.backwards(), plan::endsWith);
     }
 
     private static String nextToken(Input input, JsonNode lastKey) {
@@ -141,22 +149,33 @@ class StatementOperations implements Operations {
     }
 
     private Uni<ObjectNode> transact(Call call) {
-        List<StatementParameters> all = TransactOperations.parts(call, "TransactStatements").stream()
-                .map(StatementParameters::of)
-                .toList();
+        List<Input> parts = TransactOperations.parts(call, "TransactStatements");
+        parts.forEach(StatementParameters::declare);
+        call.input().check();
+        List<StatementParameters> all = translated(parts, StatementParameters::of);
         Function<StatementParameters, StoredTable> table = each -> transactions.strongTable(call, each.tableName());
         if (StatementParameters.areReads(all)) {
-            return transactions.get(
-                    call,
-                    all.stream()
-                            .map(each -> each.asRead(table.apply(each), call.operation()))
-                            .toList());
+            return transactions.get(call, translated(all, each -> each.asRead(table.apply(each), call.operation())));
         }
         return transactions
                 .write(
                         call,
-                        all.stream().map(each -> each.asPart(table.apply(each))).toList(),
+                        translated(all, each -> each.asPart(table.apply(each))),
                         call.input().get("TransactStatements").json())
                 .invoke(answer -> answer.putArray("Responses"));
+    }
+
+    /** Translates each statement of a transaction, and names the position of one that is invalid. */
+    private static <S, T> List<T> translated(List<S> statements, Function<S, T> translation) {
+        List<T> done = new ArrayList<>();
+        try {
+            statements.forEach(statement -> done.add(translation.apply(statement)));
+        } catch (Refusal refusal) {
+            throw refusal.kind() == Refusal.Kind.VALIDATION
+                    ? Refusal.invalid(
+                            "Validation failed in TransactStatements[" + done.size() + "]: " + refusal.getMessage())
+                    : refusal;
+        }
+        return done;
     }
 }

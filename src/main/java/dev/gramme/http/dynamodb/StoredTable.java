@@ -3,6 +3,7 @@ package dev.gramme.http.dynamodb;
 import dev.gramme.http.BodyMemory;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Index;
+import dev.gramme.model.request.ListOutcome;
 import dev.gramme.model.request.Reservation;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.table.Item;
@@ -17,6 +18,7 @@ import dev.gramme.model.version.Register;
 import dev.gramme.model.version.Version;
 import dev.gramme.protocol.index.Entries;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +50,15 @@ record StoredTable(Table table, BucketProperties bucket, int partitions) {
                         .mapToLong(StoredItems::weight)
                         .max()
                         .orElse(0));
+    }
+
+    /** Returns the items of a listing with values. They are decoded when they are taken. */
+    Stream<Item> itemsIn(List<ListOutcome.Entry> entries, Reservation memory) {
+        List<Bytes> found = entries.stream()
+                .map(entry -> Objects.requireNonNull(entry.value()).latestValue())
+                .toList();
+        reserveToDecode(found.stream(), memory);
+        return found.stream().map(table::itemIn).filter(Objects::nonNull);
     }
 
     /** Returns the bucket's index that implements an index of the table. */

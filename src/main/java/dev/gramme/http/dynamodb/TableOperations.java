@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gramme.http.NewStreams;
 import dev.gramme.http.dynamodb.request.Call;
 import dev.gramme.http.dynamodb.request.Input;
+import dev.gramme.http.dynamodb.request.LenientDefinitions;
 import dev.gramme.http.dynamodb.request.Replies;
 import dev.gramme.http.listing.IndexBuilds;
 import dev.gramme.model.access.Permission;
@@ -14,6 +15,8 @@ import dev.gramme.model.request.BucketPage;
 import dev.gramme.model.table.Refusal;
 import dev.gramme.model.table.Table;
 import dev.gramme.runtime.beans.Changes;
+import dev.gramme.runtime.settings.NodeConfig;
+import dev.gramme.runtime.settings.Settings;
 import io.smallrye.mutiny.Uni;
 import jakarta.inject.Singleton;
 import java.math.BigDecimal;
@@ -47,13 +50,21 @@ class TableOperations implements Operations {
     private final TableSizes sizes;
     private final IndexBuilds builds;
     private final DeclaredFeatures declared;
+    private final boolean isLenient;
 
-    TableOperations(Tables tables, Changes changes, TableSizes sizes, IndexBuilds builds, DeclaredFeatures declared) {
+    TableOperations(
+            Tables tables,
+            Changes changes,
+            TableSizes sizes,
+            IndexBuilds builds,
+            DeclaredFeatures declared,
+            NodeConfig config) {
         this.tables = tables;
         this.changes = changes;
         this.sizes = sizes;
         this.builds = builds;
         this.declared = declared;
+        this.isLenient = config.get(Settings.LENIENT_TABLES);
     }
 
     @Override
@@ -104,6 +115,12 @@ class TableOperations implements Operations {
         TableParameters.tags(input.get("Tags")).forEach(definition.putObject(Table.TAGS)::put);
         String view = StreamSettings.viewIn(input);
         input.check();
+        if (isLenient && !TableRules.indexes(description).isEmpty()) {
+            LenientDefinitions.dropUnused(
+                    description.withArrayProperty(TableParameters.DEFINITIONS),
+                    TableRules.usedAttributes(description),
+                    name);
+        }
         TableRules.checkDefinition(definition);
         StreamSettings.set(view, definition);
         TableParameters.refuseWhatIsNotThere(input);
@@ -209,7 +226,8 @@ class TableOperations implements Operations {
 
     private Uni<ObjectNode> update(Call call) {
         String name = nameOf(call);
-        TableUpdate update = new TableUpdate(call.input());
+        Table implied = isLenient && tables.find(name) instanceof StoredTable stored ? stored.table() : null;
+        TableUpdate update = new TableUpdate(call.input(), implied);
         declared.checkEncryption(call.input());
         call.require(Permission.ADMIN, name, null);
         // The members are asked again afterwards, so that they know of a new stream when the client gets its answer.

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gramme.http.dynamodb.request.Input;
+import dev.gramme.http.dynamodb.request.LenientDefinitions;
 import dev.gramme.http.dynamodb.request.Replies;
 import dev.gramme.model.table.Refusal;
 import dev.gramme.model.table.Table;
@@ -14,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One UpdateTable request. The constructor parses it and checks all that does not depend on the table. {@link #applyTo}
@@ -38,8 +40,11 @@ final class TableUpdate {
     private final List<Input> indexUpdates;
     private final String streamView;
 
-    /** @throws Refusal if the parameters are invalid for any table */
-    TableUpdate(Input input) {
+    /**
+     * @param implied the table whose definitions the request need not repeat; null for AWS's rules
+     * @throws Refusal if the parameters are invalid for any table
+     */
+    TableUpdate(Input input, @Nullable Table implied) {
         this.input = input;
         this.definitions = TableParameters.definitions(input.get(TableParameters.DEFINITIONS));
         this.throughput = TableParameters.throughput(input);
@@ -68,10 +73,10 @@ final class TableUpdate {
         if (input.get(MODE).text().equals(TableParameters.ON_DEMAND)) {
             TableRules.checkBilling(true, input.has(TableParameters.THROUGHPUT));
         }
-        checkIndexUpdates();
+        checkIndexUpdates(implied);
     }
 
-    private void checkIndexUpdates() {
+    private void checkIndexUpdates(@Nullable Table implied) {
         Set<String> names = new HashSet<>();
         for (Input update : indexUpdates) {
             List<String> actions = ACTIONS.stream().filter(update::has).toList();
@@ -88,7 +93,11 @@ final class TableUpdate {
                         "Only one global secondary index update per index is allowed simultaneously. Index: " + name);
             }
             if (update.has("Create")) {
-                TableRules.checkNewIndex(TableParameters.index(asked, /* isGlobal= */ true, ""), definitions);
+                ObjectNode index = TableParameters.index(asked, /* isGlobal= */ true, "");
+                if (implied != null) {
+                    LenientDefinitions.addKnown(definitions, TableRules.keyOf(index), implied);
+                }
+                TableRules.checkNewIndex(index, definitions);
             }
             if (update.has("Update")
                     && Stream.of(

@@ -3,10 +3,7 @@ package dev.gramme.http.dynamodb;
 import dev.gramme.http.listing.ListPosition;
 import dev.gramme.model.request.Reservation;
 import dev.gramme.model.table.Item;
-import dev.gramme.model.version.Bytes;
 import io.smallrye.mutiny.Uni;
-import java.util.List;
-import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
@@ -31,14 +28,9 @@ final class TableWalk implements Walk {
     public Uni<Stream<Item>> next(int wanted, Reservation memory) {
         return items.list(stored, position.withPages(wanted, true), isConsistent, memory)
                 .map(listing -> {
-                    List<Bytes> found = listing.entries().stream()
-                            .map(entry -> Objects.requireNonNull(entry.value()).latestValue())
-                            .toList();
-                    StoredTable.reserveToDecode(found.stream(), memory);
+                    Stream<Item> found = stored.itemsIn(listing.entries(), memory);
                     position = listing.position();
-                    return found.stream()
-                            .map(json -> stored.table().itemIn(json))
-                            .filter(Objects::nonNull);
+                    return found;
                 });
     }
 

@@ -269,7 +269,7 @@ class TransactOperations implements Operations {
             Table table = write.stored.table();
             Item item = write.call.write().item();
             ItemResult result = write.call.resultOf(decided.outcomes().get(i));
-            items.noteEntries(write.stored, result);
+            items.noteEntries(write.stored, write.call.key(), result);
             Capacity capacity = capacities.computeIfAbsent(table.name(), first -> new Capacity(table, wanted));
             // A retry of a committed transaction is charged as reads. A check is charged for the table only, which is
             // the first of the units. A client that may not read is shown what follows from its request alone.

@@ -4,7 +4,6 @@ import dev.gramme.model.table.Item;
 import dev.gramme.model.table.KeySchema;
 import dev.gramme.model.table.Refusal;
 import dev.gramme.model.table.Value;
-import dev.gramme.model.version.Bytes;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,19 +14,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The KeyConditionExpression of a DynamoDB Query, such as {@code id = :id AND day > :day}, checked against the key of a
- * table or an index. It selects one partition key, and perhaps a range of sort keys, whose bounds {@link #from} and
- * {@link #to} return as bytes.
+ * table or an index. It selects one partition key, and perhaps a range of sort keys.
  *
  * <p>Either key may consist of several attributes. A query must fix all attributes of the partition key, may fix the
  * first ones of the sort key, and may test the next one for a range.
  *
- * @param hashes the values of the partition key's attributes
- * @param fixed the values of the sort key's attributes before the one that {@code range} tests
- * @param range a test of an attribute of the sort key against literals; null for all
- * @param whole all of it as one ordinary condition, which can be tested on an item
+ * @param equal the values of the key's first attributes: all of the partition key, and never the last of the sort key
+ * @param range the values of the next attribute
  */
-public record KeyCondition(
-        List<Value.Scalar> hashes, List<Value.Scalar> fixed, Condition.@Nullable Test range, Condition whole) {
+public record KeyCondition(KeySchema key, List<Value.Scalar> equal, Interval range) {
     private static final Set<Condition.Operator> OF_RANGES = EnumSet.of(
             Condition.Operator.EQUAL,
             Condition.Operator.LESS,
@@ -36,19 +31,6 @@ public record KeyCondition(
             Condition.Operator.AT_LEAST,
             Condition.Operator.BETWEEN,
             Condition.Operator.BEGINS_WITH);
-
-    /** Says which bytes the sort keys have that stand for a value. */
-    public interface Order {
-        /** Returns the lowest bytes of this value. */
-        Bytes first(Value.Scalar value);
-
-        /** Returns the lowest bytes above those of this value. */
-        Bytes behind(Value.Scalar value);
-
-        /** Returns the lowest bytes above those of all values that begin with this one; null if there are none. */
-        @Nullable
-        Bytes behindPrefix(Value.Scalar prefix);
-    }
 
     /**
      * Returns the tests of a KeyConditionExpression by their attributes.
@@ -120,27 +102,40 @@ public record KeyCondition(
                 .subList(0, Math.clamp(tests.size(), hashes, key.names().size()));
         List<Condition.Test> inOrder = tested.stream()
                 .map(attribute -> Optional.ofNullable(tests.get(attribute.name()))
-                        .orElseThrow(() ->
-                                Refusal.invalid("Query condition missed key schema element: " + attribute.name())))
+                        .orElseThrow(() -> Refusal.invalid("Query condition missed key schema element: "
+                                + attribute.name() + ruleFor(attribute, key))))
                 .toList();
         if (!tests.values().stream().map(Condition.Test::operator).allMatch(OF_RANGES::contains)) {
             throw Refusal.invalid("Attempted conditional constraint is not an indexable operation");
         }
         int equalities = Math.max(hashes, inOrder.size() - 1);
-        if (tests.size() > inOrder.size()
-                || inOrder.stream().limit(equalities).anyMatch(test -> test.operator() != Condition.Operator.EQUAL)) {
+        for (int i = 0; i < equalities; i++) {
+            if (inOrder.get(i).operator() != Condition.Operator.EQUAL) {
+                throw Refusal.invalid("Query key condition not supported" + ruleFor(tested.get(i), key));
+            }
+        }
+        if (tests.size() > inOrder.size()) {
             throw Refusal.invalid("Query key condition not supported");
         }
         for (int i = 0; i < tested.size(); i++) {
             checkLiterals(inOrder.get(i), tested.get(i), key);
         }
-        List<Value.Scalar> values =
-                inOrder.stream().map(test -> literal(test, 1)).toList();
-        return new KeyCondition(
-                values.subList(0, hashes),
-                values.subList(hashes, equalities),
-                inOrder.size() > hashes ? inOrder.getLast() : null,
-                new Condition.All(List.copyOf(tests.values())));
+        List<Value.Scalar> equal = inOrder.stream()
+                .limit(equalities)
+                .map(test -> (Value.Scalar) test.operands().getLast().required(Item.EMPTY))
+                .toList();
+        return new KeyCondition(key, equal, inOrder.size() > hashes ? Interval.of(inOrder.getLast()) : Interval.ALL);
+    }
+
+    /** Explains what a key of several attributes asks of this one. Other keys get just AWS's message. */
+    private static String ruleFor(KeySchema.Attribute attribute, KeySchema key) {
+        if (!key.isComposite()) {
+            return "";
+        }
+        String which = key.hashes().contains(attribute)
+                ? "HASH attribute"
+                : "RANGE attribute before the last one that is tested";
+        return ". Each " + which + " needs an equality condition, and " + attribute.name() + " has none";
     }
 
     /** Returns the test with its attribute first if a query could have it; null otherwise. */
@@ -162,10 +157,11 @@ public record KeyCondition(
 
     /** The first value of the partition key. */
     public Value.Scalar hash() {
-        return hashes.getFirst();
+        return equal.getFirst();
     }
 
-    private static void checkLiterals(Condition.Test test, KeySchema.Attribute attribute, KeySchema key) {
+    /** @throws Refusal unless the attribute could have the values with which the test compares it */
+    public static void checkLiterals(Condition.Test test, KeySchema.Attribute attribute, KeySchema key) {
         for (Operand operand : test.operands().subList(1, test.operands().size())) {
             Value value = operand.required(Item.EMPTY);
             if (value.type() != attribute.type()) {
@@ -175,30 +171,43 @@ public record KeyCondition(
         }
     }
 
-    private static Value.Scalar literal(Condition.Test test, int position) {
-        return (Value.Scalar) test.operands().get(position).required(Item.EMPTY);
+    /** The values of the partition key's attributes. */
+    public List<Value.Scalar> hashes() {
+        return equal.subList(0, key.hashes().size());
     }
 
-    /** Returns the lowest sort key of the range; empty for all. */
-    public Bytes from(Order order) {
-        return range == null
-                ? Bytes.EMPTY
-                : switch (range.operator()) {
-                    case LESS, AT_MOST -> Bytes.EMPTY;
-                    case GREATER -> order.behind(literal(range, 1));
-                    default -> order.first(literal(range, 1));
-                };
+    /** The values of the sort key's attributes before the one with the {@link #range}. */
+    public List<Value.Scalar> fixed() {
+        return equal.subList(key.hashes().size(), equal.size());
     }
 
-    /** Returns the first sort key above the range; null for all. */
-    public @Nullable Bytes to(Order order) {
-        return range == null
-                ? null
-                : switch (range.operator()) {
-                    case GREATER, AT_LEAST -> null;
-                    case LESS -> order.first(literal(range, 1));
-                    case BEGINS_WITH -> order.behindPrefix(literal(range, 1));
-                    default -> order.behind(literal(range, range.operands().size() - 1));
-                };
+    public boolean holdsFor(Item item) {
+        List<KeySchema.Attribute> attributes = key.attributes();
+        for (int i = 0; i < equal.size(); i++) {
+            if (!equal.get(i).equals(attributes.get(i).of(item))) {
+                return false;
+            }
+        }
+        return key.ranges().isEmpty()
+                || (attributes.get(equal.size()).of(item) instanceof Value.Scalar value && range.contains(value));
+    }
+
+    /** Returns the attributes that have the same value in all items that the condition selects. */
+    public Item constants() {
+        return keyWith(range.only());
+    }
+
+    /** Returns the last key that the condition allows, as far as it names one. */
+    public Item lastKey(boolean backwards) {
+        return keyWith(backwards ? range.lowest() : range.highest());
+    }
+
+    private Item keyWith(Value.@Nullable Scalar next) {
+        List<String> names = key.names();
+        Item item = next == null ? Item.EMPTY : Item.EMPTY.with(names.get(equal.size()), next);
+        for (int i = 0; i < equal.size(); i++) {
+            item = item.with(names.get(i), equal.get(i));
+        }
+        return item;
     }
 }

@@ -60,6 +60,24 @@ public sealed interface ListCommand {
     }
 
     /**
+     * Lists the items of one partition key of a DynamoDB table with their values, in the order of an attribute.
+     *
+     * @param keys its range and the names in its outcome are positions ({@code model.table.ItemPositions}). Its
+     *     quorum must be strict, and a majority in a strong table
+     */
+    record Sorted(Keys keys, String attribute) implements Page {
+        @Override
+        public int partition() {
+            return keys.partition();
+        }
+
+        @Override
+        public RequestOptions options() {
+            return keys.options();
+        }
+    }
+
+    /**
      * Lists the buckets that have keys in the partition, with their sizes as one replica estimates them.
      *
      * @param after the last bucket of the page before; empty at the beginning

@@ -12,6 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Parses the conditions and assignments of a PartiQL statement into the same syntax trees as DynamoDB's expressions.
@@ -20,7 +22,9 @@ import java.util.regex.Pattern;
  * <pre>
  * condition   = conjunction { OR conjunction }
  * conjunction = negation { AND negation }
- * negation    = NOT negation | "(" condition ")" | call | operand test
+ * negation    = NOT negation | predicate [ truth ] | boolean ( "=" | "&lt;&gt;" ) predicate | operand test
+ * predicate   = "(" condition ")" | call
+ * truth       = ( "=" | "&lt;&gt;" | IS [ NOT ] ) boolean
  * test        = comparator operand | [ NOT ] BETWEEN operand AND operand
  *             | [ NOT ] IN ( "[" operands "]" | "(" operands ")" ) | IS [ NOT ] ( MISSING | type )
  * assignment  = path "=" ( ( set_add | set_delete ) "(" path "," value ")" | sum )
@@ -56,24 +60,68 @@ final class ExpressionParser {
         if (tokens.take("NOT")) {
             return new Condition.Not(tokens.nested(this::negation));
         }
-        if (tokens.peek(0).equals("(")
-                && !INFIX.matcher(tokens.behindParentheses()).matches()) {
-            return tokens.between("(", this::condition, ")");
-        }
-        String function = function();
-        if (Condition.Operator.written(function) != null) {
-            return checks.conditionCall(function, arguments(false));
+        if (isAtPredicate()) {
+            return withTruthTest(predicate());
         }
         Operand first = operand(false);
         if (tokens.take("IS")) {
             return negatedIf(tokens.take("NOT"), typeTest(first));
         }
-        if (Condition.Operator.written(tokens.peek(0).replace("!=", "<>")) instanceof Condition.Operator operator
-                && operator.isComparison()) {
-            tokens.take();
-            return checks.test(operator, List.of(first, operand(false)));
+        if (takeComparator() instanceof Condition.Operator operator) {
+            return isAtPredicate()
+                    ? compared(predicate(), operator, first)
+                    : checks.test(operator, List.of(first, operand(false)));
         }
         return negatedIf(tokens.take("NOT"), membership(first));
+    }
+
+    private Condition.@Nullable Operator takeComparator() {
+        Condition.Operator operator = Condition.Operator.written(tokens.peek(0).replace("!=", "<>"));
+        if (operator == null || !operator.isComparison()) {
+            return null;
+        }
+        tokens.take();
+        return operator;
+    }
+
+    /** Parentheses may also enclose an operand, but that has no test in it. */
+    private boolean isAtPredicate() {
+        return tokens.peek(0).equals("(")
+                ? IntStream.range(1, tokens.lengthOfParentheses())
+                        .anyMatch(ahead -> isTestCall(ahead)
+                                || INFIX.matcher(tokens.peek(ahead)).matches())
+                : isTestCall(0);
+    }
+
+    private boolean isTestCall(int ahead) {
+        return tokens.peek(ahead + 1).equals("(")
+                && Condition.Operator.written(tokens.peek(ahead).toLowerCase(Locale.ROOT))
+                        instanceof Condition.Operator operator
+                && operator.isFunction();
+    }
+
+    private Condition predicate() {
+        return tokens.peek(0).equals("(")
+                ? tokens.between("(", this::condition, ")")
+                : checks.conditionCall(function(), arguments(false));
+    }
+
+    private Condition withTruthTest(Condition predicate) {
+        if (tokens.take("IS")) {
+            return negatedIf(tokens.take("NOT"), compared(predicate, Condition.Operator.EQUAL, operand(false)));
+        }
+        return takeComparator() instanceof Condition.Operator operator
+                ? compared(predicate, operator, operand(false))
+                : predicate;
+    }
+
+    private static Condition compared(Condition predicate, Condition.Operator operator, Operand other) {
+        boolean isEqual = operator == Condition.Operator.EQUAL;
+        if (other instanceof Operand.Literal(Value.Bool(boolean isTrue))
+                && (isEqual || operator == Condition.Operator.NOT_EQUAL)) {
+            return negatedIf(isEqual != isTrue, predicate);
+        }
+        throw Lexer.malformed("A condition can be compared only with true or false, by = or <>");
     }
 
     private static Condition negatedIf(boolean isNegated, Condition condition) {

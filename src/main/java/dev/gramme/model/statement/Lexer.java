@@ -108,8 +108,8 @@ final class Lexer {
         return token.substring(1, token.length() - 1).replace(quote + quote, quote);
     }
 
-    /** Returns the token behind the parenthesis that closes the next one. */
-    String behindParentheses() {
+    /** Returns how many tokens there are from the next one, a parenthesis, to the one that closes it. */
+    int lengthOfParentheses() {
         int ahead = 1;
         for (int open = 1; open > 0 && !peek(ahead).isEmpty(); ahead++) {
             open += switch (peek(ahead)) {
@@ -118,7 +118,7 @@ final class Lexer {
                 default -> 0;
             };
         }
-        return peek(ahead);
+        return ahead;
     }
 
     <T> List<T> separated(String separator, Supplier<T> rule) {

@@ -1,104 +1,115 @@
 package dev.gramme.model.statement;
 
-import dev.gramme.model.expression.Condition;
+import dev.gramme.model.expression.Interval;
 import dev.gramme.model.expression.KeyCondition;
 import dev.gramme.model.table.Item;
 import dev.gramme.model.table.KeySchema;
 import dev.gramme.model.table.Refusal;
 import dev.gramme.model.table.Value;
-import dev.gramme.model.version.Bytes;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.NavigableMap;
-import java.util.Objects;
-import java.util.TreeMap;
-import java.util.function.IntPredicate;
-import java.util.stream.IntStream;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides how a PartiQL SELECT reads its table. The WHERE clause is expanded into alternatives, or {@linkplain Branches
- * branches}, each a map from key attributes to their tests. If every branch fixes the partition key, the plan is a list
- * of queries, arranged to satisfy ORDER BY. Otherwise it is a scan.
- *
- * @param queries in the order in which their items are returned; no two find the same item. Empty for a scan
- * @param backwards whether each query reads its sort keys in descending order
+ * Decides how a PartiQL SELECT reads its table. If the WHERE clause {@linkplain AllowedValues allows} only single
+ * values of the partition key, the plan has a query for each interval of sort keys under each of them, arranged to
+ * satisfy ORDER BY. Otherwise it is a scan.
  */
-public record SelectPlan(List<KeyCondition> queries, boolean backwards) {
+public final class SelectPlan {
+    /** The most combinations of single values that a statement may name. */
+    static final int MAX_KEYS = 256;
+
+    /** Beyond so many queries, one covers all intervals of a partition key, and the filter drops what lies between. */
+    private static final int MAX_EXACT_QUERIES = 1_024;
+
+    private final KeySchema key;
+    private final List<Statement.Order> order;
+    private final AllowedValues allowed;
+    private final boolean backwards;
+
+    /** In the order in which their items are returned. No two find the same item. */
+    private final List<KeyCondition> queries = new ArrayList<>();
+
+    /** For each attribute of the key, how many combinations of single values end with it. */
+    private final int[] combinations;
+
+    private boolean isScan;
+
+    private SelectPlan(Statement.Select select, KeySchema key) {
+        this.key = key;
+        this.order = select.order();
+        this.allowed = new AllowedValues(select.where().condition(), key);
+        this.backwards =
+                key.ranges().stream().anyMatch(range -> order.contains(new Statement.Order(range.name(), true)));
+        this.combinations = new int[key.names().size()];
+    }
+
     /** @param key of the table or of the index that is read */
     public static SelectPlan of(Statement.Select select, KeySchema key) {
-        List<Map<String, Condition.Test>> branches =
-                new Branches(key).of(select.where().condition());
-        if (!branches.stream()
-                .allMatch(branch -> fixedCount(branch, key) >= key.hashes().size())) {
-            if (!select.order().isEmpty()) {
-                throw Refusal.invalid(
-                        "Must have at least one non-optional hash key condition in WHERE clause when using ORDER BY clause.");
+        SelectPlan plan = new SelectPlan(select, key);
+        plan.addQueries(List.of());
+        if (!plan.isScan) {
+            plan.allowed.checkLiterals();
+            plan.checkOrder();
+        } else if (!select.order().isEmpty()) {
+            throw Refusal.invalid(
+                    "Must have at least one non-optional hash key condition in WHERE clause when using ORDER BY clause.");
+        }
+        return plan;
+    }
+
+    /** Adds the queries for the keys whose first attributes have these values. */
+    private void addQueries(List<Value.Scalar> equal) {
+        int position = equal.size();
+        if (position == combinations.length) {
+            queries.add(new KeyCondition(key, equal, Interval.ALL));
+            return;
+        }
+        boolean isOfHash = position < key.hashes().size();
+        List<Interval> intervals = allowed.after(equal);
+        if (intervals.stream().allMatch(interval -> interval.only() != null)) {
+            countKeys(position, intervals.size());
+        } else if (isOfHash) {
+            isScan = true;
+            return;
+        } else if (queries.size() + intervals.size() > MAX_EXACT_QUERIES) {
+            intervals = List.of(new Interval(
+                    intervals.getFirst().from(), intervals.getLast().to()));
+        } else if (allowed.isTested(position + 1)) {
+            // As in the cursor "year > 2025 OR (year = 2025 AND day > 7)".
+            intervals = intervals.stream().flatMap(Interval::withBoundsApart).toList();
+        }
+        if (intervals.isEmpty() && !isOfHash) {
+            // It reads nothing, but needs the permission for its partition key.
+            queries.add(new KeyCondition(key, equal, Interval.NONE));
+        }
+        for (Interval interval : descends(position) ? intervals.reversed() : intervals) {
+            if (interval.only() instanceof Value.Scalar value && (isOfHash || allowed.isTested(position + 1))) {
+                addQueries(Stream.concat(equal.stream(), Stream.of(value)).toList());
+            } else {
+                queries.add(new KeyCondition(key, equal, interval));
             }
-            return new SelectPlan(List.of(), false);
         }
-        // This also checks the types and sizes of the values, before they are compared.
-        branches.forEach(branch -> query(branch, key, fixedCount(branch, key) + 1));
-        boolean backwards = select.order().stream()
-                .anyMatch(order -> order.isDescending()
-                        && key.names().indexOf(order.attribute())
-                                >= key.hashes().size());
-        IntPredicate descends = position -> position >= key.hashes().size()
+    }
+
+    private void countKeys(int position, int more) {
+        combinations[position] += more;
+        if (combinations[position] > MAX_KEYS) {
+            throw Refusal.invalid("Too many decomposed read operations for a given query. At most " + MAX_KEYS
+                    + " combinations of keys are allowed");
+        }
+    }
+
+    private boolean descends(int position) {
+        return position >= key.hashes().size()
                 ? backwards
-                : select.order().contains(new Statement.Order(key.names().get(position), true));
-        List<KeyCondition> queries = disjoint(branches, key, 0, descends);
-        checkOrder(select.order(), branches, key, descends);
-        return new SelectPlan(queries, backwards);
-    }
-
-    /** Returns how many of the key's first attributes have an equality. */
-    private static int fixedCount(Map<String, Condition.Test> branch, KeySchema key) {
-        return (int) key.names().stream()
-                .takeWhile(name ->
-                        branch.get(name) instanceof Condition.Test test && test.operator() == Condition.Operator.EQUAL)
-                .count();
-    }
-
-    private static Value.Scalar valueAt(int position, Map<String, Condition.Test> branch, KeySchema key) {
-        return (Value.Scalar) Objects.requireNonNull(branch.get(key.names().get(position)))
-                .operands()
-                .getLast()
-                .required(Item.EMPTY);
-    }
-
-    private static KeyCondition query(Map<String, Condition.Test> branch, KeySchema key, int attributes) {
-        Map<String, Condition.Test> tests = new TreeMap<>(branch);
-        tests.keySet().retainAll(key.names().stream().limit(attributes).toList());
-        return KeyCondition.of(tests, key);
-    }
-
-    /**
-     * Turns branches that fix the same values for the key's attributes before {@code position} into queries that do not
-     * overlap. If all have an equality at that position too, they are grouped and sorted by its value. Otherwise a
-     * single query covers them all.
-     */
-    private static List<KeyCondition> disjoint(
-            List<Map<String, Condition.Test>> branches, KeySchema key, int position, IntPredicate descends) {
-        if (branches.stream().anyMatch(branch -> fixedCount(branch, key) == position)) {
-            return List.of(query(branches.getFirst(), key, branches.size() == 1 ? position + 1 : position));
-        }
-        NavigableMap<Bytes, List<Map<String, Condition.Test>>> byValue = new TreeMap<>();
-        branches.forEach(
-                branch -> byValue.computeIfAbsent(valueAt(position, branch, key).ordered(), first -> new ArrayList<>())
-                        .add(branch));
-        return (descends.test(position) ? byValue.descendingMap() : byValue)
-                .values().stream()
-                        .flatMap(same -> disjoint(same, key, position + 1, descends).stream())
-                        .toList();
+                : order.contains(new Statement.Order(key.names().get(position), true));
     }
 
     /** ORDER BY must follow the key. It may leave out only attributes that have the same value in all items. */
-    private static void checkOrder(
-            List<Statement.Order> order,
-            List<Map<String, Condition.Test>> branches,
-            KeySchema key,
-            IntPredicate descends) {
+    private void checkOrder() {
         int next = 0;
         for (Statement.Order each : order) {
             int position = key.names().indexOf(each.attribute());
@@ -107,8 +118,8 @@ public record SelectPlan(List<KeyCondition> queries, boolean backwards) {
                         + " in ORDER BY clause must be part of the primary key");
             }
             if (position < next
-                    || descends.test(position) != each.isDescending()
-                    || !IntStream.range(next, position).allMatch(skipped -> isConstant(skipped, branches, key))) {
+                    || descends(position) != each.isDescending()
+                    || !key.names().subList(next, position).stream().allMatch(this::isConstant)) {
                 throw Refusal.invalid(
                         "ORDER BY must name the attributes " + key.names()
                                 + " in this order, with one direction for the sort key. It may skip only those that have a single value");
@@ -117,10 +128,25 @@ public record SelectPlan(List<KeyCondition> queries, boolean backwards) {
         }
     }
 
-    private static boolean isConstant(int position, List<Map<String, Condition.Test>> branches, KeySchema key) {
-        return branches.stream()
-                .allMatch(branch -> fixedCount(branch, key) > position
-                        && valueAt(position, branch, key).equals(valueAt(position, branches.getFirst(), key)));
+    private boolean isConstant(String attribute) {
+        List<Optional<Value>> values = nonEmptyQueries().stream()
+                .map(query -> Optional.ofNullable(query.constants().get(attribute)))
+                .distinct()
+                .toList();
+        return values.size() <= 1 && values.stream().allMatch(Optional::isPresent);
+    }
+
+    private List<KeyCondition> nonEmptyQueries() {
+        return queries.stream().filter(query -> !query.range().isEmpty()).toList();
+    }
+
+    public boolean isScan() {
+        return isScan;
+    }
+
+    /** Whether each query reads its sort keys in descending order. */
+    public boolean backwards() {
+        return backwards;
     }
 
     /**
@@ -129,7 +155,16 @@ public record SelectPlan(List<KeyCondition> queries, boolean backwards) {
      */
     public List<KeyCondition> from(@Nullable Item lastKey) {
         return queries.stream()
-                .dropWhile(query -> lastKey != null && !query.whole().holdsFor(lastKey))
+                .dropWhile(query -> lastKey != null && !query.holdsFor(lastKey))
                 .toList();
+    }
+
+    /**
+     * Whether the statement allows no item after this one. Several items may share a key of an index, so that is known
+     * only if the statement names all attributes of {@code lastKey}.
+     */
+    public boolean endsWith(Item lastKey) {
+        List<KeyCondition> all = nonEmptyQueries();
+        return !all.isEmpty() && all.getLast().lastKey(backwards).equals(lastKey);
     }
 }

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -28,6 +29,10 @@ import java.util.stream.Stream;
  * </pre>
  */
 final class StatementParser {
+    private static final Pattern AFTER_ALIAS =
+            Pattern.compile("(?i)[,;)]?|FROM|WHERE|ORDER|SET|REMOVE|RETURNING|VALUE");
+    private static final Pattern NO_ALIAS = Pattern.compile("(?i)ORDER|VALUE|LIMIT");
+
     private final SemanticChecks checks = new SemanticChecks();
     private final Lexer tokens;
     private final ValueParser values;
@@ -63,7 +68,7 @@ final class StatementParser {
         tokens.expect("SELECT");
         Projection columns = null;
         if (!tokens.take("*")) {
-            columns = Projection.ofColumns(tokens.separated(",", expressions::path));
+            columns = Projection.ofColumns(tokens.separated(",", this::column));
             checks.broken(Path.clash(columns.paths()));
         }
         tokens.expect("FROM");
@@ -72,7 +77,24 @@ final class StatementParser {
         if ("".equals(index)) {
             throw Lexer.malformed("The name of the index is empty");
         }
+        refuseAlias();
         return new Statement.Select(table, Objects.requireNonNullElse(index, ""), columns, where(), order());
+    }
+
+    private Path column() {
+        Path path = expressions.path();
+        refuseAlias();
+        return path;
+    }
+
+    /** A name without AS counts as an alias only if the statement goes on properly. Otherwise it is rather a typo. */
+    private void refuseAlias() {
+        if (tokens.take("AS")
+                || (tokens.isAtName()
+                        && !NO_ALIAS.matcher(tokens.peek(0)).matches()
+                        && AFTER_ALIAS.matcher(tokens.peek(1)).matches())) {
+            throw Refusal.invalid("Aliasing is not supported");
+        }
     }
 
     private List<Statement.Order> order() {
@@ -94,6 +116,7 @@ final class StatementParser {
         if (tokens.take(".")) {
             throw Refusal.invalid("This operation is not supported on an index");
         }
+        refuseAlias();
         return table;
     }
 

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import dev.gramme.model.version.Bytes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.util.Collection;
 import java.util.Map;
 
 /**
@@ -61,12 +62,19 @@ enum ItemJsonWriter {
             }
             case Value.SetOf set -> {
                 out.writeStartArray();
-                for (Value.Scalar element : set.elements()) {
+                for (Value.Scalar element : elementsOf(set)) {
                     out.writeString(text(element));
                 }
                 out.writeEndArray();
             }
         }
+    }
+
+    /** AWS promises no order, but tests that were written for DynamoDB Local expect sorted sets. */
+    private Collection<Value.Scalar> elementsOf(Value.SetOf set) {
+        return this == STORED
+                ? set.elements()
+                : set.elements().stream().sorted().toList();
     }
 
     private String text(Value.Scalar value) {

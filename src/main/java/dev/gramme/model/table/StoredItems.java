@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -117,9 +118,14 @@ public final class StoredItems {
 
     /** Returns an empty item if the text is not JSON. */
     public static Item decode(Bytes text) {
+        return decode(text, name -> true);
+    }
+
+    /** Decodes only some attributes, and skips the others. */
+    public static Item decode(Bytes text, Predicate<String> isWanted) {
         try (JsonParser json = parser(text, 0)) {
             json.nextToken();
-            return map(json);
+            return map(json, isWanted);
         } catch (IOException e) {
             return Item.EMPTY;
         }
@@ -134,13 +140,14 @@ public final class StoredItems {
         return true;
     }
 
-    private static Item map(JsonParser json) throws IOException {
+    private static Item map(JsonParser json, Predicate<String> isWanted) throws IOException {
         Map<String, Value> attributes = new LinkedHashMap<>(2);
         boolean isObject = enter(json, JsonToken.START_OBJECT);
         while (isObject && json.nextToken() == JsonToken.FIELD_NAME) {
             String name = json.currentName();
             json.nextToken();
-            Value value = value(json);
+            Value value = isWanted.test(name) ? value(json) : null;
+            json.skipChildren();
             if (value != null) {
                 attributes.put(name, value);
             }
@@ -167,7 +174,7 @@ public final class StoredItems {
             case S, N, B -> scalar(type, json);
             case BOOL -> new Value.Bool(json.getValueAsBoolean());
             case NULL -> new Value.Null();
-            case M -> map(json);
+            case M -> map(json, name -> true);
             case L -> {
                 List<Value> elements = new ArrayList<>(0);
                 boolean isArray = enter(json, JsonToken.START_ARRAY);

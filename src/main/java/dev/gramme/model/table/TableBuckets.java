@@ -60,6 +60,11 @@ public final class TableBuckets {
         return bucket.startsWith(PREFIX) && OF_TABLE.matcher(bucket).matches();
     }
 
+    /** Whether this is the hidden bucket with the entries of a table's index. */
+    public static boolean isOfIndex(String bucket) {
+        return bucket.startsWith('#' + PREFIX);
+    }
+
     /** Returns the {@link #prefix} of a {@linkplain #isReserved reserved} name. */
     public static String prefixOf(String bucket) {
         return bucket.substring(0, bucket.lastIndexOf('.') + 1);

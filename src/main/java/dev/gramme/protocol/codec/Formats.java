@@ -145,6 +145,12 @@ public final class Formats {
     /** Pages of strong buckets whose values need no gets. */
     public static final int STRONG_PAGES = 16;
 
+    /** No new message, but index entries with a value, which older versions would not keep up to date. */
+    public static final int PROJECTIONS = 16;
+
+    /** Listings of a partition key's items in the order of an attribute. */
+    public static final int SORTED_LISTINGS = 16;
+
     /** Forwarded puts that the receiver may decline. */
     public static final int OFFERS = 16;
 

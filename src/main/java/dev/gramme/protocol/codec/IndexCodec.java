@@ -74,7 +74,7 @@ final class IndexCodec {
 
     static int sizeHint(IndexRequest request) {
         return request.items().stream()
-                .mapToInt(item -> ITEM_BYTES + item.entry().sizeBytes())
+                .mapToInt(item -> ITEM_BYTES + item.sizeBytes())
                 .sum();
     }
 

@@ -51,6 +51,11 @@ public final class ListCodec {
                 }
                 yield size;
             }
+            case ListReply.Sorted m ->
+                SMALL_BYTES
+                        + m.positions().stream()
+                                .mapToInt(name -> MIN_KEY_BYTES + name.size())
+                                .sum();
             case ListReply.Buckets m ->
                 SMALL_BYTES + SMALL_BYTES * m.page().buckets().size();
             case ListReply.Survey m ->
@@ -245,6 +250,51 @@ public final class ListCodec {
                     in.flag("keys") ? readKeyPage(in, Formats.RECORDS) : readBucketPage(in));
         }
         return new ListReply.Survey(id, status, first, pages);
+    }
+
+    static void writeSorted(ByteWriter out, ListRequest.Sorted m) {
+        writeRange(out.varint(m.id()).count(m.partition()).varint(m.ring()), m.range());
+        out.count(m.maxKeys()).text(m.attribute()).flag(m.isMerged());
+    }
+
+    static ListRequest.Sorted readSorted(ByteReader in) {
+        ListRequest.Sorted request = new ListRequest.Sorted(
+                FieldCodec.readId(in),
+                FieldCodec.readPartition(in),
+                in.varint("a ring's version"),
+                readRange(in, true),
+                in.count("keys", Integer.MAX_VALUE),
+                in.text("an attribute"),
+                in.flag("merged"));
+        if (!request.range().isOfOneKey()) {
+            throw in.malformed("a sorted listing of several keys");
+        }
+        return request;
+    }
+
+    static void writePositions(ByteWriter out, ListReply.Sorted m) {
+        out.varint(m.id())
+                .u8(m.status().ordinal())
+                .list(m.positions(), out::bytes)
+                .flag(m.hasMore())
+                .int64(m.digest());
+    }
+
+    static ListReply.Sorted readPositions(ByteReader in) {
+        return new ListReply.Sorted(
+                FieldCodec.readId(in),
+                FieldCodec.readStatus(in),
+                in.list("positions", 1, () -> readPosition(in)),
+                in.flag("more"),
+                in.int64("digest"));
+    }
+
+    private static Bytes readPosition(ByteReader in) {
+        try {
+            return FullName.split(in.bytes("a position").array(), 0).joined();
+        } catch (IllegalArgumentException e) {
+            throw in.malformed(String.valueOf(e.getMessage()));
+        }
     }
 
     static void writeDots(ByteWriter out, ListRequest.Dots m) {

@@ -112,6 +112,11 @@ final class MessageTypes {
         row(33, ListReply.Buckets.class, Formats.LISTINGS, BY_SIZE)
                 .codec(ListCodec::writeBucketPage, ListCodec::readBucketPage)
                 .withSize(ListCodec::sizeHint),
+        row(123, ListRequest.Sorted.class, Formats.SORTED_LISTINGS, BY_SIZE)
+                .codec(ListCodec::writeSorted, ListCodec::readSorted),
+        row(124, ListReply.Sorted.class, Formats.SORTED_LISTINGS, BY_SIZE)
+                .codec(ListCodec::writePositions, ListCodec::readPositions)
+                .withSize(ListCodec::sizeHint),
         row(34, ListRequest.Dots.class, Formats.LAST_DOTS, BY_SIZE).codec(ListCodec::writeDots, ListCodec::readDots),
         row(35, ListReply.Dots.class, Formats.LAST_DOTS, BY_SIZE)
                 .codec(ListCodec::writeLastDots, ListCodec::readLastDots)

@@ -232,6 +232,7 @@ public final class DataPlane {
             case DataEvent.Undeliverable lost -> parts.messages.undeliverable(lost.to(), lost.message(), context);
             case DataEvent.Persisted persisted -> writeEnded(persisted.writeId(), ReplicaStatus.OK, context);
             case DataEvent.PersistFailed failed -> {
+                parts.sortedViews.dropAll();
                 ReplicaStatus why = failed.full() ? ReplicaStatus.STORAGE_FULL : ReplicaStatus.STORAGE_BROKEN;
                 writeEnded(failed.writeId(), why, context);
             }
@@ -306,6 +307,7 @@ public final class DataPlane {
         List<Mutation> record = write.mutations();
         parts.purge.written(record, context);
         parts.loads.written(record);
+        parts.sortedViews.written(record, context.now().wallMillis());
         parts.snapshot.beforeWrite(record);
         if (parts.expiredValues.storesStubs(write.writeId())) {
             return write;

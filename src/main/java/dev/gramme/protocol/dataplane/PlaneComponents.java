@@ -42,6 +42,7 @@ import dev.gramme.protocol.replica.DotSource;
 import dev.gramme.protocol.replica.PeerRequestHandler;
 import dev.gramme.protocol.replica.Replica;
 import dev.gramme.protocol.replica.ReplicaStore;
+import dev.gramme.protocol.replica.SortedViews;
 import dev.gramme.protocol.strong.Acceptor;
 import dev.gramme.protocol.strong.LocalProposer;
 import dev.gramme.protocol.tombstone.PartitionFences;
@@ -75,6 +76,7 @@ final class PlaneComponents {
 
     // Requests of clients and of other nodes.
     final Replica replica;
+    final SortedViews sortedViews;
     final Coordinator coordinator;
     final DataMessageHandler messages;
 
@@ -142,7 +144,9 @@ final class PlaneComponents {
         this.reads = new PlaneReads(store, incompletePartitions, parked, effects);
 
         // The two sides of a request.
-        this.replica = new Replica(self, store, hints, dots, incompletePartitions);
+        this.sortedViews = new SortedViews(
+                store, incompletePartitions, settings.heapBytes() / SortedViews.HEAP_DIVISOR / settings.loops());
+        this.replica = new Replica(self, store, hints, dots, incompletePartitions, sortedViews);
         replica.stateView().failReadsWhile(loads::isHung);
         Acceptor acceptor = new Acceptor(self, replica.stateView(), incompletePartitions, dots);
         this.coordinator = new Coordinator(
@@ -281,6 +285,7 @@ final class PlaneComponents {
 
     private void copiedInBulk(int partition) {
         indexes.copiedInBulk(partition);
+        sortedViews.dropAll();
     }
 
     private void reportOverdue(Key key, KeyLock lock) {

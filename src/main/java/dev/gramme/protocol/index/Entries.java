@@ -7,17 +7,19 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.outbox.EntryState;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Computes the entries that a value has in the secondary indexes of its bucket, and the names under which they are
- * stored. All the information of an entry is in its name. An index finds JSON values by a <em>first field</em>, and may
- * order them by a <em>second field</em>.
+ * stored. Apart from its {@linkplain Projections projection}, all the information of an entry is in its name. An index
+ * finds JSON values by a <em>first field</em>, and may order them by a <em>second field</em>.
  *
  * <p>An index's bucket is named {@code #BUCKET#INDEX#TIME}, with the time of the index's creation. The key of an entry
  * is its {@linkplain Field#name first field}. Its sort key {@linkplain FullName#joined joins} four parts: the
@@ -121,11 +123,23 @@ public final class Entries {
 
     /** Returns the entries of a value as an owner stores it. */
     static Map<Key, EntryState> ofStored(Key key, VersionSet state, List<Index> indexes, ClusterState cluster) {
+        VersionSet resolved = DocumentState.resolve(state, cluster.policy(key));
+        Map<Key, EntryState> entries =
+                of(key, resolved, indexes, cluster.view().ring().partitions());
+        if (cluster.view().newestFormatOfAll() >= Formats.PROJECTIONS) {
+            Projections.addTo(entries, resolved, cluster.bucket(key.bucket()));
+        }
+        return entries;
+    }
+
+    /** As {@link #ofStored}, without the work for their states. */
+    static Set<Key> keysOfStored(Key key, VersionSet state, List<Index> indexes, ClusterState cluster) {
         return of(
-                key,
-                DocumentState.resolve(state, cluster.policy(key)),
-                indexes,
-                cluster.view().ring().partitions());
+                        key,
+                        DocumentState.resolve(state, cluster.policy(key)),
+                        indexes,
+                        cluster.view().ring().partitions())
+                .keySet();
     }
 
     /** Returns the key of the entries whose first field consists of these texts or numbers. */

@@ -1,6 +1,6 @@
 package dev.gramme.protocol.index;
 
-import dev.gramme.model.bucket.Index;
+import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.RequestOptions;
@@ -18,6 +18,7 @@ import dev.gramme.protocol.outbox.PendingUpdate;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Delivers the pending updates of one data loop to the owners of their entries. An update is done when all owners that
@@ -199,7 +200,7 @@ final class EntryDelivery {
         Ring ring = event.cluster().view().ring();
         Key entry = attempt.update.id().entry();
         Key key = Entries.valueOf(entry, ring.partitions());
-        List<Index> indexes = event.cluster().bucket(key.bucket()).indexes().all();
+        BucketProperties bucket = event.cluster().bucket(key.bucket());
         reads++;
         store.get(
                 new GetCommand(key, RequestOptions.FROM_MAJORITY),
@@ -207,9 +208,14 @@ final class EntryDelivery {
                     reads--;
                     if (!(outcome instanceof GetOutcome.Read read)) {
                         queue.putOff(attempt.update, /* isSoon= */ true);
-                    } else if (Entries.of(key, read.versions(), indexes, ring.partitions())
-                            .getOrDefault(entry, EntryState.DOUBTED)
-                            .agreesWith(attempt.state)) {
+                        return;
+                    }
+                    Map<Key, EntryState> entries =
+                            Entries.of(key, read.versions(), bucket.indexes().all(), ring.partitions());
+                    if (!attempt.state.projection().isEmpty()) {
+                        Projections.addTo(entries, read.versions(), bucket);
+                    }
+                    if (entries.getOrDefault(entry, EntryState.DOUBTED).agreesWith(attempt.state)) {
                         confirmed.add(attempt);
                     } else {
                         queue.settled(attempt.update, attempt.state);

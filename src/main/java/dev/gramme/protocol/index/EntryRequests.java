@@ -123,7 +123,7 @@ final class EntryRequests {
         batch.askers.put(batch.items.size(), asker);
         PurgeFence fence = fences.getOrDefault(new Copy(node, partition), PurgeFence.NONE);
         batch.items.add(new IndexRequest.Item(batch.items.size(), partition, entry, state, fence));
-        batch.sizeBytes += entry.sizeBytes();
+        batch.sizeBytes += batch.items.getLast().sizeBytes();
         if (batch.items.size() == MAX_ITEMS || batch.sizeBytes >= MAX_BATCH_BYTES) {
             unsent.remove(node);
             send(batch, event);

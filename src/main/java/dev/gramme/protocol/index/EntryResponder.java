@@ -124,8 +124,8 @@ final class EntryResponder implements WriteWaiter {
                 .anyMatch(index -> Entries.bucketOf(key.bucket(), index)
                         .equals(item.entry().bucket()));
         if (isKnown
-                && !Entries.ofStored(key, store.read(item.partition(), key), indexes, cluster)
-                        .containsKey(item.entry())) {
+                && !Entries.keysOfStored(key, store.read(item.partition(), key), indexes, cluster)
+                        .contains(item.entry())) {
             doubts.add(item.partition(), item.entry(), EntryState.DOUBTED, null);
         }
     }

@@ -115,9 +115,7 @@ public final class IndexUpkeep implements OutboxConsumer {
         // this node never saw, and may lose its disk before it adds the entry again.
         Map<Key, EntryState> updates = Entries.ofStored(set.key(), set.state(), indexes, cluster);
         EntryState absent = EntryState.absent(set.state().latestTime());
-        Entries.ofStored(set.key(), before, indexes, cluster)
-                .keySet()
-                .forEach(entry -> updates.putIfAbsent(entry, absent));
+        Entries.keysOfStored(set.key(), before, indexes, cluster).forEach(entry -> updates.putIfAbsent(entry, absent));
         updates.forEach((entry, state) -> added.add(set.partition(), entry, state, null));
     }
 

@@ -9,6 +9,9 @@
  * present or absent, and of two states the later one wins. In an index
  * over an array, a value has {@linkplain ArrayEntries an entry for each element}, up to a bound.
  *
+ * <p>The entry of a large DynamoDB item may also hold {@linkplain Projections a copy of some attributes}. Two states
+ * with different copies contradict each other, like a present and an absent one.
+ *
  * <h2>The outbox</h2>
  *
  * <p>An owner that stores a new state of a value, for whatever reason, must update the index: all entries of the new

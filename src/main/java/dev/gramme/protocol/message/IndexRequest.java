@@ -2,6 +2,7 @@ package dev.gramme.protocol.message;
 
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.PurgeFence;
+import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +29,15 @@ public record IndexRequest(long id, long rings, List<Item> items) implements Mes
      * @param fence the purged fence of this partition, as the receiver has last named it; 0 if it has not. It shows
      *     that the item is no delayed copy from before that purge
      */
-    public record Item(int number, int partition, Key entry, VersionSet state, PurgeFence fence) {}
+    public record Item(int number, int partition, Key entry, VersionSet state, PurgeFence fence) {
+        /** The size of the entry's name and value. */
+        public int sizeBytes() {
+            return entry.sizeBytes()
+                    + (state.latestValue() instanceof Version value
+                            ? value.content().value().size()
+                            : 0);
+        }
+    }
 
     /** Returns the part of the request for each loop, by the number of the loop. */
     public SortedMap<Integer, IndexRequest> byLoop(IntUnaryOperator loopOfPartition) {

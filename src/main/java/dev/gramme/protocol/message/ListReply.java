@@ -2,8 +2,10 @@ package dev.gramme.protocol.message;
 
 import dev.gramme.model.request.BucketPage;
 import dev.gramme.model.request.KeyPage;
+import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.PurgeFence;
+import java.util.List;
 import java.util.SortedMap;
 
 /** One node's answer to a {@link ListRequest}: a page of its keys or buckets in one partition, or its last dots. */
@@ -32,6 +34,14 @@ public sealed interface ListReply extends Message.KeyReply {
      * @param pages by partition, only from intact copies. Their ids are 0
      */
     record Survey(long id, ReplicaStatus status, int first, SortedMap<Integer, Page> pages) implements ListReply {}
+    /**
+     * A page of positions, each given by its sort key.
+     *
+     * @param hasMore whether others may follow the last position
+     * @param digest of the versions of all items with this partition key; 0 if it is not known
+     */
+    record Sorted(long id, ReplicaStatus status, List<Bytes> positions, boolean hasMore, long digest)
+            implements ListReply {}
 
     /**
      * Tells which writes the node has coordinated so far. Counters only rise, so the <i>last dot</i> of an actor

@@ -84,6 +84,19 @@ public sealed interface ListRequest extends Message.PartitionRequest {
     }
 
     /**
+     * Asks for the {@linkplain dev.gramme.model.table.ItemPositions positions} of one partition key's items.
+     *
+     * @param isMerged whether the items are documents. The receiver may not have heard of the table yet
+     */
+    record Sorted(long id, int partition, long ring, KeyRange range, int maxKeys, String attribute, boolean isMerged)
+            implements ListRequest {
+        @Override
+        public ListReply refusal(ReplicaStatus status) {
+            return new ListReply.Sorted(id, status, List.of(), /* hasMore= */ false, 0);
+        }
+    }
+
+    /**
      * Asks for the names and sizes of buckets.
      *
      * @param after the last bucket of the page before; empty at the beginning

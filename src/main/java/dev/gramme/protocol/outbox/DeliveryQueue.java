@@ -52,7 +52,9 @@ public final class DeliveryQueue implements ScanTarget {
     /** Those that are settled and wait for {@link #dropDelivered}. */
     private final List<PendingUpdate> delivered = new ArrayList<>();
 
+    /** The size of the entries in {@link #open}, with their projections. */
     private long keyBytes;
+
     private long nextRoundNanos = Long.MIN_VALUE;
 
     public DeliveryQueue(OutboxStore store, Predicate<Key> isOwnEntry) {
@@ -99,6 +101,7 @@ public final class DeliveryQueue implements ScanTarget {
                 return;
             }
             update = update == null ? remember(id, latest) : update;
+            keyBytes += latest.projection().size() - update.latest.projection().size();
             update.latest = latest;
             if (watcher != null) {
                 update.watcher = watcher;
@@ -256,13 +259,13 @@ public final class DeliveryQueue implements ScanTarget {
     private PendingUpdate remember(PendingUpdate.Id id, EntryState state) {
         PendingUpdate update = new PendingUpdate(id, state);
         open.put(id, update);
-        keyBytes += id.entry().sizeBytes();
+        keyBytes += id.entry().sizeBytes() + state.projection().size();
         return update;
     }
 
     private void forget(PendingUpdate update) {
         open.remove(update.id);
-        keyBytes -= update.id.entry().sizeBytes();
+        keyBytes -= update.id.entry().sizeBytes() + update.latest.projection().size();
     }
 
     /** Retries all updates on the disk. Must be called with each new view and each change of the buckets. */

@@ -18,8 +18,9 @@ import java.util.List;
  *
  * @param time hybrid logical time, at least 1
  * @param expiresMillis when the indexed value expires; 0 for never, and for an absent entry
+ * @param projection the attributes of an item that the index shows; empty if the entry has no copy of them
  */
-public record EntryState(long time, boolean isPresent, long expiresMillis) {
+public record EntryState(long time, boolean isPresent, long expiresMillis, Bytes projection) {
     /**
      * An absence that loses to every other state. It is sent for an entry that seems to be wrong. The entry's replicas
      * answer that they hold a later state, which makes the sender read the indexed value from a majority before
@@ -39,6 +40,14 @@ public record EntryState(long time, boolean isPresent, long expiresMillis) {
         time = Math.clamp(time, 1, Long.MAX_VALUE / KINDS - 1);
     }
 
+    public EntryState(long time, boolean isPresent, long expiresMillis) {
+        this(time, isPresent, expiresMillis, Bytes.EMPTY);
+    }
+
+    public EntryState withProjection(Bytes other) {
+        return new EntryState(time, isPresent, expiresMillis, other);
+    }
+
     public static EntryState absent(long time) {
         return new EntryState(time, false, 0);
     }
@@ -52,23 +61,26 @@ public record EntryState(long time, boolean isPresent, long expiresMillis) {
         return new EntryState(
                 version.time(),
                 !version.content().tombstone(),
-                version.content().expiresMillis());
+                version.content().expiresMillis(),
+                version.content().value());
     }
 
     public VersionSet toVersionSet() {
         Dot dot = new Dot(ACTOR, time * KINDS + (!isPresent ? 2 : expiresMillis == 0 ? 1 : 0));
-        Content content = isPresent ? Content.value(Bytes.EMPTY, "").withExpiry(expiresMillis) : Content.delete();
+        Content content = isPresent ? Content.value(projection, "").withExpiry(expiresMillis) : Content.delete();
         return new VersionSet(CausalContext.EMPTY.withUpTo(dot), List.of(new Version(dot, time, content)));
     }
 
     /** Whether both say the same, at whatever time. */
     public boolean agreesWith(EntryState other) {
-        return isPresent == other.isPresent && expiresMillis == other.expiresMillis;
+        return isPresent == other.isPresent
+                && expiresMillis == other.expiresMillis
+                && projection.equals(other.projection);
     }
 
     /** Returns this state with a time that is later than {@code other}. */
     public EntryState after(long other) {
-        return time > other ? this : new EntryState(other + 1, isPresent, expiresMillis);
+        return time > other ? this : new EntryState(other + 1, isPresent, expiresMillis, projection);
     }
 
     /** Returns the state that expires later. An entry that two siblings share lasts as long as either. */

@@ -34,6 +34,7 @@ final class ListResponder {
     private final ReplicaStore store;
     private final PendingStateView stateView;
     private final DotSource dots;
+    private final SortedViews sortedViews;
     private final IncompletePartitions incompletePartitions;
     private final FormerMembers formerMembers = new FormerMembers();
 
@@ -42,11 +43,13 @@ final class ListResponder {
             ReplicaStore store,
             PendingStateView stateView,
             DotSource dots,
-            IncompletePartitions incompletePartitions) {
+            IncompletePartitions incompletePartitions,
+            SortedViews sortedViews) {
         this.self = self;
         this.store = store;
         this.stateView = stateView;
         this.dots = dots;
+        this.sortedViews = sortedViews;
         this.incompletePartitions = incompletePartitions;
     }
 
@@ -103,6 +106,15 @@ final class ListResponder {
                                 page),
                         event,
                         then);
+            case ListRequest.Sorted sorted -> {
+                ReplicaStatus status =
+                        event.cluster().statusFor(request.ring(), incompletePartitions.statusOf(partition));
+                if (status == ReplicaStatus.OK) {
+                    sortedViews.answer(new SortedViews.Waiter(sorted, then, at -> answer(request, at, then)), event);
+                } else {
+                    then.accept(request.refusal(status), event);
+                }
+            }
             case ListRequest.Dots last ->
                 then.accept(replyOrRefusal(request, () -> knownDots(last, event.now())), event);
         }

@@ -69,7 +69,8 @@ public final class Replica implements LocalReplica {
             ReplicaStore store,
             HintedStates hinted,
             DotSource dots,
-            IncompletePartitions incompletePartitions) {
+            IncompletePartitions incompletePartitions,
+            SortedViews sortedViews) {
         this.self = self;
         this.store = store;
         this.dots = dots;
@@ -80,7 +81,7 @@ public final class Replica implements LocalReplica {
         this.hints = new HintWriter(self, stateView, stateMerger, hintFences);
         this.minter = new VersionMinter(dots, clock, currentRunDots);
         this.versionWriter = new VersionWriter(stateView, hints, stateMerger, minter, new DocumentWriter(minter));
-        this.listResponder = new ListResponder(self, store, stateView, dots, incompletePartitions);
+        this.listResponder = new ListResponder(self, store, stateView, dots, incompletePartitions, sortedViews);
     }
 
     /** Returns the states of this replica, with the writes that are not durable yet. */

@@ -1,6 +1,7 @@
 package dev.gramme.protocol.replica;
 
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.Now;
 import dev.gramme.model.version.Version;
@@ -43,7 +44,8 @@ final class StateMerger {
             dots.renewActor();
             out.count(MetricEvent.ACTOR_RENEWED);
         }
-        if (owned.contradicts(state)) {
+        // The dot of an index entry is only its time, so two owners of an item may give it different projections.
+        if (owned.contradicts(state) && (isStrong || !TableBuckets.isOfIndex(key.bucket()))) {
             out.count(MetricEvent.VERSION_ALTERED);
             out.versionAltered(key);
         }

@@ -230,6 +230,13 @@ public final class Settings {
             SettingType.SWITCH,
             "false",
             "Declare that backups are scheduled, so that tables accept point-in-time recovery.");
+
+    public static final Setting<Boolean> LENIENT_TABLES = declare(
+            "lenient-tables",
+            SettingType.SWITCH,
+            "false",
+            "Accept the AttributeDefinitions that DynamoDB Local accepts and AWS refuses, and log a warning.");
+
     public static final Setting<Boolean> CAP_QUORUMS = declare(
             "cap-quorums",
             SettingType.SWITCH,

@@ -106,6 +106,11 @@ final class SimulatedNode implements ServingNode, RequestCoordinator, Buckets, C
     }
 
     @Override
+    public long nanoTime() {
+        return cluster.timeline().nowNanos();
+    }
+
+    @Override
     public RingAdmin ring() {
         return standIn;
     }

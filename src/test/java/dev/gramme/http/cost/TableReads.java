@@ -9,7 +9,8 @@ import java.util.List;
 
 /**
  * The reads of DynamoDB's API, and their data. The strong table {@code orders} and the always-writable {@code carts}
- * have all items under the partition key {@code ann}. The table {@code users} has no sort key.
+ * have all items under the partition key {@code ann}. The table {@code users} has no sort key, and {@code photos} has
+ * large items.
  */
 final class TableReads {
     private static final String ID = "{AttributeName:'id', AttributeType:'S'}";
@@ -38,6 +39,12 @@ final class TableReads {
                 key("id", "nr"),
                 "AttributeDefinitions:[%s, %s]".formatted(ID, NR),
                 "Tags:[{Key:'gramme:always-writable', Value:'true'}]");
+        create(
+                cluster,
+                "photos",
+                key("id", "nr"),
+                "AttributeDefinitions:[%s, %s, %s]".formatted(ID, NR, ID.replace("id", "city")),
+                "GlobalSecondaryIndexes:[%s]".formatted(index("by_city", "KEYS_ONLY", key("city", "nr"))));
         for (String table : List.of("users", "empty")) {
             create(
                     cluster,
@@ -49,9 +56,11 @@ final class TableReads {
 
     /** Writes the items with these numbers, at most 25. */
     static void fill(MeteredCluster cluster, int from, int to) {
-        for (String table : List.of("orders", "carts", "users")) {
+        for (String table : List.of("orders", "carts", "users", "photos")) {
             String put = "{PutRequest:{Item:{%s, price:{N:'-#'}, city:{S:'Oslo'}, padding:{S:'%s'}}}}"
-                    .formatted(table.equals("users") ? "id:{S:'u#'}" : ORDER, Read.PADDING);
+                    .formatted(
+                            table.equals("users") ? "id:{S:'u#'}" : ORDER,
+                            table.equals("photos") ? "p".repeat(3_000) : Read.PADDING);
             JsonNode answer =
                     cluster.dynamo("BatchWriteItem", "{RequestItems:{%s:%s}}".formatted(table, each(from, to, put)));
             assertThat(answer.get("UnprocessedItems")).isEmpty();
@@ -94,7 +103,15 @@ final class TableReads {
                         "/Responses",
                         PAGE,
                         4 * PAGE),
-                new Read("GetShardIterator and GetRecords", PAGE, 2 * PAGE, TableReads::oldestRecords));
+                new Read("GetShardIterator and GetRecords", PAGE, 2 * PAGE, TableReads::oldestRecords),
+                page(
+                        "Query of a local index, consistent",
+                        "TableName:'orders', IndexName:'by_price', ConsistentRead:true, " + OF_ANN,
+                        1 + PAGE),
+                page("Query of the keys of large items", "TableName:'photos', IndexName:'by_city', " + IN_OSLO, 1),
+                select("id = 'ann' AND (nr < 2 OR nr BETWEEN 20 AND 22)", 5, 2),
+                select("id = 'ann' AND nr > 0 AND nr > 19 AND NOT nr > 22", 3, 1),
+                select("id IN ['ann', 'bob'] AND nr IN [1, 12, 23]", 3, 6));
     }
 
     private static Read select(String where, int items, int lookups) {

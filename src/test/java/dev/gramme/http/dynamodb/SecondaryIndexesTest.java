@@ -4,6 +4,22 @@ import static dev.gramme.http.dynamodb.DynamoDbServer.eventually;
 import static dev.gramme.http.dynamodb.TableSpec.table;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gramme.http.listing.ListPosition;
+import dev.gramme.model.expression.Interval;
+import dev.gramme.model.expression.KeyCondition;
+import dev.gramme.model.item.ItemWrites;
+import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.KeyRange;
+import dev.gramme.model.request.ListOutcome;
+import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.request.Reservation;
+import dev.gramme.model.table.TableIndex;
+import dev.gramme.model.table.Value;
+import io.smallrye.mutiny.Uni;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -152,6 +168,81 @@ class SecondaryIndexesTest {
         updateTable(create + "[{AttributeName:'city', AttributeType:'N'}]").isInvalid("Attributes cannot be redefined");
         updateTable(create + "[" + city + ", " + city + "]").isInvalid("Duplicate");
         updateTable(create + "[" + city + "]").isOk();
+    }
+
+    @Test
+    void a_query_refuses_a_filter_that_its_index_lacks_and_a_scan_takes_the_attribute_as_missing() {
+        fill(TableKind.STRONG);
+        String filter = ", FilterExpression:'attribute_exists(b)'";
+
+        inCity("Rome", filter).isInvalid("Secondary index byCity does not project one or more filter attributes: [b]");
+        query(BY_CODE + filter).isInvalid("filter attributes: [b]");
+        dynamo.send(
+                        "ExecuteStatement",
+                        StatementsTest.statement("SELECT nr FROM shop.byCity WHERE city = 'Rome' AND b IS MISSING"))
+                .isInvalid("filter attributes: [b]");
+        dynamo.send("ExecuteStatement", "{Statement:'SELECT b FROM shop.byCode WHERE b = 2'}")
+                .is("{Items:[]}");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void a_large_item_is_not_read_for_its_projection_unless_this_node_has_just_written_it(TableKind kind) {
+        fill(kind);
+        dynamo.put("shop", "{id:{S:'eve'}, nr:{N:'1'}, city:{S:'Ulm'}, a:{N:'7'}, b:{S:'" + "b".repeat(9_000) + "'}}");
+        StoredTable stored = dynamo.stored("shop");
+        TableIndex index = stored.table().index("byCity");
+        KeyCondition inUlm = new KeyCondition(index.key(), List.of(new Value.Text("Ulm")), Interval.ALL);
+        ListPosition first = ListPosition.first(
+                KeyRanges.ofEntries(stored, index, inUlm, false), 9, true, RequestOptions.DEFAULT, stored.partitions());
+        ItemStore otherNode =
+                new ItemStore(dynamo.node().coordinator(), dynamo.node().ring());
+
+        eventually(() -> assertThat(
+                        DynamoDbServer.await(new IndexWalk(otherNode, stored, index, first, any -> true, false)
+                                .next(9, Reservation.UNCOUNTED)))
+                .singleElement()
+                .satisfies(item -> assertThat(item.attributes()).containsOnlyKeys("id", "nr", "city", "a")));
+        dynamo.send("DeleteItem", "{TableName:'shop', Key:{id:{S:'eve'}, nr:{N:'1'}}}")
+                .isOk();
+        inCity("Ulm", "").has("/Items", "[]");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @Tag("slow")
+    void a_consistent_page_of_a_local_index_is_whole_although_its_items_take_several_steps(TableKind kind) {
+        dynamo.create(table("shop", "id:S", "nr:N").kind(kind).local("byCode", TableSpec.KEYS_ONLY, "id:S", "code:N"));
+        List<String> numbers =
+                IntStream.rangeClosed(1, 24).mapToObj(String::valueOf).toList();
+        numbers.forEach(nr -> dynamo.put(
+                "shop",
+                "{id:{S:'ann'}, nr:{N:'%s'}, code:{N:'-%s'}, b:{S:'%s'}}".formatted(nr, nr, "b".repeat(300_000))));
+
+        assertThat(query(BY_CODE + ", ConsistentRead:true").column("nr")).isEqualTo(numbers.reversed());
+    }
+
+    @Test
+    void the_node_sorts_a_local_index_itself_if_the_owners_cannot() {
+        fill(TableKind.STRONG);
+        StoredTable stored = dynamo.stored("shop");
+        ItemStore items = new ItemStore(
+                dynamo.node().coordinator(), dynamo.node().ring()) {
+            @Override
+            Uni<ListOutcome> listSorted(StoredTable table, String by, KeyRange range, int limit, Reservation memory) {
+                return Uni.createFrom().item(new ListOutcome.Failed(Failure.UNAVAILABLE, "an older version"));
+            }
+        };
+        KeyCondition ofAnn =
+                new KeyCondition(stored.table().index("byCode").key(), List.of(new Value.Text("ann")), Interval.ALL);
+        Walk walk = new PageOperations(null, items, null).sorted(stored, ofAnn, null, false);
+
+        List<Value> numbers = new ArrayList<>();
+        while (!walk.isOver()) {
+            DynamoDbServer.await(walk.next(1, Reservation.UNCOUNTED)).forEach(item -> numbers.add(item.get("nr")));
+        }
+
+        assertThat(numbers).containsExactly(ItemWrites.number(2), ItemWrites.number(1));
     }
 
     private static void fill(TableKind kind) {

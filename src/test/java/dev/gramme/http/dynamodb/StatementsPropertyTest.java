@@ -140,9 +140,9 @@ class StatementsPropertyTest {
         assertThat(accepted).isBetween(CALLS, 39 * CALLS);
     }
 
-    /** The work of a statement is bounded by its length times the limits on nesting and on branches. */
+    /** The work of a statement is bounded by its length times the limit on nesting. */
     @ParameterizedTest
-    @ValueSource(strings = {"(", "NOT ", "[", "size(", "/* ", "(nr = 1 OR nr = 2) AND "})
+    @ValueSource(strings = {"(", "NOT ", "[", "size(", "/* "})
     void a_statement_that_would_take_more_than_linear_work_is_refused(String piece) {
         assertThat(isAccepted(
                         "SELECT * FROM one WHERE " + piece.repeat(8_000 / piece.length()) + "id = 'a'", List.of()))

@@ -60,6 +60,13 @@ class StatementsTest {
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         SELECT * FROM shop LIMIT 1 | Expected the end of the statement
         SELECT * FROM shop WHERE id = 'a | is not closed
+        SELECT * FROM shop s | Aliasing is not supported
+        SELECT * FROM shop.by_n AS s WHERE s.n = 1 | Aliasing is not supported
+        SELECT n AS m FROM shop | Aliasing is not supported
+        UPDATE shop s SET n = 1 WHERE id = 'a' | Aliasing is not supported
+        DELETE FROM shop "s" WHERE id = 'a' | Aliasing is not supported
+        SELECT * FROM shop WHER id = 'a' | Expected the end of the statement
+        SELECT * FROM shop WHERE contains(n, 1) = 1 | only with true or false
         SELECT * FROM shop WHERE id = ? | Number of parameters
         SELECT * FROM shop WHERE id IN ['a', true] | does not match schema type
         SELECT billing.city, shipping.city FROM shop | Duplicate identifiers
@@ -146,5 +153,52 @@ class StatementsTest {
                         "{TransactStatements:%s}",
                         list("SELECT n FROM shop WHERE id = 'a'", "SELECT * FROM shop WHERE id = 'b'"))
                 .is("{Responses:[{Item:{n:{N:'2'}}}, {Item:{id:{S:'b'}}}]}");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        attribute_exists(n) = true | a
+        attribute_exists(n) = FALSE | b
+        attribute_not_exists(n) <> true | a
+        false != attribute_exists(n) | a
+        NOT (attribute_exists(n)) IS NOT true | a
+        (n > 0 OR n < 0) = false | b
+        (n) = (1) | a""")
+    void a_condition_can_be_compared_with_a_boolean(String condition, String id) {
+        dynamo.put("shop", "{id:{S:'a'}, n:{N:'1'}}", "{id:{S:'b'}}");
+
+        assertThat(execute("SELECT * FROM shop WHERE " + condition).column("id"))
+                .containsExactly(id);
+    }
+
+    @Test
+    void no_limit_is_too_large() {
+        dynamo.put("shop", "{id:{S:'a'}}", "{id:{S:'b'}}");
+        for (String limit : List.of("9007199254740991", "18446744073709551617", "1e300")) {
+            assertThat(dynamo.send("ExecuteStatement", "{Statement:'SELECT * FROM shop', Limit:%s}", limit)
+                            .column("id"))
+                    .hasSize(2);
+            dynamo.send("Scan", "{TableName:'shop', Limit:%s}", limit).has("/Count", "2");
+        }
+    }
+
+    @Test
+    void sets_are_answered_in_order() {
+        execute("INSERT INTO shop VALUE {'id':'a', 's':<<'pear', 'apple'>>, 'l':[<<10, 9>>]}")
+                .isOk();
+
+        execute("UPDATE shop SET s = set_add(s, <<'fig'>>) WHERE id = 'a' RETURNING ALL NEW *")
+                .has("/Items/0", "{id:{S:'a'}, s:{SS:['apple', 'fig', 'pear']}, l:{L:[{NS:['9', '10']}]}}");
+    }
+
+    @Test
+    void a_transaction_names_its_invalid_statement() {
+        for (String statements : List.of(
+                list("SELECT * FROM shop WHERE id = 'a'", "SELECT * FROM shop"),
+                list("DELETE FROM shop WHERE id = 'a'", "DELETE FROM shop WHERE n = 1"),
+                list("DELETE FROM shop WHERE id = 'a'", "nonsense"))) {
+            dynamo.send("ExecuteTransaction", "{TransactStatements:%s}", statements)
+                    .isInvalid("Validation failed in TransactStatements[1]: ");
+        }
     }
 }

@@ -91,7 +91,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Creates random messages of every type, with small and extreme values, from a seed. */
 final class RandomMessages {
-    static final int TYPES = 60;
+    static final int TYPES = 62;
 
     private final RandomGenerator random;
 
@@ -240,6 +240,22 @@ final class RandomMessages {
                         count() % 64,
                         new TreeMap<>(Map.of(1, (ListReply.Page) next(28), 300, (ListReply.Page) next(30))));
             case 28 -> new ListReply.Keys(number(), status(), keyPage(), PurgeFence.of(fence()));
+            case 60 ->
+                new ListRequest.Sorted(
+                        number(),
+                        count() % 64,
+                        fence(),
+                        KeyRange.ofRecords("b", Bytes.utf8(text()), Bytes.utf8(text()), null, random.nextBoolean()),
+                        count(),
+                        text(),
+                        random.nextBoolean());
+            case 61 ->
+                new ListReply.Sorted(
+                        number(),
+                        status(),
+                        List.of(FullName.of(Bytes.utf8(text())).joined()),
+                        random.nextBoolean(),
+                        number());
             case 29 -> new ListRequest.Buckets(number(), count() % 64, text());
             case 30 ->
                 new ListReply.Buckets(

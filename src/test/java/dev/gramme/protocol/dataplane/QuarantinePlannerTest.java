@@ -29,6 +29,7 @@ import dev.gramme.protocol.core.WriteResult;
 import dev.gramme.protocol.hints.Hints;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.replica.Replica;
+import dev.gramme.protocol.replica.SortedViews;
 import dev.gramme.protocol.tombstone.PurgeLimits;
 import dev.gramme.protocol.tombstone.PurgeStore;
 import java.util.ArrayList;
@@ -68,7 +69,7 @@ class QuarantinePlannerTest {
                 return hints.read(partition, key, hintFor);
             }
         };
-        return new Replica(self, disk, hinted, disk, disk.losses);
+        return new Replica(self, disk, hinted, disk, disk.losses, new SortedViews(disk, disk.losses, 0));
     }
 
     private final Effects out = new PartialEffects() {

@@ -2,6 +2,7 @@ package dev.gramme.sim.mutants;
 
 import dev.gramme.model.request.KeyPage;
 import dev.gramme.model.request.KeyRange;
+import dev.gramme.model.request.ListCommand;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
@@ -108,6 +109,25 @@ final class IndexMutants {
         @Override
         public Event event(NodeId self, Event event) {
             return event instanceof DataEvent.RepairNow ? new DataEvent.Tick() : event;
+        }
+    }
+
+    /** A sorted listing takes the positions of a single owner. */
+    static final class SortsAtOneOwner implements Tampering {
+        @Override
+        public Event event(NodeId self, Event event) {
+            if (event
+                    instanceof
+                    DataEvent.ListPage(long request, ListCommand.Sorted(ListCommand.Keys keys, String attribute))) {
+                ListCommand.Keys ofOne = new ListCommand.Keys(
+                        keys.partition(),
+                        keys.range(),
+                        keys.limit(),
+                        true,
+                        keys.options().withR(1));
+                return new DataEvent.ListPage(request, new ListCommand.Sorted(ofOne, attribute));
+            }
+            return event;
         }
     }
 }

@@ -55,6 +55,7 @@ import dev.gramme.sim.checks.history.ValuesAreAsWritten;
 import dev.gramme.sim.checks.history.ValuesExpireOnTime;
 import dev.gramme.sim.checks.history.WritersSeeTheirWrites;
 import dev.gramme.sim.faults.pods.PodsFollowTheirSize;
+import dev.gramme.sim.tables.LocalIndexesAreConsistent;
 import dev.gramme.sim.tables.OnlyDueItemsVanish;
 import java.util.function.Supplier;
 
@@ -67,6 +68,8 @@ enum Mutant {
     IGNORES_CONTRADICTIONS(
             "indexes beside isolated nodes", IndexesEqualTheirValues.class, IndexMutants.IgnoresContradictions::new),
     REMOVES_NO_ENTRIES("indexes", IndexesEqualTheirValues.class, IndexMutants.RemovesNoEntries::new),
+    SORTS_AT_ONE_OWNER(
+            "indexes beside isolated nodes", LocalIndexesAreConsistent.class, IndexMutants.SortsAtOneOwner::new),
     BUILDS_NOTHING("indexes", IndexesEqualTheirValues.class, IndexMutants.BuildsNothing::new),
     NEVER_CHECKS_ENTRIES(
             "indexes beside a lost disk", IndexesEqualTheirValues.class, IndexMutants.NeverChecksEntries::new),

@@ -11,6 +11,7 @@ import io.vertx.ext.web.RoutingContext;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Singleton;
 import java.util.List;
+import java.util.Objects;
 
 /** Lets the web pages that the operator has named use DynamoDB's API (CORS). Other routes stay closed to them. */
 @Singleton
@@ -37,10 +38,14 @@ class BrowserOrigins {
         }
         http.response()
                 .putHeader(HttpHeaders.ACCESS_CONTROL_ALLOW_ORIGIN, allowed.contains("*") ? "*" : origin)
+                .putHeader(
+                        HttpHeaders.ACCESS_CONTROL_EXPOSE_HEADERS,
+                        "x-amzn-RequestId,x-amzn-ErrorType,x-amzn-ErrorMessage,Date")
                 .putHeader(HttpHeaders.VARY, "Origin");
         if (http.request().method() == HttpMethod.OPTIONS) {
+            String method = http.request().getHeader(HttpHeaders.ACCESS_CONTROL_REQUEST_METHOD);
             http.response()
-                    .putHeader(HttpHeaders.ACCESS_CONTROL_ALLOW_METHODS, "POST")
+                    .putHeader(HttpHeaders.ACCESS_CONTROL_ALLOW_METHODS, Objects.requireNonNullElse(method, "POST"))
                     .putHeader(
                             HttpHeaders.ACCESS_CONTROL_ALLOW_HEADERS,
                             String.join(
@@ -48,10 +53,6 @@ class BrowserOrigins {
                     .putHeader(HttpHeaders.ACCESS_CONTROL_MAX_AGE, "172800")
                     .end();
         } else {
-            http.response()
-                    .putHeader(
-                            HttpHeaders.ACCESS_CONTROL_EXPOSE_HEADERS,
-                            "x-amzn-RequestId,x-amzn-ErrorType,x-amzn-ErrorMessage,Date");
             AccessFilter.allowOrigin(http);
             http.next();
         }

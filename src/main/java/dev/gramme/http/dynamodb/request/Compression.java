@@ -9,11 +9,14 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SequencedMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.GZIPOutputStream;
 
@@ -22,27 +25,46 @@ import java.util.zip.GZIPOutputStream;
  */
 public final class Compression {
     private static final int LEAST_BYTES = 4_096;
-    private static final Pattern ACCEPTED = Pattern.compile("(gzip|deflate)(;q=(?!0\\.?0*$)[0-9.]+)?");
+    private static final String IDENTITY = "identity";
+    private static final List<String> ENCODINGS = List.of("gzip", "deflate", IDENTITY);
+    private static final Pattern WEIGHTED = Pattern.compile("([a-z*]+)(?:;q=([0-9]++\\.?[0-9]*+|\\.[0-9]++))?");
 
     private Compression() {}
 
     public static Uni<Reply> reply(byte[] body, RoutingContext http) {
-        String accepted = body.length < LEAST_BYTES ? null : http.request().getHeader(HttpHeaders.ACCEPT_ENCODING);
-        List<String> encodings = accepted == null
-                ? List.of()
-                : Stream.of(accepted.toLowerCase(Locale.ROOT).replace(" ", "").split(","))
-                        .map(ACCEPTED::matcher)
-                        .filter(Matcher::matches)
-                        .map(match -> match.group(1))
-                        .toList();
-        if (encodings.isEmpty()) {
+        String encoding = body.length < LEAST_BYTES
+                ? IDENTITY
+                : choose(String.join(",", http.request().headers().getAll(HttpHeaders.ACCEPT_ENCODING)));
+        if (encoding.equals(IDENTITY)) {
             return Uni.createFrom().item(Replies.ok(body));
         }
-        boolean isGzip = encodings.contains("gzip");
+        boolean isGzip = encoding.equals("gzip");
         return RequestBody.convert(
-                () -> Replies.ok(compress(body, isGzip)).header("Content-Encoding", isGzip ? "gzip" : "deflate"),
-                body.length,
-                http);
+                () -> Replies.ok(compress(body, isGzip)).header("Content-Encoding", encoding), body.length, http);
+    }
+
+    /** The highest weight wins, and then the first. A star stands for all that are not named (RFC 9110, 12.5.3). */
+    static String choose(String accepted) {
+        SequencedMap<String, Double> weights = new LinkedHashMap<>();
+        for (String each : accepted.toLowerCase(Locale.ROOT)
+                .replace(" ", "")
+                .replace("\t", "")
+                .split(",", -1)) {
+            Matcher match = WEIGHTED.matcher(each);
+            if (match.matches()) {
+                double weight = Double.parseDouble(Objects.requireNonNullElse(match.group(2), "1"));
+                if (match.group(1).equals("*")) {
+                    ENCODINGS.forEach(encoding -> weights.putIfAbsent(encoding, weight));
+                } else if (ENCODINGS.contains(match.group(1))) {
+                    weights.putLast(match.group(1), weight);
+                }
+            }
+        }
+        return weights.entrySet().stream()
+                .filter(each -> each.getValue() > 0)
+                .reduce((best, next) -> next.getValue() > best.getValue() ? next : best)
+                .map(Map.Entry::getKey)
+                .orElse(IDENTITY);
     }
 
     private static byte[] compress(byte[] body, boolean isGzip) {

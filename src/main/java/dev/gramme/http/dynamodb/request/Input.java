@@ -175,7 +175,8 @@ public final class Input {
             if (isGiven() && !value.isNumber()) {
                 throw Refusal.unexpected(value, "Long");
             }
-            long number = value.asLong(otherwise);
+            // The cast saturates, where asLong would wrap around.
+            long number = isGiven() && !value.canConvertToLong() ? (long) value.asDouble() : value.asLong(otherwise);
             if (isGiven() && (number < least || number > most)) {
                 violates("Member must have value "
                         + (number < least ? "greater than or equal to " + least : "less than or equal to " + most));

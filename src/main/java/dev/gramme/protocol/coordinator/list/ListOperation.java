@@ -158,6 +158,7 @@ final class ListOperation extends Operation {
                         id, partition, ring, keys.range(), keys.limit(), node.equals(context.self())));
             case ListCommand.Keys keys ->
                 new ListRequest.Keys(id, partition, ring, keys.range(), keys.limit(), sendsStates(node, keys, event));
+            case ListCommand.Sorted sorted -> SortedPage.request(id, ring, sorted, event.cluster());
             case ListCommand.Buckets buckets -> new ListRequest.Buckets(id, partition, buckets.after());
         };
         if (node.equals(context.self())) {
@@ -297,11 +298,25 @@ final class ListOperation extends Operation {
     private void merge(List<ListReply> replies, EventContext event) {
         switch (command) {
             case ListCommand.Keys keys -> mergeKeys(keys, replies, event);
+            case ListCommand.Sorted sorted -> mergeSorted(new SortedPage(sorted, replies), event);
             case ListCommand.Buckets ignored -> {
                 if (replies.getFirst() instanceof ListReply.Buckets page) {
                     answer(new ListOutcome.Buckets(page.page()), event);
                 }
             }
+        }
+    }
+
+    private void mergeSorted(SortedPage page, EventContext event) {
+        if (hasEnoughPages() && page.isReliable(event.cluster())) {
+            isAnswered = true;
+            receiver.merged(
+                    new MergedPage(
+                            page.itemsToRead(), needed, PurgeFence.HIGHEST, /* isStrong= */ false, page::arrange),
+                    this,
+                    event);
+        } else {
+            answerFailed(Failure.UNAVAILABLE, " owners answered, but may hold different items", event);
         }
     }
 

@@ -48,6 +48,7 @@ sealed interface ListPlan {
     static ListPlan of(ListCommand.Page page, EventContext event, CoordinatorContext context) {
         ClusterState cluster = event.cluster();
         ListCommand.Page command = page instanceof ListCommand.Keys keys ? withMajorityIfStrong(keys, cluster) : page;
+        int format = page instanceof ListCommand.Sorted ? Formats.SORTED_LISTINGS : Formats.LISTINGS;
         Quorum quorum = command.options().quorum();
         int r = quorumOf(command, cluster);
         GetOutcome.Failed refusal = Admission.refusal(r, quorum, event, context);
@@ -61,7 +62,7 @@ sealed interface ListPlan {
         List<NodeId> owners =
                 ReplicaSelector.forReads(command.partition(), /* onlyOwners= */ true, quorum, event, context);
         List<NodeId> candidates = owners.stream()
-                .filter(owner -> cluster.view().understands(owner, Formats.LISTINGS))
+                .filter(owner -> cluster.view().understands(owner, format))
                 .toList();
         // A sloppy listing makes do with the owners that can be reached, if there is at least one.
         int leastCandidates = quorum.isStrict() ? needed : Math.clamp(owners.size(), 1, needed);
@@ -69,7 +70,7 @@ sealed interface ListPlan {
             return new Admitted(command, needed, candidates);
         }
         if (candidates.size() < owners.size()) {
-            Optional<Objection> objection = cluster.view().objectionTo("a listing", Formats.LISTINGS);
+            Optional<Objection> objection = cluster.view().objectionTo("a listing", format);
             return new Refused(new GetOutcome.Failed(Failure.UNAVAILABLE, Objection.toText(objection)));
         }
         return new Refused(Admission.tooFewReplicas(needed, quorum, candidates.size(), event));
@@ -81,6 +82,7 @@ sealed interface ListPlan {
             case ListCommand.Keys keys ->
                 QuorumRules.ofListing(
                         keys.options(), cluster.bucket(keys.range().bucket()), cluster.view(), keys.partition());
+            case ListCommand.Sorted sorted -> quorumOf(sorted.keys(), cluster);
             case ListCommand.Buckets ignored -> 1;
         };
     }

@@ -5,6 +5,7 @@ import dev.gramme.model.request.ListOutcome;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.coordinator.Operation;
 import dev.gramme.protocol.core.EventContext;
+import java.util.function.Function;
 
 /**
  * The pages of several owners as one. A key that has a state here needs no get. In a strong bucket, that state is just
@@ -12,8 +13,18 @@ import dev.gramme.protocol.core.EventContext;
  *
  * @param owners the R of the listing
  * @param fence the lowest of the pages' fences
+ * @param toAnswer turns the keys, once they are read, into the client's answer
  */
-record MergedPage(KeyPage page, int owners, PurgeFence fence, boolean isStrong) {
+record MergedPage(
+        KeyPage page,
+        int owners,
+        PurgeFence fence,
+        boolean isStrong,
+        Function<ListOutcome.Keys, ListOutcome> toAnswer) {
+    MergedPage(KeyPage page, int owners, PurgeFence fence, boolean isStrong) {
+        this(page, owners, fence, isStrong, read -> read);
+    }
+
     /** Gets exactly one call. */
     interface Receiver {
         /** @param source has produced the page, and is finished */

@@ -71,7 +71,7 @@ final class PageCompletion extends Operation {
         reads.startGets((ignored, at) -> continueGets(at), event);
         ListOutcome outcome = reads.outcome();
         if (outcome != null && !isAnswered) {
-            answer(outcome, event);
+            answer(outcome instanceof ListOutcome.Keys read ? merged.toAnswer().apply(read) : outcome, event);
         }
         context.operations().stepped(this);
     }

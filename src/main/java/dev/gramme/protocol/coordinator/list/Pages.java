@@ -48,8 +48,9 @@ public final class Pages {
             implements MergedPage.Receiver {
         @Override
         public void merged(MergedPage page, Operation source, EventContext event) {
-            new PageCompletion(request, (ListCommand.Keys) command, page, deadlineNanos, event, context)
-                    .startAfter(source, event);
+            ListCommand.Keys keys =
+                    command instanceof ListCommand.Sorted sorted ? sorted.keys() : (ListCommand.Keys) command;
+            new PageCompletion(request, keys, page, deadlineNanos, event, context).startAfter(source, event);
         }
 
         @Override

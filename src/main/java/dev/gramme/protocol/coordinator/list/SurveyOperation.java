@@ -153,6 +153,8 @@ public final class SurveyOperation extends Operation {
 
     private ListRequest.Page pageOf(int first) {
         return switch (command) {
+            case ListCommand.Sorted sorted ->
+                throw new IllegalArgumentException("it has only one partition: " + sorted);
             case ListCommand.Keys keys -> {
                 // Values are read by the loop of their partition, so it only matters whether there are any.
                 int maxKeys = keys.values() ? 1 : Math.min(keys.limit(), MAX_KEYS_PER_PARTITION);

@@ -1,0 +1,172 @@
+package dev.gramme.protocol.replica;
+
+import dev.gramme.model.document.DocumentState;
+import dev.gramme.model.request.KeyRange;
+import dev.gramme.model.ring.FullName;
+import dev.gramme.model.table.ItemPositions;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.model.version.Version;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.StateDigest;
+import dev.gramme.protocol.message.ListReply;
+import dev.gramme.protocol.message.ListRequest;
+import dev.gramme.protocol.message.ReplicaStatus;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The {@linkplain ItemPositions positions} of one partition key's items at this replica, in memory.
+ *
+ * <p>If they outgrow its limit, the view keeps only a <em>window</em> of consecutive positions. It first gives up those
+ * before the start of the listing for which it was made, and then the farthest ones.
+ */
+final class SortedView {
+    /** The heap that an empty view takes, and each item apart from its bytes. */
+    private static final int VIEW_BYTES = 1_024;
+
+    private static final int ITEM_BYTES = 180;
+    private static final int MAX_PAGE_BYTES = 128 << 10;
+
+    /**
+     * An item in a view.
+     *
+     * @param position null if the item is deleted or lacks the attribute
+     * @param digest of its versions; 0 if it is deleted, or if its table is strong
+     */
+    record Row(Bytes sort, @Nullable Bytes position, long digest) {
+        static Row of(FullName name, VersionSet state, ListRequest.Sorted order, long wallMillis) {
+            ConflictPolicy policy = order.isMerged() ? ConflictPolicy.MERGE : ConflictPolicy.STRONG;
+            Version value = DocumentState.resolve(state, policy, wallMillis)
+                    .unexpired(wallMillis)
+                    .latestValue();
+            FullName position = value == null
+                    ? null
+                    : ItemPositions.ofStored(name, value.content().value(), order.attribute());
+            // Tombstones and expired items must not count: a new view does not read them, and a purge tells no view.
+            boolean counts = order.isMerged()
+                    && state.values().stream().anyMatch(each -> each.content().expiresMillis() == 0);
+            long digest = counts ? StateDigest.of(new VersionSet(state.context(), state.siblings())) : 0;
+            return new Row(name.sort(), position == null ? null : position.sort(), digest);
+        }
+
+        int sizeBytes() {
+            return ITEM_BYTES + sort.size() + (position == null ? 0 : position.size());
+        }
+    }
+
+    private final KeyRange madeFor;
+    private final long maxBytes;
+    private final Map<Bytes, Row> bySort = new TreeMap<>();
+    private final NavigableMap<Bytes, Row> byPosition = new TreeMap<>();
+
+    /** The window, from its lowest position to the first one above it; null if there is none. */
+    private Bytes from = Bytes.EMPTY;
+
+    private @Nullable Bytes to;
+    private boolean isWhole = true;
+    private long digest;
+    private long rowBytes;
+
+    SortedView(KeyRange madeFor, long maxBytes) {
+        this.madeFor = madeFor;
+        this.maxBytes = maxBytes;
+    }
+
+    long sizeBytes() {
+        return VIEW_BYTES + madeFor.from().sizeBytes() + rowBytes;
+    }
+
+    /** Replaces what the view knows of an item. */
+    void put(Row row) {
+        if (bySort.get(row.sort) instanceof Row before) {
+            remove(before);
+        }
+
+        Bytes position = row.position;
+        if (position == null ? isWhole && row.digest != 0 : isInWindow(position)) {
+            bySort.put(row.sort, row);
+            digest += row.digest;
+            rowBytes += row.sizeBytes();
+            if (position != null) {
+                byPosition.put(position, row);
+            }
+            shrink();
+        }
+    }
+
+    private boolean isInWindow(Bytes position) {
+        return position.compareTo(from) >= 0 && (to == null || position.compareTo(to) < 0);
+    }
+
+    private void remove(Row row) {
+        bySort.remove(row.sort);
+        digest -= row.digest;
+        rowBytes -= row.sizeBytes();
+        if (row.position != null) {
+            byPosition.remove(row.position);
+        }
+    }
+
+    private void shrink() {
+        if (isWhole && rowBytes > maxBytes) {
+            isWhole = false;
+            // These were kept only for the digest.
+            bySort.values().stream()
+                    .filter(row -> row.position == null)
+                    .toList()
+                    .forEach(this::remove);
+        }
+        while (rowBytes > maxBytes && byPosition.size() > 1) {
+            boolean dropsLowest = madeFor.backwards()
+                    ? nameOf(byPosition.lastKey()).compareTo(madeFor.start()) < 0
+                    : nameOf(byPosition.firstKey()).compareTo(madeFor.start()) < 0;
+            if (dropsLowest) {
+                from = byPosition.firstKey().next();
+                remove(byPosition.firstEntry().getValue());
+            } else {
+                to = byPosition.lastKey();
+                remove(byPosition.lastEntry().getValue());
+            }
+        }
+    }
+
+    private FullName nameOf(Bytes position) {
+        return new FullName(madeFor.prefix(), position);
+    }
+
+    /** Returns null if the window does not have the beginning of the page. */
+    ListReply.@Nullable Sorted page(ListRequest.Sorted request) {
+        KeyRange range = request.range();
+        Bytes low = range.from().sort();
+        Bytes high = range.to() instanceof FullName end && end.isRecord() ? end.sort() : null;
+        boolean hasLow = from.compareTo(low) <= 0;
+        boolean hasHigh = to == null || (high != null && high.compareTo(to) <= 0);
+        if (!(range.backwards() ? hasHigh : hasLow)) {
+            return null;
+        }
+        NavigableSet<Bytes> all = between(low, high);
+        Iterator<Bytes> left = range.backwards() ? all.descendingIterator() : all.iterator();
+        List<Bytes> page = new ArrayList<>();
+        for (int bytes = 0;
+                left.hasNext() && page.size() < Math.max(1, request.maxKeys()) && bytes < MAX_PAGE_BYTES; ) {
+            page.add(left.next());
+            bytes += page.getLast().size();
+        }
+        boolean hasMore = left.hasNext() || !hasLow || !hasHigh;
+        return hasMore && page.isEmpty()
+                ? null
+                : new ListReply.Sorted(request.id(), ReplicaStatus.OK, page, hasMore, isWhole ? digest | 1 : 0);
+    }
+
+    private NavigableSet<Bytes> between(Bytes low, @Nullable Bytes high) {
+        NavigableSet<Bytes> above = byPosition.navigableKeySet().tailSet(low, true);
+        return high == null ? above : above.headSet(high.compareTo(low) < 0 ? low : high, false);
+    }
+}
