@@ -1,16 +1,15 @@
 package dev.gramme.runtime.loops;
 
 import dev.gramme.protocol.core.reads.ReadLane;
+import io.vertx.core.Context;
+import io.vertx.core.Vertx;
 import java.util.EnumMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.Semaphore;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 
 /**
@@ -38,103 +37,104 @@ public final class DiskReaders implements AutoCloseable {
     private static final int IDLE_SECONDS = 30;
     private static final int CLOSE_SECONDS = 5;
 
-    private record Lane(ThreadPoolExecutor threads, Semaphore permits) {}
+    /** How often a pool with queued reads checks whether a slow one holds them up. */
+    private static final int CHECK_MILLIS = 3;
 
-    private final Map<ReadLane, Lane> lanes = new EnumMap<>(ReadLane.class);
+    private final Map<ReadLane, ReaderPool> lanes = new EnumMap<>(ReadLane.class);
     private final Consumer<Throwable> onFailure;
 
-    /** When each read in progress began. */
-    private final Map<Thread, Long> beganNanos = new ConcurrentHashMap<>();
+    /** The permits bound their number. The thread that has worked last is called first, because its caches are warm. */
+    private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
+            0,
+            Integer.MAX_VALUE,
+            IDLE_SECONDS,
+            TimeUnit.SECONDS,
+            new SynchronousQueue<>(),
+            Thread.ofPlatform().name("gramme-read-", 0).daemon().factory(),
+            new ThreadPoolExecutor.DiscardPolicy());
 
-    private final LongAdder smallReads = new LongAdder();
-    private final LongAdder smallReadNanos = new LongAdder();
-
-    private volatile boolean isClosed;
+    private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(
+            1,
+            Thread.ofPlatform().name("gramme-read-timer").daemon().factory(),
+            new ThreadPoolExecutor.DiscardPolicy());
 
     public DiskReaders(long heapBytes, Consumer<Throwable> onFailure) {
         this.onFailure = onFailure;
         int largeReads = Math.clamp(heapBytes / HEAP_BYTES_PER_LARGE_READ, MIN_LARGE_READS, MAX_LARGE_READS);
         for (ReadLane lane : ReadLane.values()) {
-            int width = switch (lane) {
+            int permits = switch (lane) {
                 case SMALL -> SMALL_READS;
                 case RECORDS -> RECORD_READS;
                 case LARGE, BACKGROUND, BULK -> largeReads;
             };
-            String name = "gramme-read-" + lane.name().toLowerCase(Locale.ROOT) + "-";
-            ThreadPoolExecutor threads = new ThreadPoolExecutor(
-                    width,
-                    width,
-                    IDLE_SECONDS,
-                    TimeUnit.SECONDS,
-                    new LinkedBlockingQueue<>(),
-                    Thread.ofPlatform().name(name, 0).daemon().factory(),
-                    new ThreadPoolExecutor.DiscardPolicy());
-            threads.allowCoreThreadTimeOut(true);
-            lanes.put(lane, new Lane(threads, new Semaphore(width)));
+            lanes.put(lane, new ReaderPool(permits, threads, this::checkLater, System::nanoTime));
         }
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored")
+    private void checkLater(Runnable check) {
+        timer.schedule(reportingFailure(check), CHECK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** Runs a read as soon as its lane has a permit. {@link #release} must follow. */
     void submit(ReadLane lane, Runnable read) {
-        Lane chosen = Objects.requireNonNull(lanes.get(lane));
-        chosen.threads.execute(() -> {
-            chosen.permits.acquireUninterruptibly();
-            if (isClosed) {
-                chosen.permits.release();
-                return;
-            }
-            long began = System.nanoTime();
-            beganNanos.put(Thread.currentThread(), began);
+        ReaderPool pool = poolOf(lane);
+        pool.add(reportingFailure(read));
+        dispatch(pool);
+    }
+
+    void release(ReadLane lane) {
+        ReaderPool pool = poolOf(lane);
+        if (pool.release()) {
+            dispatch(pool);
+        }
+    }
+
+    /** An event loop first runs its other requests, so that their reads can share a thread. */
+    private void dispatch(ReaderPool pool) {
+        LoopRequest.runOn(
+                Context.isOnEventLoopThread() ? Vertx.currentContext() : null, reportingFailure(pool::dispatch));
+    }
+
+    private Runnable reportingFailure(Runnable task) {
+        return () -> {
             try {
-                read.run();
+                task.run();
             } catch (RuntimeException | Error failure) {
                 onFailure.accept(failure);
-            } finally {
-                beganNanos.remove(Thread.currentThread());
-                if (lane == ReadLane.SMALL) {
-                    smallReadNanos.add(System.nanoTime() - began);
-                    smallReads.increment();
-                }
             }
-        });
+        };
     }
 
     /** The age of the oldest read in progress; 0 if there is none. */
     public long oldestReadNanos() {
-        long nowNanos = System.nanoTime();
-        long oldest = 0;
-        for (long began : beganNanos.values()) {
-            oldest = Math.max(oldest, nowNanos - began);
-        }
-        return oldest;
+        return lanes.values().stream()
+                .mapToLong(ReaderPool::oldestReadNanos)
+                .max()
+                .orElse(0);
     }
 
     public long smallReads() {
-        return smallReads.sum();
+        return poolOf(ReadLane.SMALL).endedReads();
     }
 
     /** The time that all {@link #smallReads} have taken together. */
     public long smallReadNanos() {
-        return smallReadNanos.sum();
+        return poolOf(ReadLane.SMALL).endedNanos();
     }
 
-    void release(ReadLane lane) {
-        Objects.requireNonNull(lanes.get(lane)).permits.release();
+    private ReaderPool poolOf(ReadLane lane) {
+        return Objects.requireNonNull(lanes.get(lane));
     }
 
     /** Waits for the reads that have begun. They are not interrupted, because that would close their files. */
     @Override
     public void close() {
-        isClosed = true;
-        for (Lane lane : lanes.values()) {
-            // The loops return no permits any more. Each waiting thread passes this one on as it gives up.
-            lane.permits.release();
-            lane.threads.shutdown();
-        }
+        lanes.values().forEach(ReaderPool::close);
+        timer.shutdown();
+        threads.shutdown();
         try {
-            for (Lane lane : lanes.values()) {
-                lane.threads.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS);
-            }
+            threads.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

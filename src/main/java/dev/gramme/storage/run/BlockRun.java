@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A sorted run of a partition's file. It is an MVStore map of its own, whose values are called <em>pages</em>: the
  * compressed {@linkplain Block blocks} of entries, each under the lowest key of its range, then the Bloom filters, the
- * {@link ParentFilters}, the {@link RunSummary}, and the {@linkplain #endOfStretch stretches}. {@link RunWriter} writes it once, and it never
- * changes.
+ * {@link ParentFilters}, the {@link RunSummary}, and the {@linkplain #endOfStretch stretches}. {@link RunWriter}
+ * writes it once, and it never changes.
  *
  * <p>No block spans two sections, and each block names the start of the next, so a missing block makes a read fail.
  */
