@@ -295,7 +295,7 @@ public final class DataPlane {
             }
         }
         parts.outbox.eventEnded();
-        nextTick.eventEnded(event, done.isEmpty(), parts.tasks.isAnyBusy(), context.nanos());
+        nextTick.eventEnded(event, done.isEmpty(), parts.tasks::isAnyBusy, context.nanos());
         return done;
     }
 

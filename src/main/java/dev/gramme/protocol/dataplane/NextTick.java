@@ -4,6 +4,7 @@ import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.BackgroundBudgets;
 import dev.gramme.protocol.message.Message;
+import java.util.function.BooleanSupplier;
 
 /**
  * Decides when a data plane needs its next tick, the timer event that drives its timeouts and background work. Without
@@ -84,14 +85,14 @@ final class NextTick {
      * @param isBusy describes the plane: something is still in progress that needs frequent ticks. Both are true if,
      *     for example, a tick finds that a request is still waiting for its replies
      */
-    void eventEnded(DataEvent event, boolean isIdle, boolean isBusy, long nowNanos) {
+    void eventEnded(DataEvent event, boolean isIdle, BooleanSupplier isBusy, long nowNanos) {
         boolean isTick = event instanceof DataEvent.Tick;
         // Every event keeps the plane awake, except a tick that did nothing: if that did too, the plane would never
         // rest. The very first event always does, to initialize awakeUntilNanos.
         if (!isTick || !isIdle || !started) {
             stayAwake(isRequest(event) ? AWAKE_AFTER_REQUEST_NANOS : AWAKE_NANOS, nowNanos);
         }
-        boolean isAwake = isBusy || isWorkHeldBack || nowNanos - awakeUntilNanos < 0;
+        boolean isAwake = isWorkHeldBack || nowNanos - awakeUntilNanos < 0 || isBusy.getAsBoolean();
         long next = nowNanos + (isAwake ? BUSY_INTERVAL_NANOS : IDLE_INTERVAL_NANOS);
         // A tick (or the first event) schedules the next tick afresh. Any other event may only bring it forward, or a
         // steady stream of events would postpone it forever.

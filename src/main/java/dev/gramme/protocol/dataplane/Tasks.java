@@ -22,7 +22,7 @@ final class Tasks {
         return this;
     }
 
-    /** @param isBusy whether the task needs frequent ticks now; called after each event */
+    /** @param isBusy whether the task needs frequent ticks now; asked only when the plane would otherwise rest */
     Tasks add(Consumer<EventContext> tick, BooleanSupplier isBusy) {
         busyChecks.add(isBusy);
         return add(tick);

@@ -25,6 +25,14 @@ final class WaitObserver {
     /** Lengthens the interval, so that an overloaded loop spends only about 1% of its time on samples. */
     private static final long INTERVAL_NANOS_PER_REQUEST = 100_000;
 
+    /**
+     * On a saturated node every request outlasts the interval, and sampling them all would cost throughput. So the age
+     * from which they are sampled grows with their number, up to a limit.
+     */
+    private static final long AGE_NANOS_PER_CLIENT = 2_000_000;
+
+    private static final long MAX_AGE_NANOS = 50_000_000;
+
     /** If a tick is later than this, the loop itself was held up: by its queue, the CPU or the garbage collector. */
     private static final long LATE_TICK_NANOS = 10_000_000;
 
@@ -118,9 +126,10 @@ final class WaitObserver {
             return;
         }
         sampledNanos = nowNanos;
+        long ageNanos = Math.clamp(AGE_NANOS_PER_CLIENT * clients.size(), INTERVAL_NANOS, MAX_AGE_NANOS);
         KeyWaits waits = null;
         for (Consumer<?> client : clients.values()) {
-            if (client instanceof TracedRequest<?> request && nowNanos - request.askedNanos() >= INTERVAL_NANOS) {
+            if (client instanceof TracedRequest<?> request && nowNanos - request.askedNanos() >= ageNanos) {
                 waits = waits == null ? plane.waits() : waits;
                 if (request.sample(waits, readyNanos)) {
                     request.waited(Wait.QUEUE, nowNanos);

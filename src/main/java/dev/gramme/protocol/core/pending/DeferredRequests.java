@@ -57,6 +57,9 @@ public final class DeferredRequests<R extends Message.PartitionRequest> {
 
     /** Removes the requests that have waited for {@code ageNanos} or longer. */
     public List<Deferred<R>> removeOlderThan(long ageNanos, long nowNanos) {
+        if (held.isEmpty()) {
+            return List.of();
+        }
         List<Deferred<R>> old = held.values().stream()
                 .filter(each -> nowNanos - each.sinceNanos() >= ageNanos)
                 .toList();
