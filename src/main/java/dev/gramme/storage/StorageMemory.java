@@ -18,8 +18,8 @@ public record StorageMemory(long stateCacheBytes, long openFileBytes, long unflu
     private static final long MIN_SEGMENT_BYTES = 4 * MEGABYTE;
     private static final long MAX_SEGMENT_BYTES = 32 * MEGABYTE;
     private static final long MAX_QUEUED_BYTES = 256 * MEGABYTE;
-    /** An offset takes 8 bytes, and a page about 5,000. */
-    private static final int PAGE_BYTES_PER_OFFSET_BYTE = 600;
+    /** An offset takes 8 bytes, and a page about 2,500. */
+    private static final int PAGE_BYTES_PER_OFFSET_BYTE = 300;
 
     public StorageMemory {
         if (stateCacheBytes < 0 || openFileBytes < 0 || unflushedBytes < 1 || queuedBytes < 1) {

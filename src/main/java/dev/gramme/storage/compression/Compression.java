@@ -10,6 +10,8 @@ import org.h2.compress.CompressLZF;
  * follow as they are. Not thread-safe.
  */
 public final class Compression {
+    /** Expanding keeps no state. */
+    private static final CompressLZF EXPANDER = new CompressLZF();
 
     private static final int MIN_BYTES = 64;
     /** After inputs that did not compress, up to this many further ones are stored without an attempt. */
@@ -56,6 +58,8 @@ public final class Compression {
         if (length == 0) {
             return in;
         }
-        return ByteBuffer.wrap(LzfDecoder.decode(packed, Integer.BYTES, length));
+        byte[] bytes = new byte[length];
+        EXPANDER.expand(packed, Integer.BYTES, in.remaining(), bytes, 0, length);
+        return ByteBuffer.wrap(bytes);
     }
 }

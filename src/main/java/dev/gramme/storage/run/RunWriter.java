@@ -20,6 +20,8 @@ import java.util.stream.LongStream;
 final class RunWriter {
     /** A block ends when it has this size before compression. A larger entry gets a block of its own. */
     private static final int BLOCK_BYTES = 8 << 10;
+    /** The same for the states by token, of which a get wants only one. */
+    private static final int STATE_BLOCK_BYTES = 4 << 10;
     /** A shorter {@linkplain Run#endOfStretch stretch} is not recorded, because it hardly fills a block. */
     private static final int MIN_STRETCH_ENTRIES = 128;
 
@@ -75,6 +77,7 @@ final class RunWriter {
         if (Arrays.compareUnsigned(lastKey, entry.key()) >= 0) {
             throw new IllegalArgumentException("the key " + StateFormat.fingerprint(entry.key()) + " is out of order");
         }
+        int blockBytes = section == Section.STATES ? STATE_BLOCK_BYTES : BLOCK_BYTES;
         int shared = Arrays.mismatch(lastKey, entry.key());
         // The first byte of a key is its section, so this entry begins a new one.
         if (shared == 0) {
@@ -82,7 +85,7 @@ final class RunWriter {
             endStretch();
             compression.forgetFailures();
             sections |= 1 << section.ordinal();
-        } else if (block.size() >= BLOCK_BYTES || entry.bytes() >= BLOCK_BYTES) {
+        } else if (block.size() >= blockBytes || entry.bytes() >= blockBytes) {
             // The shortest key that separates the two.
             endBlock(Arrays.copyOf(entry.key(), shared + 1));
         }
