@@ -26,6 +26,7 @@ final class LinkMap {
     private static final int MAX_DOWN_SECONDS = 8;
 
     private static final double HARMLESS_TROUBLE = 0.25;
+    private static final int MIN_PINGS = Vitals.WINDOW_SECONDS / 2;
     private static final int MAX_FINDINGS = 3;
 
     /** The connection that one node opens to another. */
@@ -101,7 +102,7 @@ final class LinkMap {
 
     private boolean isBad(PeerView view) {
         return view.downSeconds() >= MAX_DOWN_SECONDS
-                || Outliers.isMuchSlower(excessMillis(view), usualMillis)
+                || (view.pings() >= MIN_PINGS && Outliers.isMuchSlower(excessMillis(view), usualMillis))
                 || Outliers.standsOut(view.troubledShare(), HARMLESS_TROUBLE, usualTrouble);
     }
 

@@ -16,6 +16,8 @@ final class PeerHistory {
     private final Samples troubledNanos = new Samples(Vitals.WINDOW_SECONDS);
     private final Samples avoidedNanos = new Samples(Vitals.WINDOW_SECONDS);
     private final ArrayDeque<Long> restartNanos = new ArrayDeque<>();
+    private final Samples pings = new Samples(Vitals.WINDOW_SECONDS);
+    private long lastRoundTripNanos;
     private long knownBootId;
     private long connections;
     private long downSeconds;
@@ -34,6 +36,8 @@ final class PeerHistory {
         downSeconds = status.connected() ? 0 : downSeconds + 1;
         troubledNanos.add(isLate || wasLost ? SECOND_NANOS : 0, nowNanos);
         avoidedNanos.add(isAvoided ? SECOND_NANOS : 0, nowNanos);
+        pings.add(status.roundTripNanos() == lastRoundTripNanos ? 0 : 1, nowNanos);
+        lastRoundTripNanos = status.roundTripNanos();
         if (status.connected()) {
             roundTripNanos.add(status.roundTripNanos(), nowNanos);
         }
@@ -44,7 +48,8 @@ final class PeerHistory {
                 downSeconds,
                 status.connected() ? null : status.lastError(),
                 restarts(nowNanos),
-                siteMillis);
+                siteMillis,
+                pings.sum());
     }
 
     /** The time for which the peer was stopped says nothing about the link. */

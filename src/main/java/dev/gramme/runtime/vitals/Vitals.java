@@ -65,6 +65,7 @@ public record Vitals(
      * @param error why there is no connection; null if there is one
      * @param restarts of the peer in the last five minutes; 0 unless the latest lies in the window
      * @param siteMillis the configured round trip to the peer's site; 0 within a site
+     * @param pings the number of seconds with a new round trip. It is low for the quiet links of a large cluster
      */
     @RegisterForReflection
     @JsonInclude(JsonInclude.Include.NON_DEFAULT)
@@ -75,5 +76,6 @@ public record Vitals(
             long downSeconds,
             @Nullable String error,
             int restarts,
-            int siteMillis) {}
+            int siteMillis,
+            long pings) {}
 }

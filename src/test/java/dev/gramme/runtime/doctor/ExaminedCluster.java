@@ -149,7 +149,7 @@ public final class ExaminedCluster {
     }
 
     private Map<String, Vitals.PeerView> peersOf(String from) {
-        Vitals.PeerView healthy = new Vitals.PeerView(0.2, 0, 0, 0, null, 0, 0);
+        Vitals.PeerView healthy = new Vitals.PeerView(0.2, 0, 0, 0, null, 0, 0, 20);
         return NODES.stream()
                 .filter(to -> !to.equals(from))
                 .collect(Collectors.toMap(to -> to, to -> links.getOrDefault(from + ">" + to, healthy)));

@@ -109,7 +109,7 @@ class RulesTest {
                 yield "n2 is degraded: it was paused 33% of the time";
             }
             case BAD_LINK -> {
-                cluster.links.put("n3>n2", new Vitals.PeerView(0, 0.5, 0, 10, "refused", 0, 0));
+                cluster.links.put("n3>n2", new Vitals.PeerView(0, 0.5, 0, 10, "refused", 0, 0, 20));
                 yield "n3 has had no connection to n2 for 10 s (refused)";
             }
             case REQUESTS_FAILING -> {
@@ -161,7 +161,7 @@ class RulesTest {
             }
             case NO_REPORT -> {
                 cluster.reports = false;
-                cluster.links.put("n1>n2", new Vitals.PeerView(0.2, 0.1, 0, 0, null, 0, 0));
+                cluster.links.put("n1>n2", new Vitals.PeerView(0.2, 0.1, 0, 0, null, 0, 0, 20));
                 yield "n2 could not be checked";
             }
         };

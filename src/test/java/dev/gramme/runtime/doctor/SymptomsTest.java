@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class SymptomsTest {
-    private static final PeerView SLOW = new PeerView(300, 1, 0, 0, null, 0, 0);
+    private static final PeerView SLOW = new PeerView(300, 1, 0, 0, null, 0, 0, 20);
     private static final String ALL = "n1>n2 n2>n1 n1>n3 n3>n1 n2>n3 n3>n2";
     private static final String TO_N2 = "n1>n2 n3>n2";
 
@@ -42,14 +42,14 @@ class SymptomsTest {
 
     @Test
     void the_links_to_a_dead_member_are_no_finding() {
-        set(TO_N2, new PeerView(0, 1, 0, 60, "refused", 0, 0));
+        set(TO_N2, new PeerView(0, 1, 0, 60, "refused", 0, 0, 20));
         cluster.liveness = "down";
         assertThat(titles()).containsExactly("n2 is down");
     }
 
     @Test
     void a_busy_host_that_delays_all_members_alike_is_no_finding() {
-        set(ALL, new PeerView(40, 0.4, 0.9, 0, null, 0, 0));
+        set(ALL, new PeerView(40, 0.4, 0.9, 0, null, 0, 0, 20));
         cluster.pausedShare = 0.4;
         cluster.pausedShareOfOthers = 0.2;
         assertThat(titles()).isEmpty();
@@ -57,13 +57,13 @@ class SymptomsTest {
 
     @Test
     void a_member_that_requests_avoid_is_named_although_no_client_suffers() {
-        set(TO_N2, new PeerView(0.2, 0, 0.9, 0, null, 0, 0));
+        set(TO_N2, new PeerView(0.2, 0, 0.9, 0, null, 0, 0, 20));
         assertThat(titles()).singleElement().asString().contains("n2", "avoided it 90%");
     }
 
     @Test
     void errors_and_restarts_of_a_member_are_one_finding() {
-        set(TO_N2, new PeerView(0.2, 0, 0, 0, null, 3, 0));
+        set(TO_N2, new PeerView(0.2, 0, 0, 0, null, 3, 0, 20));
         cluster.errors = 7;
         assertThat(cluster.findings()).first().asString().contains("7 mishaps", "restarted 3 times");
     }
@@ -77,15 +77,15 @@ class SymptomsTest {
 
     @Test
     void a_quick_restart_is_mentioned() {
-        set(TO_N2, new PeerView(0.2, 0, 0, 0, null, 1, 0));
+        set(TO_N2, new PeerView(0.2, 0, 0, 0, null, 1, 0, 20));
         assertThat(titles()).containsExactly("n2 restarted a moment ago");
     }
 
     @Test
     void a_steady_link_that_is_far_slower_than_the_others_is_named_unless_it_joins_sites() {
-        set("n1>n3", new PeerView(60, 0, 0, 0, null, 0, 50));
+        set("n1>n3", new PeerView(60, 0, 0, 0, null, 0, 50, 20));
         assertThat(titles()).isEmpty();
-        set("n1>n3", new PeerView(60, 0, 0, 0, null, 0, 0));
+        set("n1>n3", new PeerView(60, 0, 0, 0, null, 0, 0, 20));
         assertThat(titles()).containsExactly("The link from n1 to n3 is slow or unsteady");
     }
 
@@ -123,5 +123,11 @@ class SymptomsTest {
         logSlowRequests(5, "lock");
         cluster.requests = new Vitals.Requests(548, 12, 0);
         assertThat(cluster.findings()).singleElement().asString().contains("keys of bank that other transactions");
+    }
+
+    @Test
+    void one_slow_ping_on_a_quiet_link_is_no_finding() {
+        set("n1>n3", new PeerView(60, 0, 0, 0, null, 0, 0, 1));
+        assertThat(titles()).isEmpty();
     }
 }

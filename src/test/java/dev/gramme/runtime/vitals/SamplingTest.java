@@ -105,6 +105,6 @@ class SamplingTest {
         assertThat(history.sample(peer(false, 0, 1, 0), 1, 300, false, 0).troubledShare())
                 .isPositive();
         assertThat(history.sample(peer(true, 300_000_000, 2, 0), 2, 300, false, SECOND))
-                .isEqualTo(new Vitals.PeerView(300, 0, 0, 0, null, 1, 300));
+                .isEqualTo(new Vitals.PeerView(300, 0, 0, 0, null, 1, 300, 1));
     }
 }
