@@ -19,8 +19,8 @@ import dev.gramme.protocol.core.ReadResult;
  *
  * <p>So a put that may be hedged is forwarded as an <em>offer</em>, which ends at the time of the hedge. The receiver
  * declines an offer that has ended, and the sender does not answer its client while another offer is open. A copy is
- * thus taken only before the client can have written anything newer. If its version is then held up, the key recognises it
- * among its {@link dev.gramme.model.version.ResentWrites}.
+ * thus taken only before the client can have written anything newer. If its version is then held up, the key recognises
+ * it among its {@link dev.gramme.model.version.ResentWrites}.
  *
  * <p>If the receiver's clock is ahead, it declines needlessly, and gets the put again without an offer. If it is
  * behind, offers last that much longer, but the time of a newer version ends them too.
