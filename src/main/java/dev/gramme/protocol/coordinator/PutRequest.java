@@ -21,6 +21,7 @@ import dev.gramme.model.version.Content;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.LocalReplica;
 import dev.gramme.protocol.core.ReadResult;
+import dev.gramme.protocol.deletion.BackgroundDelete;
 import java.util.List;
 
 /**
@@ -110,7 +111,8 @@ public record PutRequest(ReplyTarget replyTarget, ClientWrite write, int partiti
     public boolean freesSpace() {
         return write instanceof PutCommand put
                 && switch (put.action()) {
-                    case Action.Put(Content content) -> content.tombstone();
+                    case Action.Put(Content content) ->
+                        content.tombstone() || key().bucket().equals(BackgroundDelete.JOBS_BUCKET);
                     case Action.ItemChange change -> ProposedItemWrite.deletes(change);
                     case Action.Read read -> true;
                     case Action.Release release -> true;

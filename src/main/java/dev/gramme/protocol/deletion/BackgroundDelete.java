@@ -32,6 +32,9 @@ public record BackgroundDelete(
         KeyRange left,
         long deleted,
         String problem) {
+    /** The bucket that holds the job records. Full nodes store them too, because they need deletes to shrink. */
+    public static final String JOBS_BUCKET = "gramme-deletes";
+
     /** The order of the constants is part of the format of records. */
     public enum State {
         RUNNING,

@@ -28,7 +28,7 @@ import java.util.function.Consumer;
  */
 public final class BackgroundDeletes {
     /** The key whose siblings are the {@linkplain DeleteJobs records}. */
-    public static final Key RECORDS = Key.of("gramme-deletes", "records");
+    public static final Key RECORDS = Key.of(BackgroundDelete.JOBS_BUCKET, "records");
 
     /** The most deletes that can run in the cluster at the same time. */
     static final int MAX_RUNNING = 16;

@@ -24,6 +24,7 @@ import dev.gramme.protocol.core.PurgeFences;
 import dev.gramme.protocol.core.ReadResult;
 import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.core.WriteResult;
+import dev.gramme.protocol.deletion.BackgroundDelete;
 import dev.gramme.protocol.message.ListReply;
 import dev.gramme.protocol.message.ListRequest;
 import dev.gramme.protocol.message.ReplicaStatus;
@@ -144,6 +145,9 @@ public final class Replica implements LocalReplica {
         }
         if (!takesDeletes()) {
             return false;
+        }
+        if (key.bucket().equals(BackgroundDelete.JOBS_BUCKET)) {
+            return true;
         }
         int partition = cluster.partitionOf(key);
         VersionSet held = cluster.owns(self, partition) ? stateView.owned(partition, key) : VersionSet.EMPTY;

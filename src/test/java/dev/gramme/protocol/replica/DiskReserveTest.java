@@ -14,6 +14,7 @@ import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.dataplane.MiniCluster;
+import dev.gramme.protocol.deletion.BackgroundDeletes;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -69,6 +70,15 @@ class DiskReserveTest {
         cluster.bucket("b", ConflictPolicy.STRONG);
         cluster.owners(KEY).subList(1, 3).forEach(cluster::fillUpToReserve);
         assertRefusesPut();
+    }
+
+    @Test
+    void a_full_cluster_stores_the_record_of_a_background_delete() {
+        cluster.ids.forEach(cluster::fillUpToReserve);
+        Key jobs = BackgroundDeletes.RECORDS;
+
+        assertThat(cluster.put(cluster.nonOwner(jobs), cluster.command(jobs, CausalContext.EMPTY, "job")))
+                .isInstanceOf(PutOutcome.Written.class);
     }
 
     private void assertRefusesPut() {
