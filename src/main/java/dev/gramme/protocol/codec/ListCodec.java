@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * dots</i> (the ids of its latest writes). Each {@code write} method has a {@code read} method that must mirror it.
  *
  * <p>Since wire format {@link Formats#RECORDS}, a listing can include records. Names then have two parts, and a page
- * has the digest and possibly the state of each record. Since {@link Formats#STRONG_PAGES}, other keys can have them too.
+ * has the digest and possibly the state of each record. Since {@link Formats#STRONG_PAGES}, other keys can have them
+ * too.
  */
 public final class ListCodec {
     /** An empty name, and a flag. */

@@ -1,7 +1,8 @@
 /**
  * Coordinates listings. A page covers one partition: {@code Pages} begins it, {@code ListOperation} merges the pages of
  * R owners, and {@code PageCompletion} gets the keys on which they differ. The values of a strong bucket are compared
- * at an owner ({@code StrongPage}, {@code ForwardedPage}). {@code SurveyOperation} lists many sparse partitions at once.
+ * at an owner ({@code StrongPage}, {@code ForwardedPage}). {@code SurveyOperation} lists many sparse partitions at
+ * once.
  */
 @NullMarked
 package dev.gramme.protocol.coordinator.list;
