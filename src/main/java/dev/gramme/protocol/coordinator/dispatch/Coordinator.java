@@ -53,7 +53,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A request becomes an {@link Operation}, to which the coordinator passes all later events:
  *
  * <ul>
- *   <li>A get becomes a {@link GetOperation}, and a listing a {@link ListOperation} or a {@link DotsOperation}.
+ *   <li>A get becomes a {@link GetOperation}, and a listing begins in {@link Pages} or a {@link SurveyOperation}.
  *   <li>A put becomes a {@code PutOperation} if this node is the best one to coordinate it, and otherwise a
  *       {@link ForwardedPut}, which sends it to a node that calls {@link #coordinatePut}.
  *   <li>A request that this node coordinates in a strong bucket goes to the {@link Proposer}.
