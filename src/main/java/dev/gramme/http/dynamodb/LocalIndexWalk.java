@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * Serves a Query of a local index with {@code ConsistentRead}. Index entries are written asynchronously, so it uses
  * {@linkplain dev.gramme.model.request.ListCommand.Sorted sorted listings} of the table instead.
  *
- * <p>Those are unavailable while too many owners run an older version, or hold different items of an always-writable
- * table. The rest of the page then comes from a {@link SortingWalk}, whose reads also repair the difference.
+ * <p>Those are unavailable while too many owners run an older version, or hold different items that the others
+ * can't settle. The rest of the page then comes from a {@link SortingWalk}, whose reads also repair the difference.
  */
 final class LocalIndexWalk implements Walk {
     /** Owners also differ for a moment during each write, so another attempt often succeeds. */
@@ -66,7 +66,7 @@ final class LocalIndexWalk implements Walk {
             if (failed.failure() != Failure.UNAVAILABLE) {
                 throw ProblemReply.of(failed.failure(), failed.detail()).toException();
             }
-            if (++refusals == MAX_REFUSALS || !stored.table().isAlwaysWritable()) {
+            if (++refusals == MAX_REFUSALS) {
                 fallback = startFallback.apply(remaining);
             }
             return Stream.empty();

@@ -4,8 +4,10 @@ import dev.gramme.model.document.DocumentState;
 import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.ring.FullName;
 import dev.gramme.model.table.ItemPositions;
+import dev.gramme.model.version.Ballot;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.model.version.Register;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateDigest;
@@ -38,7 +40,7 @@ final class SortedView {
      * An item in a view.
      *
      * @param position null if the item is deleted or lacks the attribute
-     * @param digest of its versions; 0 if it is deleted, or if its table is strong
+     * @param digest of its versions; 0 if it is deleted
      */
     record Row(Bytes sort, @Nullable Bytes position, long digest) {
         static Row of(FullName name, VersionSet state, ListRequest.Sorted order, long wallMillis) {
@@ -50,10 +52,17 @@ final class SortedView {
                     ? null
                     : ItemPositions.ofStored(name, value.content().value(), order.attribute());
             // Tombstones and expired items must not count: a new view does not read them, and a purge tells no view.
-            boolean counts = order.isMerged()
-                    && state.values().stream().anyMatch(each -> each.content().expiresMillis() == 0);
-            long digest = counts ? StateDigest.of(new VersionSet(state.context(), state.siblings())) : 0;
+            boolean counts =
+                    state.values().stream().anyMatch(each -> each.content().expiresMillis() == 0);
+            long digest = counts ? digestOf(state) : 0;
             return new Row(name.sort(), position == null ? null : position.sort(), digest);
+        }
+
+        private static long digestOf(VersionSet state) {
+            Ballot accepted = Register.of(state).accepted();
+            return StateDigest.of(new VersionSet(state.context(), state.siblings()))
+                    ^ accepted.time()
+                    ^ accepted.actor();
         }
 
         int sizeBytes() {

@@ -23,6 +23,7 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
+import dev.gramme.protocol.message.VoteRequest;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -56,10 +57,29 @@ class SortedListingTest {
     }
 
     @Test
+    void a_write_that_only_one_owner_has_accepted_does_not_hide_the_item() {
+        fill(ConflictPolicy.STRONG);
+        moveWithoutSelf(ConflictPolicy.STRONG);
+        nodes.down(self);
+        nodes.lost = flight -> flight.message() instanceof VoteRequest.Accept;
+        nodes.send(other, nodes.command(key("was30"), CausalContext.EMPTY, "{}"));
+        nodes.pass(6_000);
+        NodeId doubtful = nodes.ids.stream()
+                .filter(id -> MiniCluster.texts(nodes.held(id, key("was30"))).contains("{}"))
+                .findFirst()
+                .orElseThrow();
+        nodes.heal();
+        nodes.down(doubtful.equals(other) ? nodes.ids.get(1) : other);
+
+        assertThat(list(1)).isInstanceOf(ListOutcome.Failed.class);
+    }
+
+    @Test
     void an_always_writable_table_is_sorted_only_while_its_owners_agree() {
         fill(ConflictPolicy.MERGE);
         assertThat(names(list(1))).containsExactly("was10");
         moveWithoutSelf(ConflictPolicy.MERGE);
+        nodes.down(nodes.ids.get(1));
 
         assertThat(list(1)).isInstanceOf(ListOutcome.Failed.class);
         nodes.pass(500);
@@ -71,7 +91,6 @@ class SortedListingTest {
         nodes.down(self);
         put(policy, "was30", 5);
         nodes.heal();
-        nodes.down(nodes.ids.get(1));
     }
 
     @Test

@@ -298,7 +298,7 @@ final class ListOperation extends Operation {
     private void merge(List<ListReply> replies, EventContext event) {
         switch (command) {
             case ListCommand.Keys keys -> mergeKeys(keys, replies, event);
-            case ListCommand.Sorted sorted -> mergeSorted(new SortedPage(sorted, replies), event);
+            case ListCommand.Sorted sorted -> mergeSorted(sorted, replies, event);
             case ListCommand.Buckets ignored -> {
                 if (replies.getFirst() instanceof ListReply.Buckets page) {
                     answer(new ListOutcome.Buckets(page.page()), event);
@@ -307,7 +307,8 @@ final class ListOperation extends Operation {
         }
     }
 
-    private void mergeSorted(SortedPage page, EventContext event) {
+    private void mergeSorted(ListCommand.Sorted sorted, List<ListReply> replies, EventContext event) {
+        SortedPage page = new SortedPage(sorted, replies);
         if (hasEnoughPages() && page.isReliable(event.cluster())) {
             isAnswered = true;
             receiver.merged(
@@ -315,9 +316,18 @@ final class ListOperation extends Operation {
                             page.itemsToRead(), needed, PurgeFence.HIGHEST, /* isStrong= */ false, page::arrange),
                     this,
                     event);
-        } else {
-            answerFailed(Failure.UNAVAILABLE, " owners answered, but may hold different items", event);
+        } else if (!hasEnoughPages() || !ListPlan.isStrong(sorted.keys(), event.cluster())) {
+            answerUnreliable(event);
+        } else if (next < candidates.size()) {
+            ask(candidates.get(next++), event);
+            mergeIfEnough(event);
+        } else if (expectedPages(event) == 0) {
+            answerUnreliable(event);
         }
+    }
+
+    private void answerUnreliable(EventContext event) {
+        answerFailed(Failure.UNAVAILABLE, " owners answered, but may hold different items", event);
     }
 
     private void mergeKeys(ListCommand.Keys keys, List<ListReply> replies, EventContext event) {
@@ -349,6 +359,9 @@ final class ListOperation extends Operation {
         if (event.nanos() >= deadlineNanos) {
             event.out().count(MetricEvent.REQUEST_TIMED_OUT);
             answerFailed(Failure.TIMEOUT, " owners answered before the deadline", event);
+        } else if (hasEnoughPages() && event.nanos() >= wakeNanos()) {
+            // A sorted listing wants the pages of all owners, but does not wait for a slow one.
+            answerUnreliable(event);
         } else if (event.nanos() >= askAgainNanos) {
             askAgain(event);
         } else if (event.nanos() >= hedge.dueNanos()) {

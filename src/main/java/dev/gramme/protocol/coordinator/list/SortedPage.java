@@ -25,8 +25,9 @@ import java.util.stream.Collectors;
  * Turns the owners' {@linkplain ItemPositions positions} into a page of a {@linkplain ListCommand.Sorted sorted
  * listing}. The positions only say which items to read. Each item then takes the place that its value gives it.
  *
- * <p>In a strong table, one of the owners has each acknowledged write or a later one, so no item is missed that has
- * stayed in the range. As in any listing, a write that is in flight or indeterminate may take an item out of it.
+ * <p>In a strong table, one owner may have missed an item's last write, and another may have accepted a later one that
+ * never takes effect. Neither then has the item's position. So the positions of a majority count only if its owners
+ * hold the same versions. Those of all owners always do.
  *
  * <p>In an always-writable table, merging two increments gives an item a position that it has at no owner. So the
  * positions count only if the owners hold the same versions.
@@ -79,7 +80,8 @@ final class SortedPage {
 
     /** Whether {@link #itemsToRead} has all items that belong in the page. */
     boolean isReliable(ClusterState cluster) {
-        return !isMerged(range, cluster)
+        int owners = cluster.view().ring().owners(command.partition()).size();
+        return (!isMerged(range, cluster) && replies.size() >= owners)
                 || replies.size() == 1
                 || replies.stream()
                         .allMatch(reply -> reply.digest() != 0
