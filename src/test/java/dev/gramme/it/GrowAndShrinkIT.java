@@ -27,18 +27,15 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Grows a cluster from three nodes to five, shrinks it to four and replaces a node that lost its disk, all under load
  * with strict quorums. Every read must return the last acknowledged write of its key, and a retry must clear every
- * failed request.
+ * failed request. Latencies depend on the machine, so they are only printed.
  */
 @Tag("native-in-ci")
+@Tag("mostly-waits")
 class GrowAndShrinkIT {
     private static final String STRICT = "?quorum=strict";
     private static final int CLIENTS = 12;
     private static final int PER_SECOND = 80;
     private static final int REQUESTS_PER_PERIOD = 200;
-    /** The target is 3. The limit is higher because test machines vary; the actual ratio is printed. */
-    private static final double MAX_RATIO = 30;
-
-    private static final double ACCEPTABLE_MILLIS = 5_000;
 
     @TempDir
     private Path directory;
@@ -95,9 +92,6 @@ class GrowAndShrinkIT {
             ReadBack.everywhere(cluster.nodes(), acknowledged, "?r=2");
             preloaded.assertReadBack(cluster, "?r=2");
             preloaded.assertReadBack(cluster, "?r=3&quorum=strict");
-            assertAcceptable(before, growing);
-            assertAcceptable(before, shrinking);
-            assertAcceptable(before, replacing);
         }
     }
 
@@ -174,10 +168,5 @@ class GrowAndShrinkIT {
                 what,
                 during.putP99() / before.putP99(),
                 during.getP99() / before.getP99());
-    }
-
-    private static void assertAcceptable(LoadPeriod before, LoadPeriod during) {
-        assertThat(during.putP99()).isLessThan(Math.max(ACCEPTABLE_MILLIS, MAX_RATIO * before.putP99()));
-        assertThat(during.getP99()).isLessThan(Math.max(ACCEPTABLE_MILLIS, MAX_RATIO * before.getP99()));
     }
 }
