@@ -1,61 +1,105 @@
 #!/usr/bin/env bash
-# Makes the fixtures in the directory 3c9524ec beside this script with the program of that commit:
+# Makes the fixtures in the directory 0.6.0 beside this script, from a checkout of that version:
 #
-#   git worktree add --detach ../released 3c9524ec && ../released/gramme --version     # builds it
+#   git worktree add --detach ../released v0.6.0 && ../released/gramme --version     # builds it
 #   src/test/resources/released/make.sh ../released
 #
-# This takes three minutes, and needs the ports 23601 to 23614 of loopback, git, curl 7.75 or later, zip and unzip.
-# The fixtures of 8d6e875 are from the script in commit 85476ebd, those of 4312e567 from the one in 976330dd, those of
-# 976330dd from the one in 70e39fcb, and those of 70e39fcb from the one in 3c9524ec.
-set -eu
+# If the checkout also has a native executable, the nodes and commands use it, which is much faster. The script needs
+# the ports 24801 to 24814 of loopback, curl 7.75 or later, zip and unzip.
+#
+# Earlier fixtures are named after the commit of their release. Each is from this script as of the next release, except
+# that those of 8d6e875 are from commit 85476ebd, and those of 3c9524ec from commit 71917146.
+set -Eeu -o pipefail
 unset CDPATH
 
+version=0.6.0
 released=$(cd "$1" && pwd)
-here=$(cd "$(dirname "$0")" && pwd)/3c9524ec
-mkdir -p "$here"
+fixtures=$(cd "$(dirname "$0")" && pwd)/$version
 work=$(mktemp -d)
-export JAVA_HOME=$("$released/gramme" jdk)
-export GRAMME_JAVA_OPTS="-Xmx256m -XX:TieredStopAtLevel=1"
-gramme() { "$released/gramme" "$@"; }
+out=$work/fixtures
+mkdir "$out"
+fail() { echo "make.sh: $*; the nodes' logs are in $work" >&2; exit 1; }
+trap 'fail "line $LINENO failed, called from ${BASH_LINENO[*]}"' ERR
+
+export LC_ALL=C.UTF-8
+jdk=$("$released/gramme" jdk)
+java=("$jdk/bin/java" -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -XX:MetaspaceSize=64m)
+flags=(-Xmx256m -Dpicocli.usage.width=300)
+gramme() { "${program[@]}" "$@"; }
+use() {
+  program=("$@")
+  [ "$(gramme --version)" = "gramme $version" ] || fail "$* is not a build of version $version"
+}
+use "${java[@]}" "${flags[@]}" -jar "$released/target/quarkus-app/quarkus-run.jar"
+if [ -x "$released/target/gramme-runner" ]; then use "$released/target/gramme-runner" "${flags[@]}"; fi
+
 export GRAMME_KEY=$work/admin.key
 curl() { command curl -H "Authorization: Bearer $(cat "$GRAMME_KEY")" "$@"; }
+# A busy machine makes requests fail. Each write has an idempotency key, so that a retry does not repeat it.
+patiently=(-sSf --retry 120 --retry-delay 1)
+new_id() { od -An -N8 -tx8 /dev/urandom | tr -d ' '; }
+send() {
+  if [[ $* != *Idempotency-Key* ]]; then set -- -H "Idempotency-Key: $(new_id)" "$@"; fi
+  curl "${patiently[@]}" "$@"
+}
+
+# Runs a command until it succeeds.
+await() {
+  local deadline=$((SECONDS + 300))
+  until "$@"; do
+    [ "$SECONDS" -lt "$deadline" ] || fail "waited too long for: $*"
+    sleep 0.3
+  done
+}
 
 declare -A pid
 stop_all() { for each in "${pid[@]}"; do kill -9 "$each" 2>/dev/null || true; done; }
 trap stop_all EXIT
 
-members=n1=127.0.0.1:23611/east,n2=127.0.0.1:23612/west,n3=127.0.0.1:23613/north
-peers=(-- "--members $members" "--members $members" "--members $members" "--seeds 127.0.0.1:23611 --zone east")
-url() { echo "http://127.0.0.1:2360$1"; }
+members=n1=127.0.0.1:24811/east,n2=127.0.0.1:24812/west,n3=127.0.0.1:24813/north
+peers=(-- "--members $members" "--members $members" "--members $members" "--seeds 127.0.0.1:24811 --zone east")
+url() { echo "http://127.0.0.1:2480$1"; }
 
 # start NUMBER FLAGS...
 start() {
   local n=$1
   shift
   # shellcheck disable=SC2086
-  "$released/gramme" server --node-id "n$n" --cluster released --partitions 8 --replicas 3 --loops 1 --data "$work/n$n" \
-    --dynamodb --zone-round-trip 20ms --http "127.0.0.1:2360$n" --bridge "127.0.0.1:2361$n" ${peers[$n]} "$@" \
+  "${program[@]}" server --node-id "n$n" --cluster released --partitions 8 --replicas 3 --loops 1 --data "$work/n$n" \
+    --dynamodb --zone-round-trip 20ms --http "127.0.0.1:2480$n" --bridge "127.0.0.1:2481$n" ${peers[$n]} "$@" \
     >>"$work/n$n.out" 2>&1 &
   pid[$n]=$!
 }
-ready() { until command curl -sf -o /dev/null "$(url "$1")/q/health/ready"; do sleep 0.2; done; }
+ready() { await command curl -sf -o /dev/null "$(url "$1")/q/health/ready"; }
 stop() { kill "${pid[$1]}"; wait "${pid[$1]}" || true; unset "pid[$1]"; }
-crash() { kill -9 "${pid[$1]}"; wait "${pid[$1]}" || true; unset "pid[$1]"; }
-metric() { curl -s "$(url "$1")/q/metrics" | sed -n "s/^$2[^ ]* //p" | awk '{ sum += $1 } END { print int(sum) }'; }
+crash() { kill -9 "${pid[$1]}"; wait "${pid[$1]}" || true; unset "pid[$1]"; } 2>/dev/null
+# answers NODE PATH STATUS
+answers() { [ "$(curl -s -o /dev/null -w '%{http_code}' "$(url "$1")$2")" = "$3" ]; }
+# shows NODE PATH TEXT
+shows() { [[ $(curl -s "$(url "$1")$2") == *"$3"* ]]; }
+# metric NAME OPERATOR NUMBER NODES...: compares the sum over these nodes
+metric() {
+  local n sum
+  sum=$(for n in "${@:4}"; do curl -s "$(url "$n")/q/metrics"; done | awk "/^$1/"' { sum += $NF } END { print int(sum) }')
+  test "$sum" "$2" "$3"
+}
 
 # put NODE BUCKET/KEY VALUE CURL-FLAGS...: prints the context
 put() {
   local to=$1 key=$2 value=$3
   shift 3
-  curl -sf -o /dev/null -D - -X PUT --data-binary "$value" -H 'Content-Type: text/plain' "$@" "$(url "$to")/v1/kv/$key" |
+  send -o /dev/null -D - -X PUT --data-binary "$value" -H 'Content-Type: text/plain' "$@" "$(url "$to")/v1/kv/$key" |
     tr -d '\r' | sed -n 's/^gramme-context: //Ip'
 }
-delete() { curl -sf -X DELETE "$(url "$1")/v1/kv/$2"; }
-bucket() { curl -sf -o /dev/null -X PUT -H 'Content-Type: application/json' -d "$3" "$(url "$1")/v1/buckets/$2"; }
-patch() { curl -sf -X PATCH -H 'Content-Type: application/json' -d "$3" "${@:4}" "$(url "$1")/v1/kv/$2"; }
+# offer NODE BUCKET/KEY VALUE CURL-FLAGS...: a put that may fail
+offer() { curl -s -o /dev/null -X PUT -d "$3" -H 'Content-Type: text/plain' "${@:4}" "$(url "$1")/v1/kv/$2"; }
+delete() { send -X DELETE "$(url "$1")/v1/kv/$2"; }
+bucket() { await curl -sSf -o /dev/null -X PUT -H 'Content-Type: application/json' -d "$3" "$(url "$1")/v1/buckets/$2"; }
+patch() { send -X PATCH -H 'Content-Type: application/json' -d "$3" "${@:4}" "$(url "$1")/v1/kv/$2"; }
 # dynamodb NODE OPERATION JSON
 dynamodb() {
-  command curl -sf -o /dev/null --aws-sigv4 aws:amz:local:dynamodb --user "$AWS_ACCESS_KEY_ID:$AWS_SECRET_ACCESS_KEY" \
+  await command curl -sSf -o /dev/null -H "amz-sdk-invocation-id: $(new_id)" \
+    --aws-sigv4 aws:amz:local:dynamodb --user "$AWS_ACCESS_KEY_ID:$AWS_SECRET_ACCESS_KEY" \
     -H 'Content-Type: application/x-amz-json-1.0' -H "X-Amz-Target: DynamoDB_20120810.$2" -d "$3" "$(url "$1")/"
 }
 # table NAME IS-ALWAYS-WRITABLE [MORE-FIELDS]
@@ -94,13 +138,13 @@ write() {
   put "$a" "sessions/$name-never" "for good" -H 'Gramme-Ttl: never' >/dev/null
   put "$a" "sessions/$name-of-bucket" "for as long as the bucket says" >/dev/null
   put "$a" "sessions/$name-renewed" "for an hour, and then for ten years" -H 'Gramme-Ttl: 3600' >/dev/null
-  curl -sf -X PATCH -H 'Gramme-Ttl: 315360000' "$(url "$b")/v1/kv/sessions/$name-renewed"
+  curl "${patiently[@]}" -X PATCH -H 'Gramme-Ttl: 315360000' "$(url "$b")/v1/kv/sessions/$name-renewed"
   put "$a" "newest/$name" "hidden" >/dev/null
   put "$b" "newest/$name" "shown" >/dev/null
   put "$a" "latest/$name" "beaten" >/dev/null
   put "$b" "latest/$name" "the last one wins" >/dev/null
   put "$a" "bytes/%00%FF%2F%25$name%0A" 'a key of any bytes' >/dev/null
-  printf '\x00\x01\xfe\xff' | curl -sf -X PUT --data-binary @- "$(url "$b")/v1/kv/bytes/$name%E2%82%AC"
+  printf '\x00\x01\xfe\xff' | send -X PUT --data-binary @- "$(url "$b")/v1/kv/bytes/$name%E2%82%AC"
   put "$a" "bytes/$name-empty" '' >/dev/null
   put "$a" "bytes/$name-big" "$(many 'big ' 2000)" >/dev/null
   # The first node owns half of the partitions, so one key of a kind would not be enough.
@@ -110,6 +154,7 @@ write() {
     write_records "$name-$i" "$a" "$b"
     write_items "$name-$i" "$a" "$b"
     write_streamed_keys "$name-$i" "$a" "$b"
+    write_resent "$name-$i" "$a" "$b"
     put "$b" "nearby/$name-$i" "with a local quorum" >/dev/null
   done
 }
@@ -117,10 +162,10 @@ write() {
 write_document() {
   local key=profiles/$1 a=$2 b=$3 context name
   patch "$a" "$key" '{"set":{"/name":"Ann"},"add":{"/items":["tea","milk"]},"increment":{"/visits":1}}'
-  context=$(curl -sf -o /dev/null -D - "$(url "$a")/v1/kv/$key" | tr -d '\r' | sed -n 's/^gramme-context: //Ip')
+  context=$(send -o /dev/null -D - "$(url "$a")/v1/kv/$key" | tr -d '\r' | sed -n 's/^gramme-context: //Ip')
   # Two clients have read the same document, and each writes it back with another name.
   for name in Anna Anne; do
-    curl -sf -X PUT -H 'Content-Type: application/json' -H "Gramme-Context: $context" \
+    send -X PUT -H 'Content-Type: application/json' -H "Gramme-Context: $context" \
       -d '{"items":["tea","milk"],"name":"'$name'","visits":1}' "$(url "$a")/v1/kv/$key"
   done
   patch "$b" "$key" '{"add":{"/items":["jam"]},"discard":{"/items":["tea"]},"increment":{"/visits":2.5}}' \
@@ -135,7 +180,7 @@ write_strong_keys() {
   delete "$b" "$key-deleted"
   # The value is stored outside the runs, and the log has only deltas for the refused write.
   put "$a" "$key-large" "$(many 'large ' 3000)" >/dev/null
-  put "$b" "$key-large" refused -H 'If-None-Match: *' -H 'Idempotency-Key: refused' >/dev/null
+  offer "$b" "$key-large" refused -H 'If-None-Match: *' -H 'Idempotency-Key: refused'
   put "$a" "$key-lease" worker -H 'If-None-Match: *' -H 'Gramme-Ttl: 315360000' >/dev/null
 }
 
@@ -162,11 +207,31 @@ write_items() {
 write_streamed_keys() {
   local a=$2 b=$3
   put "$a" "ledger/$1-ann" '{"sum":100}' >/dev/null
-  curl -sf -o /dev/null -H "Idempotency-Key: transfer of $1" "$(url "$b")/v1/transactions" -d '[
+  send -o /dev/null -H "Idempotency-Key: transfer of $1" "$(url "$b")/v1/transactions" -d '[
     {"op":"patch","bucket":"ledger","key":"'$1'-ann","json":{"increment":{"/sum":-5}}},
     {"op":"put","bucket":"ledger","key":"'$1'-bob","json":{"sum":5}}]'
   patch "$a" "posts/$1" '{"append":{"/tags":["tea","jam"]}}'
   patch "$b" "posts/$1" '{"append":{"/tags":["tea"]}}'
+}
+
+# Two writes that their client has hedged, of which the second replaces the first.
+write_resent() {
+  local context
+  context=$(put "$2" "resent/$1" first -H "$(second_attempt)")
+  put "$3" "resent/$1" second -H "$(second_attempt)" -H "Gramme-Context: $context" >/dev/null
+}
+second_attempt() {
+  local millis
+  millis=$(date +%s%3N)
+  echo "Gramme-Attempt: $millis $((millis + 1)) $((millis + 60000))"
+}
+
+# queue KEY OPERATION COUNT [MORE-FIELDS]: puts or deletes the first records of a key, in one batch
+queue() {
+  local i
+  [ "$(for i in $(seq -w "$3"); do
+    echo '{"op":"'"$2"'","bucket":"queues","key":"'"$1"'","sort":"'"$i"'"'"${4-}"'}'
+  done | curl -s --data-binary @- "$(url 1)/v1/batch?w=3" | grep -c '^{"status":204')" = "$3" ]
 }
 
 # start_transactions CLIENTS: each client keeps its own keys locked most of the time, through the third node
@@ -175,66 +240,67 @@ start_transactions() {
   for client in $(seq "$1"); do
     operations=
     for i in $(seq 10); do operations+=',{"op":"put","bucket":"bank","key":"'$client-$i'","json":{"sum":1}}'; done
-    while true; do curl -s -o /dev/null -d "[${operations#,}]" "$(url 3)/v1/transactions" || true; done &
+    command curl -s -H "Authorization: Bearer $(cat "$GRAMME_KEY")" -d "[${operations#,}]" \
+      "$(url 3)/v1/transactions#[1-1000000]" >/dev/null &
     pid[client$client]=$!
+    sleep 0.2 # so that they are at different steps
   done
-  until curl -sf -o /dev/null "$(url 1)/v1/kv/bank/$1-1"; do sleep 0.1; done
+  await answers 1 "/v1/kv/bank/$1-1" 200
 }
 stop_transactions() { for client in $(seq "$1"); do crash "client$client"; done; }
 
 # list DIRECTORY CLASS ARGUMENTS...: lists a copy of the directory, because opening changes it
 list() {
   cp -r "$1" "$work/listed"
-  "$JAVA_HOME/bin/java" -cp "$classes" "$2" "$work/listed" "${@:3}"
+  "${java[@]}" -cp "$classes" "$2" "$work/listed" "${@:3}"
   rm -r "$work/listed"
 }
 
 # keep NAME DIRECTORY CLASS ARGUMENTS...: packs the directory, and lists it
 keep() {
-  rm -f "$here/$1.zip"
-  (cd "$2" && zip -q -r -9 -X "$here/$1.zip" . -x lock '*.spare')
-  list "${@:2}" >"$here/$1.txt"
+  rm -f "$out/$1.zip"
+  (cd "$2" && zip -q -r -9 -X "$out/$1.zip" . -x lock ballast '*.spare')
+  list "${@:2}" >"$out/$1.txt"
 }
 
-# The listing classes as they were when these fixtures were added: later ones may need classes that the released program
-# does not have.
-mkdir "$work/classes" "$work/sources"
-root=$(git -C "$here" rev-parse --show-toplevel)
-added=$(git -C "$here" log --diff-filter=A --format=%h -1 -- killed.zip)
-parent=tools
-if [ -z "$(git -C "$root" ls-tree "${added:-HEAD}" src/test/java/dev/gramme/tools)" ]; then parent=cli; fi
-for file in project/released/{Listing,Release}.java "$parent"/backup/{Archives,BackupListing}.java \
-  protocol/codec/MessageListing.java; do
-  path=src/test/java/dev/gramme/$file
-  copy=$work/sources/${file##*/}
-  if [ -n "$added" ]; then git -C "$root" show "$added:$path"; else cat "$root/$path"; fi >"$copy"
-done
+# holds NAME PATTERN...: checks that the list has a line for each pattern
+holds() {
+  local pattern
+  for pattern in "${@:2}"; do grep -q -- "$pattern" "$out/$1.txt" || fail "$1.txt has no line with '$pattern'"; done
+}
+
+# The listing classes come from the release too: later ones may need classes that its program does not have.
+tests=$released/src/test/java
 classes="$work/classes:$released/target/quarkus-app/app/gramme.jar:$released/target/quarkus-app/lib/main/*"
-"$JAVA_HOME/bin/javac" -proc:none -d "$work/classes" -cp "$classes" "$work"/sources/*.java \
-  "$released/src/test/java/dev/gramme/protocol/codec/RandomMessages.java"
-"$JAVA_HOME/bin/java" -cp "$classes" dev.gramme.protocol.codec.MessageListing >"$here/messages.txt"
+"$jdk/bin/javac" -J-XX:TieredStopAtLevel=1 -proc:none -d "$work/classes" -cp "$classes" -sourcepath "$tests" \
+  "$tests"/dev/gramme/{tools/backup/BackupListing,protocol/codec/MessageListing}.java
+directory_listing=(dev.gramme.project.released.Listing n1)
+backup_listing=dev.gramme.tools.backup.BackupListing
+"${java[@]}" -cp "$classes" dev.gramme.protocol.codec.MessageListing >"$out/messages.txt"
 
 # Prints the help of a command and of those below it.
 help() {
   local text below
-  text=$(GRAMME_JAVA_OPTS="$GRAMME_JAVA_OPTS -Dpicocli.usage.width=300" gramme "$@" --help)
+  text=$(gramme "$@" --help)
   printf '%s\n' "\$ gramme${*:+ $*} --help" "$text"
   for below in $(sed -n '/^Commands:/,/^$/s/^  \([a-z-]*\) .*/\1/p' <<<"$text"); do
     if [ "$below" != help ]; then help "$@" "$below"; fi
   done
 }
-help >"$here/help.txt"
+help >"$out/help.txt"
 
 # A secured ring of four nodes in three sites, of which the fourth has joined later, and purged tombstones.
 for n in 1 2 3; do start $n --collect-after 2; done
 for n in 1 2 3; do ready $n; done
 gramme key init --data "$work/n1" --out "$GRAMME_KEY"
-for n in 2 3; do until curl -sf -o /dev/null "$(url $n)/v1/keys"; do sleep 0.2; done; done
+for n in 2 3; do await answers $n /v1/keys 200; done
 for name in shop removed; do
   gramme key add $name --bucket 'carts,team-*,orders/ann-*' --right read,write --requests-per-second 500 --url "$(url 2)" >/dev/null
 done
 signing=$(gramme key add tables --right read,write,admin --bucket '*' --dynamodb --url "$(url 1)")
 eval "$(grep '^AWS_' <<<"$signing")"
+await shows 1 /v1/keys '"shop"'
+await shows 3 /v1/keys '"removed"'
 gramme key rotate shop --url "$(url 1)" >/dev/null
 gramme key remove removed --url "$(url 3)"
 bucket 1 latest '{"conflictPolicy":"last-write-wins","w":3}'
@@ -247,45 +313,63 @@ bucket 1 bank '{"consistency":"strong"}'
 bucket 2 ledger '{"consistency":"strong","changes":"history","shards":4}'
 bucket 3 posts '{"conflictPolicy":"merge","changes":"keys","indexes":{"tag":["/tags/~*"]}}'
 bucket 1 nearby '{"quorum":"local"}'
+bucket 1 queues '{"records":true,"conflictPolicy":"last-write-wins"}'
 bucket 1 ended '{"changes":"keys","w":3}'
 table stock false '"StreamSpecification":{"StreamEnabled":true,"StreamViewType":"NEW_AND_OLD_IMAGES"},'
 table visits true
 start 4 --collect-after 2
-until gramme cluster commit --yes --watch --url "$(url 1)"; do sleep 0.5; done
+await shows 1 /v1/cluster/plan '"n4"'
+await gramme cluster commit --yes --watch --url "$(url 1)"
 ready 4
 for i in 1 2 3 4 5 6 7 8; do put 1 "plain/forgotten-$i" gone >/dev/null; delete 2 "plain/forgotten-$i"; done
-until [ $(($(metric 1 gramme_collection_keys) + $(metric 2 gramme_collection_keys) + $(metric 3 gramme_collection_keys) + $(metric 4 gramme_collection_keys))) -ge 8 ]; do sleep 0.5; done
+await metric gramme_collection_keys -ge 8 1 2 3 4
 # These values can't be compressed, so their files are compacted once they are deleted. The other files keep their runs.
 for i in 1 2 3; do head -c 1000000 /dev/urandom | put 1 "bulk/$i" @- >/dev/null; done
 for i in $(seq 16); do put 1 "latest/overwritten-$i" "in an older run" >/dev/null; done
 
+# While a member is down, expired values become stubs but are not purged.
+stop 4
+for i in 1 2 3 4 5 6 7 8; do put 1 "sessions/stub-$i?w=3" "$(many 'expired ' 50)" -H 'Gramme-Ttl: 1' >/dev/null; done
+await metric gramme_value_reclaimed -ge 1 1
+await metric gramme_value_reclaimed -ge 16 2 3
+
 # After this restart everything is in the partitions' files. From here on no tombstones are purged.
-for n in 1 2 3 4; do stop $n; done
+for n in 1 2 3; do stop $n; done
 for n in 1 2 3 4; do start $n --collect-after 0; done
 for n in 1 2 3 4; do ready $n; done
-for n in 1 2; do until curl -sf -o /dev/null "$(url $n)/v1/kv/orders?index=city&equals=Rome"; do sleep 0.2; done; done
-for n in 1 2; do until [ "$(curl -s -o /dev/null -w '%{http_code}' "$(url $n)/v1/kv/accounts/none")" = 404 ]; do sleep 0.2; done; done
+for n in 1 2; do await answers $n '/v1/kv/orders?index=city&equals=Rome' 200; done
+for n in 1 2; do await answers $n /v1/kv/accounts/none 404; done
 gramme delete bulk --all --yes --url "$(url 2)"
 write early 1 2
+for i in 1 2 3 4; do put 1 "sessions/future-stub-$i" "$(many 'not expired ' 50)" >/dev/null; done
+# The first node owns this key. Its run records so many tombstones as a stretch.
+await queue mail put 301 ',"text":"job"'
+await queue mail delete 300
 for i in $(seq 16); do put 1 "latest/overwritten-$i" "in a newer run" >/dev/null; done
 bucket 1 ended '{"changes":"none","w":0}'
 put 1 "bytes/large" "$(many 'so large that a backup reads only what has changed beside it ' 2000)" >/dev/null
 sleep 2 # until the second of "for a second" is over
-for n in 1 2 3 4; do until [ "$(metric $n gramme_index_debts)" = 0 ]; do sleep 0.2; done; done
-gramme backup --to "$work/backup" --url "$(url 1)"
-for i in $(seq 16); do put 1 "plain/between-backups-$i" "a change" >/dev/null; done
+await metric gramme_index_debts -eq 0 1 2 3 4
+
+# Both locations get chains of increments, which add some states and replace others.
 printf %s 'a key for fixtures, not a secret' | base64 >"$work/backup.key"
 chmod 600 "$work/backup.key"
-gramme backup --to "$work/encrypted" --consistent --encryption-key-file "$work/backup.key" --url "$(url 1)"
-keep encrypted "$work/encrypted" "dev.gramme.$parent.backup.BackupListing" "$work/backup.key"
-start_transactions 4
-gramme backup --to "$work/backup" --url "$(url 1)"
-stop_transactions 4
-ls "$work/backup"/*/*.changes
-curl -s "$(url 1)/q/openapi" >"$here/openapi.yaml"
-curl -s "$(url 1)/q/metrics" | grep '^gramme_' | grep -v '_bucket{.*le="[0-9]' | sort >"$here/metrics.txt"
-keep backup "$work/backup" "dev.gramme.$parent.backup.BackupListing"
-grep -q ' | locked ' "$here/backup.txt"
+for round in 1 2 3; do
+  for i in $(seq 16); do put 1 "latest/between-backups-$i" "change $round" >/dev/null; done
+  await gramme backup --to "$work/backup" --url "$(url 1)"
+  await gramme backup --to "$work/encrypted" --consistent --encryption-key-file "$work/backup.key" --url "$(url 1)"
+done
+keep encrypted "$work/encrypted" $backup_listing "$work/backup.key"
+back_up_locks() {
+  local status=0
+  start_transactions 4
+  gramme backup --to "$work/backup" --url "$(url 1)" || status=$?
+  stop_transactions 4
+  [ "$status" = 0 ] && keep backup "$work/backup" $backup_listing && grep -q ' | locked ' "$out/backup.txt"
+}
+await back_up_locks
+curl -sf "$(url 1)/q/openapi" >"$out/openapi.yaml"
+curl -sf "$(url 1)/q/metrics" | grep '^gramme_' | grep -v '_bucket{.*le="[0-9]' | sort >"$out/metrics.txt"
 
 # After another clean shutdown, and when the files are compacted, all that follows is in the log only, with hints for the
 # fourth node, and at last for the third. Without these two, a background delete has to wait, and so do the updates of
@@ -293,24 +377,36 @@ grep -q ' | locked ' "$here/backup.txt"
 stop 1
 start 1 --collect-after 0
 ready 1
-until [ "$(du -sk "$work/n1/partitions" | cut -f 1)" -lt 900 ]; do sleep 0.5; done
+is_compacted() { [ "$(du -sk "$work/n1/partitions" | cut -f 1)" -lt 900 ]; }
+await is_compacted
 crash 4
 write late 1 2
 start_transactions 16
 crash 3
 stop_transactions 16
 for i in 1 2 3 4 5 6 7 8; do put 1 "orders/pending-$i/2026-02-01" '{"city":"City '$i'","total":1}' >/dev/null; done
-curl -sf -o /dev/null -X DELETE "$(url 1)/v1/kv/plain?prefix=late"
-until curl -sf "$(url 1)/v1/deletes/plain" | grep waitingFor; do sleep 0.5; done
-for i in $(seq 16); do put 1 "ledger/unpublished-$i" '{"sum":1}' >/dev/null; done
+send -o /dev/null -X DELETE "$(url 1)/v1/kv/plain?prefix=late"
+await shows 1 /v1/deletes/plain waitingFor
+for i in $(seq 16); do offer 1 "ledger/unpublished-$i" '{"sum":1}'; done
 crash 1
-keep killed "$work/n1" dev.gramme.project.released.Listing n1
-grep -q '^pending update' "$here/killed.txt"
-grep -q ' | locked ' "$here/killed.txt"
+keep killed "$work/n1" "${directory_listing[@]}"
+if ! grep -q ' | locked ' "$out/killed.txt" && [ "${ATTEMPT:=1}" -lt 3 ]; then
+  echo "make.sh: by chance, the crash has left no lock behind; starting over" >&2
+  crash 2
+  rm -r "$work"
+  ATTEMPT=$((ATTEMPT + 1)) exec "$0" "$@"
+fi
 start 1 --collect-after 0
 ready 1
 stop 1
-keep closed "$work/n1" dev.gramme.project.released.Listing n1
+crash 2
+keep closed "$work/n1" "${directory_listing[@]}"
+
+# The storage notices a missing file when it is opened, and remembers that its partition is damaged.
+files=("$work"/n1/partitions/*.mv)
+rm "${files[0]}"
+"${java[@]}" -cp "$classes" "${directory_listing[0]}" "$work/n1" n1 >/dev/null
+keep damaged "$work/n1" "${directory_listing[@]}"
 
 # The program itself, without its libraries, which each build has, and without the pages that show its API.
 mkdir "$work/program"
@@ -326,7 +422,19 @@ for jar in app/*.jar quarkus/*.jar; do
   (cd "$work/unpacked" && zip -q -0 -r -X "$work/program/$jar" .)
   rm -r "$work/unpacked"
 done
-rm -f "$here/program.zip"
-zip -q -r -9 -X "$here/program.zip" .
-cd "$here"
+zip -q -r -9 -X "$out/program.zip" .
+cd /
+
+holds killed '^pending update' ' | locked ' '^hints for n3' '^hints for n4' '^resent/late'
+holds closed '^cluster ' '^queues/mail/301 '
+holds damaged '^damaged partition'
+holds encrypted '^access key .* signs='
+for name in backup encrypted; do holds $name '^setup ' '^partition .*\[.*,.*,.*]'; done
+for name in killed closed backup encrypted; do
+  holds $name type=gramme/stub ' | resent .* replaced=true' ' | resent .* replaced=false'
+done
+unzip -qt "$out/closed.zip" marks buckets.copy
+
+rm -rf "$fixtures"
+mv "$out" "$fixtures"
 rm -r "$work"

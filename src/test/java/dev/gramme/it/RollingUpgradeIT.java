@@ -22,6 +22,7 @@ import dev.gramme.it.harness.TestNode;
 import dev.gramme.it.harness.Transfers;
 import dev.gramme.it.harness.Values;
 import dev.gramme.project.released.Release;
+import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -52,8 +53,9 @@ class RollingUpgradeIT {
     private Path directory;
 
     /** Earlier releases are part of the release check in CONTRIBUTING.md, because each takes a cluster of JVMs. */
-    static List<Release> releases() {
-        return Boolean.getBoolean("upgrade.all") ? List.of(Release.values()) : List.of(Release.latest());
+    static List<Release> releases() throws IOException {
+        List<Release> earlier = Release.beforeThisBuild();
+        return Boolean.getBoolean("upgrade.all") ? earlier : List.of(earlier.getLast());
     }
 
     @ParameterizedTest

@@ -85,8 +85,9 @@ class TortureIT {
             disks.mount("n" + i);
         }
         Files.writeString(keyFile(), CLUSTER_KEY);
-        Program.Build first =
-                IS_UPGRADED ? ReleasedProgram.unpack(Release.latest(), directory.resolve("released")) : Program.own();
+        Program.Build first = IS_UPGRADED
+                ? ReleasedProgram.unpack(Release.beforeThisBuild().getLast(), directory.resolve("released"))
+                : Program.own();
         String[] flags = {
             "--partitions",
             Integer.toString(Stage.PARTITIONS),

@@ -9,6 +9,7 @@ import dev.gramme.model.bucket.Index;
 import dev.gramme.model.bucket.TableDefinition;
 import dev.gramme.model.document.DocumentState;
 import dev.gramme.model.encoding.MalformedException;
+import dev.gramme.model.ring.ClusterIdentity;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
@@ -21,6 +22,7 @@ import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.KeyLock;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.ReplacedWrite;
+import dev.gramme.model.version.ResentWrites;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.AccessKeyCodec;
@@ -77,6 +79,9 @@ public final class Listing {
             lines.add("partition " + partition + " collected=" + storage.store().purgedFence(partition) + " promised="
                     + storage.store().promisedFence(partition));
             records(lines, storage.store(), partition);
+            if (storage.incompletePartitions().isDamaged(partition)) {
+                lines.add("damaged partition " + partition);
+            }
             for (Key entry : storage.outboxStore().list(partition, null, Integer.MAX_VALUE)) {
                 VersionSet pending =
                         Objects.requireNonNull(storage.outboxStore().read(partition, entry));
@@ -117,6 +122,10 @@ public final class Listing {
         Ring ring = kept.table().settled();
         lines.add("ring " + ring.version() + " lineage=" + Long.toHexString(kept.lineage()) + " replicas="
                 + ring.replicas());
+        ClusterIdentity identity = kept.identity();
+        if (identity.id() != 0) {
+            lines.add("cluster " + ClusterIdentity.text(identity.id()) + " past rings=" + identity.pastRings());
+        }
         ring.members()
                 .values()
                 .forEach(member -> lines.add("member " + member.id().name() + " zone=" + member.zone() + " weight="
@@ -159,7 +168,8 @@ public final class Listing {
         }
     }
 
-    private static void accessKeys(List<String> lines, byte @Nullable [] blob) {
+    /** Adds the access keys of a directory or a backup. */
+    public static void accessKeys(List<String> lines, byte @Nullable [] blob) {
         if (blob != null) {
             AccessKeyTable table = AccessKeyCodec.decode(Bytes.of(blob));
             lines.add("access keys " + context(table.seen()));
@@ -181,8 +191,8 @@ public final class Listing {
     }
 
     /**
-     * A key and its state: the context, each sibling, each write that is known to be replaced, the ballots, lock and
-     * unsent changes of a strong key, and a document as readers see it.
+     * A key and its state: the context, each sibling, each write that is known to be replaced or resent, the ballots,
+     * lock and unsent changes of a strong key, and a document as readers see it.
      */
     public static String record(Key key, VersionSet state) {
         StringBuilder line = new StringBuilder(key.bucket())
@@ -200,6 +210,11 @@ public final class Listing {
                     .append(gone.time())
                     .append(" key=")
                     .append(Long.toHexString(gone.keyHash()));
+        }
+        for (ResentWrites.Entry resent : state.replaced().resent().entries()) {
+            ReplacedWrite write = resent.write();
+            line.append(" | resent " + dot(write.dot()) + "@" + write.time())
+                    .append(" key=" + Long.toHexString(write.keyHash()) + " replaced=" + resent.isReplaced());
         }
         Register register = state.register();
         if (register != null) {

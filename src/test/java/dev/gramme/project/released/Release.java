@@ -8,6 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
@@ -25,14 +27,25 @@ public enum Release {
     public static final int PARTITIONS = 8;
     static final int REPLICAS = 3;
 
-    private final String commit;
+    private static final Pattern VERSION = Pattern.compile("<version>([0-9.]+)");
 
-    Release(String commit) {
-        this.commit = commit;
+    /** The name of its fixtures: its version, or its commit until 0.5. */
+    private final String directory;
+
+    Release(String directory) {
+        this.directory = directory;
     }
 
-    public static Release latest() {
-        return List.of(values()).getLast();
+    /** Returns the releases from which this build is an upgrade, the oldest first. It may itself be the latest one. */
+    public static List<Release> beforeThisBuild() throws IOException {
+        String own = VERSION.matcher(Files.readString(Path.of("pom.xml")))
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group(1);
+        return Stream.of(values())
+                .takeWhile(release -> !release.directory.equals(own))
+                .toList();
     }
 
     /** Unpacks {@code name}.zip into {@code target}. */
@@ -67,7 +80,7 @@ public enum Release {
     }
 
     private InputStream resource(String name) {
-        String path = "/released/" + commit + "/" + name;
+        String path = "/released/" + directory + "/" + name;
         return Objects.requireNonNull(Release.class.getResourceAsStream(path), path);
     }
 }

@@ -20,6 +20,7 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -60,6 +61,7 @@ class ReleasedDirectoryTest {
 
     @ParameterizedTest
     @MethodSource("directories")
+    @Tag("slow")
     void all_keys_are_listed_once_the_index_is_built(Release release, String name) {
         release.unpack(name, directory);
         Set<String> expected = new TreeSet<>();
@@ -105,6 +107,7 @@ class ReleasedDirectoryTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void a_copy_after_a_clean_shutdown_is_incomplete_and_gets_new_actors(Release release) throws IOException {
         release.unpack("closed", directory);
         List<String> before = actors(directory);
@@ -117,6 +120,7 @@ class ReleasedDirectoryTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void a_copy_after_a_kill_is_complete_with_its_log_and_gets_new_actors(Release release) throws IOException {
         release.unpack("killed", directory);
         List<String> before = actors(directory);
@@ -129,17 +133,21 @@ class ReleasedDirectoryTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void the_log_is_replayed_although_the_header_of_its_segment_is_damaged(Release release) throws IOException {
         release.unpack("killed", directory);
         flip(onlySegment(), SEGMENT_HEADER_BYTES - 1);
         try (NodeStorage storage = Listing.open(directory, "n1")) {
-            assertThat(Listing.of(storage)).isEqualTo(release.lines("killed"));
+            assertThat(Listing.of(storage))
+                    .filteredOn(line -> !line.startsWith("damaged partition"))
+                    .isEqualTo(release.lines("killed"));
             assertThat(storage.status().damage()).singleElement().asString().contains("damaged header");
         }
     }
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void a_scrub_finds_no_damage_and_a_flipped_bit_in_the_log(Release release) throws IOException {
         release.unpack("killed", directory);
         try (NodeStorage storage = Listing.open(directory, "n1")) {

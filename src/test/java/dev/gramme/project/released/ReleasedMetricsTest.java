@@ -62,8 +62,8 @@ class ReleasedMetricsTest {
             Awaitility.await().until(() -> meters.scrape().contains("gramme_zone_lag_seconds"));
             for (Release release : Release.values()) {
                 Set<String> released = PublishedNames.ofMetrics(release.text("metrics.txt"));
-                // These appear with the first request to DynamoDB's API. PackagedIT covers them.
-                released.removeIf(name -> name.startsWith("gramme_dynamodb_request_"));
+                // These need an HTTP server, which this node lacks. PackagedIT covers them.
+                released.removeIf(name -> name.matches("gramme_(dynamodb_request_|client_connections).*"));
                 assertThat(PublishedNames.ofMetrics(meters.scrape()))
                         .as("with all metrics of the %s release", release)
                         .containsAll(released);

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,8 +23,10 @@ import org.jspecify.annotations.Nullable;
  * came later.
  */
 public final class OlderPrograms {
-    /** The newest message formats of the released programs. */
-    private static final List<Integer> RELEASED = List.of(MessageCodec.RELEASED_FORMAT, 12, 13, 14, 15);
+    /** The newest message formats of the released programs, except for the one that this build has too. */
+    private static final List<Integer> RELEASED = Stream.of(MessageCodec.RELEASED_FORMAT, 12, 13, 14, 15, 16)
+            .filter(format -> format < MessageCodec.FORMAT)
+            .toList();
 
     /** By node, the newest format that it understands. */
     private final SortedMap<NodeId, Integer> formats = new TreeMap<>();

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gramme.api.Bucket;
 import dev.gramme.api.Json;
 import dev.gramme.api.backup.BackupManifest;
+import dev.gramme.api.backup.ClusterSetup;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.project.released.Listing;
@@ -15,8 +16,10 @@ import dev.gramme.tools.location.EncryptionKey;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,8 +43,16 @@ public final class BackupListing {
         lines.add("backup of " + manifest.cluster() + ": " + manifest.partitions() + " partitions, "
                 + manifest.keyCount() + " records, " + manifest.bytes() + " bytes");
         manifest.content().buckets().forEach(bucket -> lines.add("bucket " + fields(bucket)));
+        if (manifest.content().setup() instanceof ClusterSetup setup) {
+            lines.add("setup of " + manifest.content().clusterId() + ": " + new TreeMap<>(setup.members()) + " limits="
+                    + setup.keyBytes() + "," + setup.valueBytes());
+            setup.accessKeys()
+                    .forEach(each -> lines.add("grant " + each.name() + " " + each.rights() + " in " + each.buckets()));
+        }
+        if (manifest.content().accessKeys() instanceof String keys) {
+            Listing.accessKeys(lines, Base64.getDecoder().decode(keys));
+        }
         for (BackupManifest.File file : manifest.files()) {
-
             lines.add("partition " + file.partition() + describe(archive, file, manifest.partitions()));
             new StoredBackup(archive, manifest)
                     .read(

@@ -27,6 +27,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -87,6 +88,7 @@ class ReleasedRestoreTest {
         StoredBackup old = Archives.last(archive);
         try (FakeBackupNode node = new FakeBackupNode(old.manifest().partitions(), 10)) {
             node.cluster = old.manifest().cluster();
+            node.clusterId = Objects.requireNonNullElse(old.manifest().content().clusterId(), node.clusterId);
             node.clock = () -> old.manifest().ended().plusSeconds(60);
             Archives.states(old).forEach(node::put);
             Manifest made = Archives.backUp(node, archive).manifest();
