@@ -10,6 +10,7 @@ import java.util.Iterator;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests {@code gramme cluster …} against a fake node. */
@@ -161,6 +162,7 @@ class ClusterCommandsTest {
     }
 
     @Test
+    @Tag("slow")
     void watch_ends_when_the_ring_is_settled() {
         answerWithStatuses(CHANGING, SETTLED);
         Run run = cluster("commit", "abc", "--watch");
@@ -173,6 +175,7 @@ class ClusterCommandsTest {
     }
 
     @Test
+    @Tag("slow")
     void watch_goes_on_when_a_node_answers_that_has_not_heard_of_the_change() {
         answerWithStatuses(UNCHANGED, CHANGING, UNCHANGED, SETTLED);
         Run run = cluster("commit", "abc", "--watch");
@@ -181,6 +184,7 @@ class ClusterCommandsTest {
     }
 
     @Test
+    @Tag("slow")
     void watch_reports_that_a_change_was_withdrawn() {
         answerWithStatuses(CHANGING, UNCHANGED);
         Run run = cluster("status", "--watch");

@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Imports the same table in the forms in which people, Windows and spreadsheets save it. Each form gives the same
  * records, or else writes nothing and names the flag to use. The results are listed in {@code target/import-forms.md}.
  */
+@Tag("slow")
 class ImportFormsTest {
     private static final Map<String, String> TABLE = Map.of("anna", "milk", "ben", "bread");
     private static final List<String> RESULTS = new ArrayList<>();

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class Utf8Test {
@@ -34,6 +35,7 @@ class Utf8Test {
     }
 
     @Test
+    @Tag("slow")
     void a_command_in_an_empty_environment_sends_and_prints_utf_8() throws Exception {
         try (FakeNode node = new FakeNode().answering(FakeNode.Reply.of(200, "crème"))) {
             Process get = inEmptyEnvironment("get", "b", "café", "-u", node.url());

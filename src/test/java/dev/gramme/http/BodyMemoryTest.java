@@ -26,6 +26,7 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A server with 1 MiB for requests, which reads each body, and answers as many bytes as the query says. */
@@ -160,6 +161,7 @@ class BodyMemoryTest {
     }
 
     @Test
+    @Tag("slow")
     void stalled_readers_hold_up_no_writer_and_other_readers_only_until_they_are_disconnected() throws Exception {
         try (Socket one = new Socket();
                 Socket other = new Socket()) {

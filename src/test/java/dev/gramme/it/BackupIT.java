@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * partitions.
  */
 @Tag("native-in-ci")
+@Tag("mostly-waits")
 class BackupIT {
     private static final int KEYS = 1_500;
     private static final int CONCURRENCY = 16;

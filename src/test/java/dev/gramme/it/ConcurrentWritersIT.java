@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Creates and merges siblings over REST, on a real cluster of five nodes. */
 @Tag("native-in-ci")
+@Tag("mostly-waits")
 class ConcurrentWritersIT {
     private static final ObjectMapper JSON = new ObjectMapper();
 

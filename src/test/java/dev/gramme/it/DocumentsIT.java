@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * split before the sides meet again.
  */
 @Tag("native-in-ci")
+@Tag("mostly-waits")
 class DocumentsIT {
     private static final int NODES_ON_THE_LEFT = 3;
     private static final int NODES = 5;

@@ -32,6 +32,7 @@ import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 
 /** Clients of DynamoDB's API count and fill a set, while a node is killed and while the network is split. */
 @Tag("native-in-ci")
+@Tag("mostly-waits")
 class DynamoDbFaultsIT {
     private static final Map<String, AttributeValue> KEY = Map.of("id", s("shop"));
     private static final int CLIENTS = 6;

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * they compare their partitions at once, and then answer strict reads.
  */
 @Tag("native-in-ci")
+@Tag("mostly-waits")
 class FreshClusterIT {
     /** Far more than is needed, for machines that are busy with other work. */
     private static final Duration LIMIT = Duration.ofSeconds(20);

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Records among real processes: their pages and batches through a kill, and a restore into another ring. */
 @Tag("native-in-ci")
+@Tag("mostly-waits")
 class RecordsIT {
     private static final int BATCH = 20;
 

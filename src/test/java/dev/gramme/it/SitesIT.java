@@ -21,6 +21,7 @@ import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 
 /** Real processes in two data centres serve while their link is cut, and when one of them is lost. */
 @Tag("native-in-ci")
+@Tag("mostly-waits")
 class SitesIT {
     @TempDir
     private Path directory;

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Conditions hold among real processes, whatever happens to fewer than half of a key's owners. */
 @Tag("native-in-ci")
+@Tag("mostly-waits")
 class StrongBucketIT {
     private static final int RACES = 100;
     private static final int CLIENTS = 20;

@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -81,6 +82,7 @@ class QuarantinedFileTest {
 
     @ParameterizedTest
     @CsvSource({"5000, 2", "300, 30"})
+    @Tag("slow")
     void the_last_commit_is_found_in_a_large_file_and_in_one_that_reuses_its_space(int keys, int commits)
             throws Exception {
         assertThat(read(write(keys, commits), Fixture.PARTITIONS).states.values())
@@ -89,6 +91,7 @@ class QuarantinedFileTest {
     }
 
     @Test
+    @Tag("slow")
     void a_flipped_bit_uncovers_no_older_state_and_hides_no_key_silently() throws Exception {
         Path file = write(100, 2);
         byte[] intact = Files.readAllBytes(file);

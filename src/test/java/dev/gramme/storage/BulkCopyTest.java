@@ -21,6 +21,7 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -208,6 +209,7 @@ class BulkCopyTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("slow")
     void a_power_failure_at_any_step_of_the_installation_leaves_all_of_the_copy_or_nothing(boolean hasOwnKeys)
             throws IOException {
         if (hasOwnKeys) {
@@ -230,6 +232,7 @@ class BulkCopyTest {
     }
 
     @Test
+    @Tag("slow")
     void a_disk_that_fills_ends_the_copy_and_leaves_the_partition_as_it_was() throws IOException {
         writeOwnKeys();
         BulkStore.Incoming copy = fetch();

@@ -31,6 +31,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -92,6 +93,7 @@ class CrashTest {
 
     /** One file has much to write and much to free, and a partition without a file waits. */
     @Test
+    @Tag("slow")
     void a_crash_at_any_step_of_partial_checkpoints_and_of_a_compaction_loses_nothing() throws IOException {
         Path original = temporary.resolve("steps");
         try (NodeStorage storage = NodeStorage.open(settings(original))) {
@@ -121,6 +123,7 @@ class CrashTest {
 
     /** The log is so long that the checkpoint writes the first key to it again. */
     @Test
+    @Tag("slow")
     void a_crash_at_any_step_keeps_what_waits_for_an_unavailable_file() {
         boolean alive = false;
         for (int steps = 0; !alive; steps++) {

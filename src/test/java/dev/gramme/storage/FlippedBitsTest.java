@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Flips one bit anywhere in a node's partition files or log. Then each read must be right or the damage reported, and
  * each Merkle tree must be right if no damage is reported. {@code -Dgramme.test.directory.flips=1000} flips a thousand.
  */
+@Tag("slow")
 class FlippedBitsTest {
     private static final int FLIPS = Integer.getInteger("gramme.test.directory.flips", 40);
     private static final int KEYS = 240;

@@ -13,6 +13,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Connects to an HTTP server whose certificate changes while it runs. */
@@ -50,6 +51,7 @@ class RenewedKeysTest {
     }
 
     @Test
+    @Tag("slow")
     void each_connection_gets_the_certificate_of_that_moment_and_none_fails() throws Exception {
         for (int i = 0; i < 20; i++) {
             Credentials next = credentials();

@@ -8,10 +8,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A running node takes up the files that an operator or another program replaces. */
+@Tag("slow")
 class WatchedCertificatesTest {
     private static final Issuer ISSUER = new Issuer();
 

@@ -21,9 +21,11 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** TLS between nodes: who is let in, who is not and why, and how a cluster changes its certificates. */
+@Tag("slow")
 class TlsTransportTest {
     private static final String CLUSTER = "shop";
     private static final Issuer OURS = new Issuer();

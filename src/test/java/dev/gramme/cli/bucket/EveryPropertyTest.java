@@ -25,10 +25,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Gives every declared property a value other than its default, and follows it wherever buckets are copied. */
+@Tag("slow")
 class EveryPropertyTest {
     private static final List<String> BUCKETS = List.of("new", "empty", "used");
 

@@ -21,6 +21,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -197,6 +198,7 @@ class ImportCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void no_record_after_an_invalid_one_is_written() throws IOException {
         for (int i = 0; i < 100; i++) {
             Run run = runImport(file("data" + i + ".csv", "a,1\nb,2\nc,3,4\nd,5\ne,6\nf,7\n"));

@@ -14,9 +14,11 @@ import java.util.Iterator;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests {@code gramme repair} against fake nodes. */
+@Tag("slow")
 class RepairCommandTest {
     private FakeNode node;
     private FakeNode second;

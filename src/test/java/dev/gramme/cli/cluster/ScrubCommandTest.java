@@ -12,9 +12,11 @@ import java.util.Iterator;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests {@code gramme scrub} against a fake node. */
+@Tag("slow")
 class ScrubCommandTest {
     private static final String FOUND = "{\"file\":\"/d/0003.mv\",\"offset\":46718,\"what\":\"a page fails its"
             + " checksum\",\"at\":\"2026-11-21T10:00:00Z\"}";

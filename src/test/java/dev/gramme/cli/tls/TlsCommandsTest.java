@@ -16,10 +16,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The operator's commands: from nothing to the certificates of a cluster, and on for years. */
+@Tag("slow")
 class TlsCommandsTest {
     @TempDir
     private Path parent;

@@ -32,6 +32,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -179,6 +180,7 @@ class ChangesTest {
 
     @ParameterizedTest
     @CsvSource({"history,none", "history,keys", "keys,none", "keys,history"})
+    @Tag("slow")
     void all_shards_of_an_ended_stream_are_read_to_their_ends(String kind, String next) {
         String name = kind + "-to-" + next;
         gramme.configure(name, Map.of("consistency", "strong", "changes", kind, "shards", 3));
@@ -383,6 +385,7 @@ class ChangesTest {
 
     @Test
     @EnabledOnOs(OS.LINUX)
+    @Tag("slow")
     void watch_ends_when_its_reader_leaves_and_fails_when_its_disk_is_full() throws Exception {
         history("piped").put("k", "1");
         ProcessBuilder watch = new ProcessBuilder(

@@ -42,6 +42,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -225,6 +226,7 @@ class TransactionTest {
     }
 
     @Test
+    @Tag("slow")
     void a_transaction_has_up_to_a_hundred_operations_and_eight_mebibytes() {
         String[] all = IntStream.range(0, 101).mapToObj(i -> add("many" + i, 1)).toArray(String[]::new);
         Transaction large = gramme.transaction();

@@ -27,6 +27,7 @@ import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -289,6 +290,7 @@ class UpdateTest {
     }
 
     @Test
+    @Tag("slow")
     void an_update_of_one_field_of_a_random_document_leaves_every_other_character() {
         for (int seed = 0; seed < Integer.getInteger("update.seeds", 150); seed++) {
             String json = new RandomOrder(seed).json();

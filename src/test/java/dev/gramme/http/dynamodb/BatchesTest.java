@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -62,6 +63,7 @@ class BatchesTest {
     }
 
     @Test
+    @Tag("slow")
     void keys_beyond_16_megabytes_of_items_come_back_unprocessed() {
         String text = "x".repeat(400_000);
         IntStream.range(0, 42).forEach(id -> dynamo.put("one", "{id:{N:'%d'}, note:{S:'%s'}}".formatted(id, text)));

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -247,6 +248,7 @@ class JavaSdkTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("slow")
     void the_largest_keys_and_items_are_stored_and_a_page_ends_after_a_megabyte(boolean isAlwaysWritable) {
         String table = "large-" + isAlwaysWritable + "x".repeat(240);
         sdk.createTable(DynamoDb.simpleTable(table, isAlwaysWritable).toBuilder()

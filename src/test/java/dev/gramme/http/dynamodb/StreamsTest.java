@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -193,6 +194,7 @@ class StreamsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"disabled", "replaced", "deleted"})
+    @Tag("slow")
     void an_ended_stream_has_all_earlier_records_and_then_closes_its_shards(String how) {
         String arn = create("shop", "NEW_IMAGE");
         String next = iterator(arn, ShardIteratorType.LATEST, null);

@@ -24,12 +24,14 @@ import dev.gramme.protocol.message.Message;
 import dev.gramme.runtime.InProcessNode;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tables are backed up, and restored by the steps of {@code gramme restore} into the same or another cluster. */
+@Tag("slow")
 class TableRestoreTest {
     private static final int PARTITIONS = 8;
     private static final String ANN = "{id:{S:'ann'}, day:{N:'1'}, city:{S:'Rome'}}";

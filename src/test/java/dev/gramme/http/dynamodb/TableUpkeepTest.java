@@ -30,12 +30,14 @@ import dev.gramme.runtime.beans.BulkDeletes;
 import dev.gramme.runtime.beans.RequestCoordinator;
 import java.util.List;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Time to live, and the removal of the items of deleted tables. */
+@Tag("slow")
 class TableUpkeepTest {
     @RegisterExtension
     static final DynamoDbServer dynamo = new DynamoDbServer();

@@ -28,6 +28,7 @@ import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 
 /** Runs the manual's page on disasters. Of a secured cluster, only its S3 bucket and the backups' key remain. */
 @Tag("native-in-ci")
+@Tag("mostly-waits")
 class DisasterIT {
     private static final Map<String, AttributeValue> ITEM = Map.of("id", DynamoDb.s("ann"));
     private static final String CART = "/v1/kv/carts/ann";

@@ -33,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Backups, exports and imports with a real S3 server, and with kills of the command and of that server. */
 @Tag("native-in-ci")
+@Tag("mostly-waits")
 class S3BackupIT {
     private static final int KEYS = 200;
 

@@ -38,6 +38,7 @@ import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 
 /** Consistent and scheduled backups of three nodes, and restores under a new name. */
 @Tag("native-in-ci")
+@Tag("mostly-waits")
 class UndoIT {
     private static final int ACCOUNTS = 20;
     private static final int BACKUPS = 20;

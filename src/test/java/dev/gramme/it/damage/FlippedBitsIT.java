@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>Run it with {@code -Dgramme.it.flips=1000 -Dgramme.it.keys=3000} for a thorough test.
  */
 @Tag("native-in-ci")
+@Tag("mostly-waits")
 class FlippedBitsIT {
     private static final int FLIPS = Integer.getInteger("gramme.it.flips", 50);
     private static final int PARTITIONS = 32;

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A node that lost its disk and keeps its id gets all its data back through anti-entropy alone, without any reads. */
 @Tag("native-in-ci")
+@Tag("mostly-waits")
 class RepairIT {
     private static final int KEYS = 600;
     private static final String REPAIR = "/v1/cluster/repair";

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Follows the README and then the quickstart as a new user does, with real demos on ports of their own. */
 @Tag("native-in-ci")
+@Tag("mostly-waits")
 class QuickstartIT {
     private static final Path README = Path.of("README.md");
     private static final Path QUICKSTART = Path.of("docs/start/quickstart.md");

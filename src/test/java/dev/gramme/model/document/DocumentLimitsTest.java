@@ -9,8 +9,10 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class DocumentLimitsTest {
     private final TestReplica.Time time = new TestReplica.Time();
     private final TestReplica one = new TestReplica(1, time);

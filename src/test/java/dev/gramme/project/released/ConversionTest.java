@@ -49,6 +49,7 @@ class ConversionTest {
 
     @ParameterizedTest
     @EnumSource(to = "FOURTH")
+    @Tag("slow")
     void all_files_are_converted_once_the_first_is_opened(Release release) {
         release.unpack("closed", directory);
         try (NodeStorage storage = Listing.open(directory, "n1")) {

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -43,6 +44,7 @@ class BackupAndRestoreTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+    @Tag("slow")
     void every_owner_gets_exactly_the_restored_states_whatever_the_network_does(long seed) {
         Random random = new Random(seed);
         SortedMap<Key, VersionSet> states = states(seed, 60);

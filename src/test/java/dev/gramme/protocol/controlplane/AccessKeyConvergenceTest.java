@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class AccessKeyConvergenceTest {
@@ -40,6 +41,7 @@ class AccessKeyConvergenceTest {
     }
 
     @Test
+    @Tag("slow")
     void a_revocation_in_one_part_of_a_split_cluster_reaches_every_node_after_it() {
         for (int seed = 0; seed < 10; seed++) {
             ControlCluster fresh = new ControlCluster(5, seed);

@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class BucketConvergenceTest {
@@ -50,6 +51,7 @@ class BucketConvergenceTest {
     }
 
     @Test
+    @Tag("slow")
     void tables_that_diverged_in_a_network_split_become_equal_after_it() {
         for (int seed = 0; seed < 10; seed++) {
             ControlCluster fresh = new ControlCluster(5, seed);

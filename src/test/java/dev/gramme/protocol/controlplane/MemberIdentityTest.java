@@ -23,6 +23,7 @@ import dev.gramme.protocol.message.Rumour;
 import java.util.BitSet;
 import java.util.List;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Which process may be which member, and which one must stop. */
@@ -30,6 +31,7 @@ class MemberIdentityTest {
     private final ControlCluster cluster = new ControlCluster(5, 11);
 
     @Test
+    @Tag("slow")
     void a_node_restarted_at_once_is_accepted_without_a_refusal() {
         for (int pauseMillis = 0; pauseMillis < 3_000; pauseMillis += 190) {
             ControlCluster fresh = new ControlCluster(5, pauseMillis);

@@ -20,6 +20,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Background work that the controller holds back waits, and nothing is lost. */
@@ -107,6 +108,7 @@ class HeldBackWorkTest {
     }
 
     @Test
+    @Tag("slow")
     void hints_wait_for_the_budget_and_are_all_delivered_afterwards() {
         NodeId absent = four.id(2);
         nodes.down(absent);

@@ -9,6 +9,7 @@ import dev.gramme.model.version.PurgeFence;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class HintFencesTest {
@@ -38,6 +39,7 @@ class HintFencesTest {
     }
 
     @Test
+    @Tag("slow")
     void new_hints_are_remembered_again_when_a_flood_of_hints_is_gone() {
         for (int i = 0; i < 3 * HintFences.MAX_ENTRIES; i++) {
             hintFences.note(0, Key.of("b", "many" + i), true, PurgeFence.of(1), (partition, key) -> true);
@@ -79,6 +81,7 @@ class HintFencesTest {
     }
 
     @Test
+    @Tag("slow")
     void each_new_hint_checks_two_entries_however_many_there_are() {
         for (int i = 0; i < HintFences.MAX_ENTRIES; i++) {
             hintFences.note(0, Key.of("b", "many" + i), true, PurgeFence.of(1), (partition, key) -> true);

@@ -24,9 +24,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node that has left the ring still runs. It may keep hints, so it takes part in tombstone purges like a member. */
+@Tag("slow")
 class PurgeWithNonMembersTest {
     private static final int AGE_MILLIS = 20_000;
     private static final Key KEY = Key.of("b", "k");

@@ -23,6 +23,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -164,6 +165,7 @@ class BoundedTransactionsTest {
 
     /** The store takes 2 ms for each of a transaction's five commands, one at a time: 100 transactions a second. */
     @Test
+    @Tag("slow")
     void under_overload_every_transaction_that_starts_commits() {
         nodes.delayMillis = command -> {
             busyUntilMillis = Math.max(busyUntilMillis, nodes.millis()) + 2;

@@ -11,6 +11,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SerialLoopTest {
@@ -122,6 +123,7 @@ class SerialLoopTest {
     }
 
     @Test
+    @Tag("slow")
     void tasks_of_several_threads_run_one_after_the_other_and_those_of_each_in_order() throws InterruptedException {
         int threads = 4;
         int[] last = new int[threads];

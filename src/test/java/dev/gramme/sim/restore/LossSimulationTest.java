@@ -9,6 +9,7 @@ import dev.gramme.protocol.message.IntactReply;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.sim.Tampering;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -37,16 +38,19 @@ class LossSimulationTest {
                 "given out twice",
                 "the backup is rejected"
             })
+    @Tag("slow")
     void owners_that_take_each_other_for_intact_are_noticed(String finding) {
         assertNoticed(mistaking(ReplicaStatus.DAMAGED, ReplicaStatus.OK), finding);
     }
 
     @Test
+    @Tag("slow")
     void an_owner_that_does_not_inherit_the_loss_is_noticed() {
         assertNoticed(mistaking(ReplicaStatus.DAMAGED, ReplicaStatus.INCOMPLETE), "is read as absent");
     }
 
     @Test
+    @Tag("slow")
     void an_owner_that_overlooks_an_intact_copy_is_noticed() {
         assertNoticed(mistaking(ReplicaStatus.OK, ReplicaStatus.INCOMPLETE), "stays lost");
     }

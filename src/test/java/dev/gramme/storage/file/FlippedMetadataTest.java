@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Flips one bit of MVStore's own metadata at N = 1, where no other owner can correct an older value. More flips:
  * {@code -Dgramme.test.metadataFlips=3000}.
  */
+@Tag("slow")
 class FlippedMetadataTest {
     private static final int FLIPS = Integer.getInteger("gramme.test.metadataFlips", 40);
     private static final int KEYS = 30;

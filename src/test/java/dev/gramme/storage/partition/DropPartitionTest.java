@@ -40,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A dropped partition is gone at once and for good. After a crash at any point it is complete or gone, as was
  * acknowledged.
  */
+@Tag("slow")
 class DropPartitionTest {
     private static final Mutation DROP = new Mutation.DropPartition(1);
 

@@ -18,10 +18,12 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A second backup reads and writes only what has changed of a large partition. */
+@Tag("slow")
 class ChangedPartitionTest {
     private static final int KEYS = 3_000;
     private static final int PARTITIONS = 64;

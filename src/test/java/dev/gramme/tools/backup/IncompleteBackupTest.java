@@ -14,9 +14,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class IncompleteBackupTest {
     private static final String EMPTY_MEMBER =
             "{\"cluster\":\"demo\",\"node\":\"n2\",\"partitions\":8,\"replicas\":1,\"hints\":0,\"owns\":[]}";

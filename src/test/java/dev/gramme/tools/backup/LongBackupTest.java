@@ -27,10 +27,12 @@ import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A backup may take hours. Meanwhile nodes store new hints, and partitions get new owners. */
+@Tag("slow")
 class LongBackupTest {
     private static final BitSet ALL = BitSet.valueOf(new long[] {1});
 

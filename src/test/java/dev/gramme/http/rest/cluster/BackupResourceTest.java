@@ -21,6 +21,7 @@ import jakarta.inject.Inject;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @QuarkusTest
@@ -210,6 +211,7 @@ class BackupResourceTest {
     }
 
     @Test
+    @Tag("slow")
     void a_node_with_too_many_hints_asks_the_client_to_retry() {
         node.nextRestoreEndsAs(new RestoreOutcome(Failure.OVERLOADED, "50001 hints wait"));
         restore(new BackupPage(true, List.of(), true).encode())

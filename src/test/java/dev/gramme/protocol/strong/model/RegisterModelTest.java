@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -25,12 +26,14 @@ class RegisterModelTest {
     }
 
     @Test
+    @Tag("slow")
     void no_order_of_two_creates_and_a_fault_breaks_a_guarantee() {
         int states = AllRuns.explore(node -> node.propose(new Operation(2, Operation.Kind.CREATE), 0), null);
         assertTrue(states > 10_000, "only " + states + " states");
     }
 
     @Test
+    @Tag("slow")
     void no_order_of_a_create_a_look_and_a_fault_breaks_a_guarantee() {
         Consumer<Coordinator> look = node -> node.look(new Operation(2, Operation.Kind.READ));
         AllRuns.explore(look, null);
@@ -39,6 +42,7 @@ class RegisterModelTest {
 
     @ParameterizedTest
     @EnumSource(Rule.class)
+    @Tag("slow")
     void without_this_rule_some_run_breaks_a_guarantee(Rule rule) {
         Consumer<Story> story = Story.BY_RULE.get(rule);
         if (story != null) {

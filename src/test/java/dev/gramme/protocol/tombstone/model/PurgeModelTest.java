@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import dev.gramme.protocol.tombstone.model.PurgeModel.Trouble;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -30,6 +31,7 @@ class PurgeModelTest {
 
     @ParameterizedTest
     @EnumSource(Rule.class)
+    @Tag("slow")
     void without_this_rule_some_run_breaks_a_guarantee(Rule rule) {
         for (long seed = rule.seed(); seed <= rule.seed() + MORE_SEEDS; seed++) {
             if (!new PurgeModel(seed, rule.trouble(), rule).run().isEmpty()) {
