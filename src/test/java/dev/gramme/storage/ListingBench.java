@@ -25,7 +25,7 @@ import java.util.concurrent.Semaphore;
  * 4.9 ms while the newest of these wait in memory for a checkpoint (2.9 alone). The index behind listings changes the
  * processor time of an overwrite by 0.9% (-5.1% to 9.1%; {@code PairMeasurement}, 10 pairs of blocks of 2,500 puts).
  */
-final class ListingBench {
+public final class ListingBench {
     private static final int PARTITIONS = 256;
     private static final int KEYS = 10_000;
     private static final int ROUNDS = 25;
@@ -57,12 +57,12 @@ final class ListingBench {
         }
     }
 
-    static NodeStorage open(Path directory) {
+    public static NodeStorage open(Path directory) {
         return NodeStorage.open(StorageSettings.defaults(directory, new NodeId("bench"), "bench", PARTITIONS, 3, 2));
     }
 
     /** Writes keys with values of 100 bytes. */
-    static void fill(NodeStorage storage, String bucket, int keys) throws InterruptedException {
+    public static void fill(NodeStorage storage, String bucket, int keys) throws InterruptedException {
         fill(storage, bucket, keys, PARTITIONS);
     }
 

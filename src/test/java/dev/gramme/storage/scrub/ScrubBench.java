@@ -1,6 +1,7 @@
-package dev.gramme.storage;
+package dev.gramme.storage.scrub;
 
-import dev.gramme.storage.scrub.ScrubStatus;
+import dev.gramme.storage.ListingBench;
+import dev.gramme.storage.NodeStorage;
 import java.nio.file.Path;
 
 /**
