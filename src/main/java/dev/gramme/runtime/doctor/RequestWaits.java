@@ -40,7 +40,9 @@ final class RequestWaits {
                 wait.nodes()
                         .forEach(node ->
                                 shareByNode.merge(node, share / wait.nodes().size(), Double::sum));
-            case "queue", "disk" -> shareByNode.merge(request.node(), share, Double::sum);
+            // The slow log books the unexplained time of an abandoned request as queueing, which proves nothing.
+            case "queue" -> shareByNode.merge(request.node(), request.status() == 0 ? 0 : share, Double::sum);
+            case "disk" -> shareByNode.merge(request.node(), share, Double::sum);
             case "lock" -> lockedShareByBucket.merge(request.name().bucket(), share, Double::sum);
             default -> {}
         }

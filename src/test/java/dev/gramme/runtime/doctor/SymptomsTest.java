@@ -130,4 +130,11 @@ class SymptomsTest {
         set("n1>n3", new PeerView(60, 0, 0, 0, null, 0, 0, 1));
         assertThat(titles()).isEmpty();
     }
+
+    @Test
+    void the_asked_member_is_not_blamed_for_the_unexplained_time_of_abandoned_requests() {
+        logSlowRequests(5, "queue");
+        cluster.requests = new Vitals.Requests(548, 12, 0);
+        assertThat(titles()).containsExactly("2% of the requests to n2 failed");
+    }
 }
