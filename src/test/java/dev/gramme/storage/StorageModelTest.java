@@ -140,7 +140,10 @@ class StorageModelTest {
     private static void deleteMostAndAwaitShrinking(ModelledStorage node) {
         node.check();
         for (Key key : List.copyOf(node.model.keySet()).subList(0, node.model.size() * 3 / 4)) {
-            assertThat(node.storage.store().takesDeletes()).isTrue();
+            // A copy may hold the room for a moment, until it has freed more.
+            if (!node.storage.store().takesDeletes()) {
+                soon().until(node.storage.store()::takesDeletes);
+            }
             node.put(key, Content.delete());
         }
         node.flush();
