@@ -12,6 +12,7 @@ import dev.gramme.sim.history.History;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 
 /** Restores disks from snapshots at the worst moments. */
 final class Snapshots {
@@ -90,7 +91,12 @@ final class Snapshots {
 
     /** See {@link Fault#LATE_WITNESS}. */
     void restoreWithLateWitness() {
-        SimNode witness = others.removeLast();
+        // Members that share no partition with a node hear of its marks only every ten seconds.
+        SimNode witness = others.reversed().stream()
+                .filter(this::sharesPartition)
+                .findFirst()
+                .orElse(others.getLast());
+        others.remove(witness);
         after(400, () -> others.forEach(SimNode::crash));
         after(500, () -> takeSnapshot(dice.chance(0.5)));
         after(1_000 + WITNESSED_MILLIS, () -> {
@@ -112,6 +118,12 @@ final class Snapshots {
             others.forEach(node -> node.rollBackDisk(Witnesses.UNCERTAIN));
             cluster.nodes().forEach(node -> after(dice.between(1_000, 1_500), node::start));
         });
+    }
+
+    private boolean sharesPartition(SimNode other) {
+        Ring ring = cluster.rings().settled();
+        return IntStream.range(0, ring.partitions())
+                .anyMatch(partition -> ring.owns(other.id(), partition) && ring.owns(restored.id(), partition));
     }
 
     private void takeSnapshot(boolean isClean) {
