@@ -102,7 +102,7 @@ dynamodb() {
     --aws-sigv4 aws:amz:local:dynamodb --user "$AWS_ACCESS_KEY_ID:$AWS_SECRET_ACCESS_KEY" \
     -H 'Content-Type: application/x-amz-json-1.0' -H "X-Amz-Target: DynamoDB_20120810.$2" -d "$3" "$(url "$1")/"
 }
-# table NAME IS-ALWAYS-WRITABLE [MORE-FIELDS]
+# table NAME IS-ALWAYS-WRITABLE [MORE-FIELDS [PROJECTION]]
 table() {
   dynamodb 1 CreateTable '{"TableName":"'"$1"'","BillingMode":"PAY_PER_REQUEST",'"${3-}"'
     "Tags":[{"Key":"gramme:always-writable","Value":"'"$2"'"}],
@@ -110,7 +110,7 @@ table() {
       {"AttributeName":"city","AttributeType":"S"},{"AttributeName":"hits","AttributeType":"N"}],
     "KeySchema":[{"AttributeName":"id","KeyType":"HASH"},{"AttributeName":"nr","KeyType":"RANGE"}],
     "GlobalSecondaryIndexes":[{"IndexName":"by-city","KeySchema":[{"AttributeName":"city","KeyType":"HASH"}],
-      "Projection":{"ProjectionType":"ALL"}},
+      "Projection":{"ProjectionType":"'"${4-ALL}"'"}},
       {"IndexName":"composite","Projection":{"ProjectionType":"ALL"},"KeySchema":[
         {"AttributeName":"city","KeyType":"HASH"},{"AttributeName":"nr","KeyType":"HASH"},
         {"AttributeName":"hits","KeyType":"RANGE"},{"AttributeName":"id","KeyType":"RANGE"}]}]}'
@@ -317,6 +317,7 @@ bucket 1 queues '{"records":true,"conflictPolicy":"last-write-wins"}'
 bucket 1 ended '{"changes":"keys","w":3}'
 table stock false '"StreamSpecification":{"StreamEnabled":true,"StreamViewType":"NEW_AND_OLD_IMAGES"},'
 table visits true
+table articles false '' KEYS_ONLY
 start 4 --collect-after 2
 await shows 1 /v1/cluster/plan '"n4"'
 await gramme cluster commit --yes --watch --url "$(url 1)"
@@ -342,6 +343,9 @@ for n in 1 2; do await answers $n /v1/kv/accounts/none 404; done
 gramme delete bulk --all --yes --url "$(url 2)"
 write early 1 2
 for i in 1 2 3 4; do put 1 "sessions/future-stub-$i" "$(many 'not expired ' 50)" >/dev/null; done
+# This item is so large that its index entry gets a projection.
+dynamodb 1 PutItem '{"TableName":"articles",
+  "Item":{"id":{"S":"a"},"nr":{"N":"1"},"city":{"S":"Rome"},"text":{"S":"'"$(many 'long ' 500)"'"}}}'
 # The first node owns this key. Its run records so many tombstones as a stretch.
 await queue mail put 301 ',"text":"job"'
 await queue mail delete 300
@@ -427,6 +431,7 @@ cd /
 
 holds killed '^pending update' ' | locked ' '^hints for n3' '^hints for n4' '^resent/late'
 holds closed '^cluster ' '^queues/mail/301 '
+holds backup '^#dynamodb.articles.* value=[^ ]'
 holds damaged '^damaged partition'
 holds encrypted '^access key .* signs='
 for name in backup encrypted; do holds $name '^setup ' '^partition .*\[.*,.*,.*]'; done
