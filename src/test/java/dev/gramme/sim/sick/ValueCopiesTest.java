@@ -125,6 +125,13 @@ class ValueCopiesTest {
     }
 
     @Test
+    void few_gets_ask_a_third_owner_while_all_nodes_are_slow() {
+        run.cluster.network().distances((from, to) -> 65 * Timeline.MILLI);
+        run.load(run.cluster.nodes().subList(0, 1), List.of(LoadedCluster.Request.GET), 3_000);
+        assertThat(run.count(MetricEvent.GET_HEDGED)).isLessThan(run.samples.size() / 4);
+    }
+
+    @Test
     void a_strong_put_is_not_sent_again_while_all_nodes_are_slow() {
         isLost = (to, message) -> message instanceof RepairRequest;
         run.cluster.network().distances((from, to) -> 65 * Timeline.MILLI);

@@ -255,7 +255,7 @@ public final class GetOperation extends Operation {
         }
     }
 
-    /** A get that is already late may ask all owners, even if the budget is used up. */
+    /** A get that is already late may ask all owners, even if the budget is used up, unless all gets are that slow. */
     private boolean mayAskAnother(EventContext event) {
         ReadAttempt silent = attempts.lastSilent();
         if (silent == null) {
@@ -268,7 +268,11 @@ public final class GetOperation extends Operation {
         if (!replicas.isNextOwner(event)) {
             return context.hedging().mayAskFallback(RequestKind.READ, silent.askedNanos, event.nanos());
         }
-        return schedule.isLate(event.nanos())
+        long underLoadMillis = Math.min(
+                context.hedging().usual(RequestKind.READ).underLoadMillis(event.nanos()),
+                context.limits().replicaTimeoutMillis());
+        boolean isUnusual = event.nanos() - silent.askedNanos >= underLoadMillis * EventContext.NANOS_PER_MILLI;
+        return (schedule.isLate(event.nanos()) && isUnusual)
                 || context.hedging().mayHedge(silent.node, silent.askedNanos, event.nanos());
     }
 
