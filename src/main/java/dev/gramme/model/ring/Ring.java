@@ -196,6 +196,9 @@ public final class Ring {
 
     @Override
     public boolean equals(Object other) {
+        if (other == this) {
+            return true;
+        }
         return other instanceof Ring ring
                 && hash == ring.hash
                 && version == ring.version

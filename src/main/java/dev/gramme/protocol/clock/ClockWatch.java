@@ -6,10 +6,10 @@ import dev.gramme.protocol.clock.ClusterTime.Basis;
 import dev.gramme.protocol.message.Message;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.SortedMap;
+import java.util.Map;
 import java.util.SplittableRandom;
-import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
@@ -30,8 +30,8 @@ public final class ClockWatch {
 
     private final NodeId self;
     private final SplittableRandom random;
-    private final SortedMap<NodeId, Long> askedNanos = new TreeMap<>();
-    private final SortedMap<NodeId, Reading> readings = new TreeMap<>();
+    private final Map<NodeId, Long> askedNanos = new LinkedHashMap<>();
+    private final Map<NodeId, Reading> readings = new LinkedHashMap<>();
     private ClusterTime time;
     private boolean hasStarted;
     private boolean hasPolled;
@@ -89,7 +89,7 @@ public final class ClockWatch {
             Predicate<NodeId> isUp,
             Now machine,
             BiConsumer<NodeId, Message> send) {
-        if (ring.isEmpty()) {
+        if (ring.isEmpty() || (ring.size() > 1 && isResting(machine))) {
             return;
         }
         // During an upgrade, the older members may be all that is up. Strict requests must not wait for the others.
@@ -100,6 +100,20 @@ public final class ClockWatch {
         compare(members, isUp, machine, send);
     }
 
+    /** Whether nothing is to be done before the next check, whoever the members are. */
+    private boolean isResting(Now machine) {
+        return hasStarted
+                && isSettled
+                && !isPolling
+                && !isCheckDue(machine)
+                && !hasJumped(machine)
+                && !isContradicted(machine);
+    }
+
+    private boolean isCheckDue(Now machine) {
+        return machine.nanos() - checkBeganNanos >= INTERVAL_NANOS;
+    }
+
     private void compare(List<NodeId> members, Predicate<NodeId> isUp, Now machine, BiConsumer<NodeId, Message> send) {
         if (members.stream().allMatch(self::equals)) {
             time = ClusterTime.SOLE;
@@ -107,7 +121,7 @@ public final class ClockWatch {
             return;
         }
         Predicate<NodeId> mayAnswer = id -> !id.equals(self) && isUp.test(id);
-        boolean isDue = machine.nanos() - checkBeganNanos >= INTERVAL_NANOS;
+        boolean isDue = isCheckDue(machine);
         if (!hasStarted) {
             hasStarted = true;
             startedNanos = machine.nanos();
@@ -135,6 +149,10 @@ public final class ClockWatch {
         if (!isSettled) {
             return isDue || members.stream().anyMatch(id -> !askedNanos.containsKey(id) && mayAnswer.test(id));
         }
+        return isContradicted(machine);
+    }
+
+    private boolean isContradicted(Now machine) {
         long own = ClusterTime.offsetOf(machine);
         return readings.values().stream().anyMatch(reading -> !ClusterTime.agree(reading.clock(), own));
     }

@@ -235,7 +235,7 @@ final class ControlMessageHandler implements MembershipEffects {
             int replies = step == MemberAdmission.Step.ANSWER ? EXCHANGE_REPLIES : 0;
             Message.Sync answer = tables.introduction(sender.id(), /* withAllMembers= */ false, replies)
                     .withProvenance(admission.provenanceFor(sender));
-            boolean isPeer = swim.records().get(sender.id()) instanceof MemberDescriptor known
+            boolean isPeer = swim.record(sender.id()) instanceof MemberDescriptor known
                     && known.bridge().equals(sender.bridge())
                     && known.wireFormat() == sender.wireFormat();
             effects.add(
@@ -360,7 +360,7 @@ final class ControlMessageHandler implements MembershipEffects {
     @Override
     public void send(NodeId to, Message message) {
         Message sent = message instanceof Message.Sync sync
-                ? sync.withProvenance(admission.provenanceFor(swim.records().get(to)))
+                ? sync.withProvenance(admission.provenanceFor(swim.record(to)))
                 : message;
         effects.add(new ControlEffect.Send(to, sent));
     }

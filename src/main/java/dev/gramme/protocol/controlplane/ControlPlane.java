@@ -208,7 +208,7 @@ public final class ControlPlane {
         Swim swim = messages.swim();
         clocks.advance(
                 ring.topology().settled().memberIds(),
-                id -> swim.records().get(id) instanceof MemberDescriptor known && known.wireFormat() < Formats.CLOCKS,
+                id -> swim.record(id) instanceof MemberDescriptor known && known.wireFormat() < Formats.CLOCKS,
                 id -> swim.isAlive(id) && swim.isReachable(id),
                 machine,
                 messages::send);

@@ -81,12 +81,12 @@ public final class MemberStatusEvaluator {
     }
 
     private Standing standing(NodeId id) {
-        MemberDescriptor record = swim.records().get(id);
+        MemberDescriptor record = swim.record(id);
         return record == null ? Standing.IDLE : record.standing();
     }
 
     private Liveness liveness(NodeId id) {
-        MemberDescriptor record = swim.records().get(id);
+        MemberDescriptor record = swim.record(id);
         if (id.equals(settings.self())) {
             return new Liveness(Liveness.State.UP, swim.localRecord().writable());
         }
@@ -118,7 +118,7 @@ public final class MemberStatusEvaluator {
 
     /** Describes a node for operators. It has no descriptor if this process has not heard of it yet. */
     private MemberState state(NodeId id, String bridge, String problem) {
-        MemberDescriptor record = swim.records().get(id);
+        MemberDescriptor record = swim.record(id);
         long lastHeardMillis = lastHeardMillis(id);
         return new MemberState(
                 id,

@@ -197,7 +197,7 @@ final class MetadataSync {
      * a removed key was valid. Its keys count once it has our ring.
      */
     private boolean isBehind(NodeId member) {
-        MemberDescriptor record = swim.records().get(member);
+        MemberDescriptor record = swim.record(member);
         return record == null
                 || record.progress().settled() < ring.topology().settled().version();
     }
@@ -338,7 +338,7 @@ final class MetadataSync {
     }
 
     private boolean isOlder(NodeId member) {
-        MemberDescriptor record = swim.records().get(member);
+        MemberDescriptor record = swim.record(member);
         return record != null && OlderCatalogue.isUsedBy(record);
     }
 

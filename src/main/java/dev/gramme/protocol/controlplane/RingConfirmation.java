@@ -67,15 +67,15 @@ final class RingConfirmation {
 
     /** Whether another member has completed the change to a later ring than the one by which this node reads. */
     private boolean isOutdated(Topology topology, Collection<MemberDescriptor> records) {
+        long readVersion = topology.readRing().version();
         return records.stream()
-                .anyMatch(record ->
-                        record.progress().settled() > topology.readRing().version()
-                                && !record.id().equals(self)
-                                && topology.members().contains(record.id()));
+                .anyMatch(record -> record.progress().settled() > readVersion
+                        && !record.id().equals(self)
+                        && topology.members().contains(record.id()));
     }
 
     private boolean isConfirmed(Collection<NodeId> members) {
-        if (members.size() > 1 && !majorityHeard) {
+        if (members.size() > 1 && !majorityHeard && 2 * (sameRing.size() + 1) > members.size()) {
             majorityHeard = 2 * silent(members).size() < members.size();
         }
         return members.size() <= 1 || majorityHeard;

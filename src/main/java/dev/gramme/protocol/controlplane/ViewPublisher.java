@@ -15,6 +15,7 @@ import dev.gramme.protocol.membership.Swim;
 import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.MemberDescriptor.Standing;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -32,11 +33,15 @@ import org.jspecify.annotations.Nullable;
  * Only the former also needs a confirmed time, and the buckets that were set while this node was down.
  */
 final class ViewPublisher {
+    /** All that the members' liveness depends on. Most events change none of it, and need not look at each member. */
+    private record LivenessInputs(Topology topology, long memberChanges, List<NodeId> unreachable) {}
+
     private final ControlSettings settings;
     private final RingConfirmation ringConfirmation;
     private final RollbackCheck rollbackCheck;
     private ControlEffect.PublishPeers peers = new ControlEffect.PublishPeers(new TreeMap<>());
     private ClusterView view;
+    private @Nullable LivenessInputs lastInputs;
     private Sites sites;
     /** The count of changes to the members when the peers were last computed; likewise for the view. */
     private long lastPeersChange = -1;
@@ -114,7 +119,11 @@ final class ViewPublisher {
             List<ControlEffect> effects) {
         SortedMap<NodeId, MemberDescriptor> records = messages.swim().records();
         MemberStatusEvaluator members = messages.members(topology);
-        SortedMap<NodeId, Liveness> liveness = members.livenessForRouting();
+        LivenessInputs inputs = new LivenessInputs(
+                topology, messages.swim().changes(), messages.swim().unreachable());
+        SortedMap<NodeId, Liveness> liveness =
+                inputs.equals(lastInputs) ? view.liveness() : members.livenessForRouting();
+        lastInputs = inputs;
         // Proposers delete expired values and forget old requests, so strict requests also wait for the time.
         boolean knowsTime = time.isConfirmed() || topology.settled().members().size() <= 1;
         boolean knowsBuckets = view.isCurrent() || !messages.isFetchingBuckets();
@@ -126,7 +135,7 @@ final class ViewPublisher {
         sites = isSameTopology ? sites : sitesOf(topology);
         sites = sites.confirmed(ringConfirmation.isCurrentInSite(topology, records.values(), sites)
                 && rollbackCheck.isPassedInSite(sites));
-        boolean seemsSame = liveness.equals(view.liveness())
+        boolean seemsSame = Objects.equals(liveness, view.liveness())
                 && isSameTopology
                 && current == view.isCurrent()
                 && rollbackCheck.isPassed() == view.isDiskChecked()

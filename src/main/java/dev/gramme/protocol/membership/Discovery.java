@@ -147,7 +147,7 @@ public final class Discovery {
     /** When the next {@link #tick} is due. */
     public long dueNanos() {
         long due = seeds.isEmpty() ? Long.MAX_VALUE : nextSeedsNanos;
-        if (!swim.records().keySet().containsAll(bridges.keySet())) {
+        if (bridges.keySet().stream().anyMatch(id -> swim.record(id) == null)) {
             due = Math.min(due, nextMembersNanos);
         }
         for (Retry retry : retries.values()) {

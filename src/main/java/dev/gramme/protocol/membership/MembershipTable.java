@@ -7,7 +7,9 @@ import dev.gramme.protocol.message.Rumour;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +32,10 @@ final class MembershipTable {
 
     private final SortedMap<NodeId, MemberDescriptor> records = new TreeMap<>();
     private final SortedMap<NodeId, Rumour.Accused> accusations = new TreeMap<>();
+
+    /** The same as {@link #records}. Used only for lookups, of which each event makes several for every member. */
+    private final Map<NodeId, MemberDescriptor> recordsById = new HashMap<>();
+
     private long hash;
 
     /** All descriptors by id; a live, unmodifiable view. */
@@ -39,7 +45,7 @@ final class MembershipTable {
 
     @Nullable
     MemberDescriptor record(NodeId id) {
-        return records.get(id);
+        return recordsById.get(id);
     }
 
     int size() {
@@ -48,12 +54,13 @@ final class MembershipTable {
 
     /** Adds a descriptor. Returns false if it is not newer than the known one. */
     boolean learn(MemberDescriptor record) {
-        MemberDescriptor before = records.get(record.id());
+        MemberDescriptor before = recordsById.get(record.id());
         if (before != null && RECORDS.compare(record, before) <= 0) {
             return false;
         }
         hash -= recordHash(record.id());
         records.put(record.id(), record);
+        recordsById.put(record.id(), record);
         hash += recordHash(record.id());
         return true;
     }
@@ -79,7 +86,7 @@ final class MembershipTable {
         if (accused == null) {
             return null;
         }
-        MemberDescriptor record = records.get(id);
+        MemberDescriptor record = recordsById.get(id);
         return record != null && accused.incarnation() >= record.incarnation() ? accused : null;
     }
 
@@ -93,7 +100,7 @@ final class MembershipTable {
 
     /** The highest incarnation in any rumour about the member; 0 if there was none. */
     long highestIncarnation(NodeId id) {
-        MemberDescriptor record = records.get(id);
+        MemberDescriptor record = recordsById.get(id);
         Rumour.Accused accused = accusations.get(id);
         return Math.max(record == null ? 0 : record.incarnation(), accused == null ? 0 : accused.incarnation());
     }
@@ -101,6 +108,7 @@ final class MembershipTable {
     void forget(NodeId id) {
         hash -= recordHash(id);
         records.remove(id);
+        recordsById.remove(id);
         accusations.remove(id);
     }
 
@@ -129,7 +137,7 @@ final class MembershipTable {
     }
 
     private long recordHash(NodeId id) {
-        MemberDescriptor record = records.get(id);
+        MemberDescriptor record = recordsById.get(id);
         if (record == null) {
             return 0;
         }

@@ -1,9 +1,10 @@
 package dev.gramme.protocol.membership;
 
 import dev.gramme.model.ring.NodeId;
-import java.util.SortedMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -12,7 +13,7 @@ import java.util.TreeSet;
  * not be sent a message. {@link Swim} pings these more often. None of this is gossiped.
  */
 final class Reachability {
-    private final SortedMap<NodeId, PeerHealth> peers = new TreeMap<>();
+    private final Map<NodeId, PeerHealth> peers = new LinkedHashMap<>();
     /** Kept apart, so that looking for doubtful members costs little in a large cluster. */
     private final SortedSet<NodeId> doubtful = new TreeSet<>();
 
@@ -24,6 +25,11 @@ final class Reachability {
     /** The peers that did not answer the last message. */
     SortedSet<NodeId> doubtful() {
         return doubtful;
+    }
+
+    /** The doubtful peers that count as unreachable. No others do. */
+    List<NodeId> unreachable() {
+        return doubtful.stream().filter(id -> peer(id).isUnreachable()).toList();
     }
 
     /** Notes that a peer is new or has a new address, so that connecting to it takes a moment. */

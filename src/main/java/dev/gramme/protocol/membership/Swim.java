@@ -228,6 +228,16 @@ public final class Swim {
         return members.membershipTable().records();
     }
 
+    /** Returns the descriptor of a member; null if it is not known. */
+    public @Nullable MemberDescriptor record(NodeId id) {
+        return members.membershipTable().record(id);
+    }
+
+    /** Returns the members that are not {@linkplain #isReachable reachable}, by id. */
+    public List<NodeId> unreachable() {
+        return members.reachability().unreachable();
+    }
+
     /** A number that grows with each change of the members. */
     public long changes() {
         return members.changes();

@@ -103,7 +103,7 @@ public final class ClusterIdAgreement {
     private boolean canAgree(Ring settled) {
         return ring.newestTopology().target() == null
                 && settled.memberIds().stream()
-                        .allMatch(member -> swim.records().get(member) instanceof MemberDescriptor record
+                        .allMatch(member -> swim.record(member) instanceof MemberDescriptor record
                                 && record.wireFormat() >= Formats.CLUSTER_IDS
                                 && swim.isAlive(member));
     }

@@ -21,6 +21,10 @@ final class MarkWitness {
         heard = marks;
     }
 
+    boolean remembers(DiskMark mark) {
+        return heard != null && heard.remembered().equals(mark);
+    }
+
     boolean hasAnswered() {
         return heard != null;
     }

@@ -130,8 +130,12 @@ public final class RollbackCheck {
             findWitnesses();
         }
         journal.writeIfDue(nowNanos, effects);
+        DiskMark latest = journal.durable().latestOf(bootId);
         witnesses.forEach((member, witness) -> {
-            MemberDescriptor record = swim.records().get(member);
+            if (witness.remembers(latest)) {
+                return;
+            }
+            MemberDescriptor record = swim.record(member);
             if (record != null && swim.isAlive(member) && !isOlder(record)) {
                 DiskMark mark = witness.markToTell(journal.durable(), bootId);
                 if (witness.isDue(mark, sharingPartitions.contains(member), roundTripNanos, nowNanos)) {
@@ -189,7 +193,7 @@ public final class RollbackCheck {
 
     /** A member with an older version has nothing to tell, so it is enough to know of it. */
     private boolean isSilent(NodeId member, Swim swim) {
-        MemberDescriptor record = swim.records().get(member);
+        MemberDescriptor record = swim.record(member);
         return record == null
                 || !(isOlder(record)
                         || Objects.requireNonNull(witnesses.get(member)).hasAnswered());

@@ -33,7 +33,12 @@ public record SavedMarks(List<DiskMark> own, SortedMap<NodeId, DiskMark> ofMembe
 
     /** Whether this disk has everything up to {@code mark}, or has been marked for a rebuild since. */
     public boolean accountsFor(DiskMark mark) {
-        return mark.generation() < generation() || own.reversed().stream().anyMatch(last -> last.covers(mark));
+        for (int i = own.size() - 1; i >= 0; i--) {
+            if (own.get(i).covers(mark)) {
+                return true;
+            }
+        }
+        return mark.generation() < generation();
     }
 
     private long generation() {
