@@ -10,6 +10,14 @@ import java.util.stream.Stream;
  * outside {@link Scenario#NAMED}, so that they do not change what a seed does.
  */
 public final class MemberScenarios {
+    static final int WIDE_NODES = Integer.getInteger("simulation.nodes", 24);
+
+    static final Scenario WIDE = Scenario.of(
+                    "a wide cluster", Fault.JOIN, Fault.CRASH, Fault.ISOLATE_ONE, Fault.DUPLICATE)
+            .withNodes(WIDE_NODES, WIDE_NODES)
+            .with(Workload.MANY_KEYS)
+            .withFaultSeconds(8);
+
     static final List<Scenario> SCENARIOS = List.of(
             Scenario.of("one replica while nodes crash", Fault.CRASH, Fault.CLEAN_RESTART, Fault.REORDER)
                     .withReplicas(1),

@@ -20,6 +20,7 @@ public final class NodePool {
     /** Limits how many nodes exist at once, so that a run does not take too long. */
     static final int MAX_NODES = 9;
 
+    private static final int WIDE_PARTITIONS = 256;
     private static final int ZONES = 3;
     private static final List<Integer> WEIGHTS = List.of(50, 100, 200, 400);
 
@@ -49,12 +50,17 @@ public final class NodePool {
             }
         }
         this.founding = Claim.first(
-                shape.chance(0.5) || scenario.changesReplicas() ? 16 : 64,
+                isWide() ? WIDE_PARTITIONS : shape.chance(0.5) || scenario.changesReplicas() ? 16 : 64,
                 scenario.changesReplicas() ? 1 : scenario.replicas(),
                 claims);
         claims.forEach(claim -> all.put(claim.id(), new SimNode(cluster, claim)));
         all.values().forEach(node -> cluster.network().attach(node.id(), node));
         nodesChanged();
+    }
+
+    /** A wide cluster has enough partitions for all members, and room for one more node. */
+    private boolean isWide() {
+        return cluster.scenario().workloads().contains(Workload.MANY_KEYS);
     }
 
     private RingMember claim(int number, Randomness dice) {
@@ -126,7 +132,7 @@ public final class NodePool {
     }
 
     public boolean hasRoom() {
-        return remaining().size() < MAX_NODES;
+        return remaining().size() < (isWide() ? cluster.scenario().nodes().high() + 1 : MAX_NODES);
     }
 
     /** Destroys a node with its disk. */

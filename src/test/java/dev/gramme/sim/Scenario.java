@@ -342,6 +342,7 @@ public record Scenario(
                         NAMED,
                         FeatureScenarios.ALL,
                         MemberScenarios.SCENARIOS,
+                        List.of(MemberScenarios.WIDE),
                         MemberScenarios.PODS,
                         MemberScenarios.FEWER_COPIES,
                         MemberScenarios.SITES,

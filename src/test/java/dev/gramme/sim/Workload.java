@@ -36,6 +36,8 @@ public record Workload(
         double ttlShare,
         int deleteFactor) {
     static final Workload MIXED = new Workload(8, 3, 60, 120, 0.4, 0.2, 0.6, 0, 1);
+    /** Enough keys for each of a hundred nodes to store some. */
+    static final Workload MANY_KEYS = new Workload(16, 20, 400, 100, 0.4, 0.2, 0.6, 0, 1);
     /** All clients use the same few keys. */
     static final Workload FEW_KEYS = new Workload(8, 2, 6, 120, 0.4, 0.2, 0.6, 0, 1);
     /** Few keys, mostly with R = 1 and W = 1, so that every copy counts. */
