@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Sends messages to one other node. One thread serves a connection at each end, so a node with more event loops than
  * peers opens several connections to each, called <i>stripes</i>.
  *
- * <p>The <i>main</i> stripe is always kept open, and decides whether the peer is reachable. The extra ones are opened by
+ * <p>The <i>main</i> stripe is kept open, and decides whether the peer is reachable. The extra ones are opened by
  * the first message that needs one, and carry only requests and replies about keys. The data loop that made a request
  * selects the stripe, so the messages about one key stay in order. The main stripe stands in for one that is not open.
  * Any thread.
