@@ -160,8 +160,11 @@ final class RoundTimers {
 
     /** Pauses for a time that differs among proposers, and grows while they keep getting in each other's way. */
     void pauseForRival(long roundId, EventContext event) {
-        // The rival's round has two polls, each of which waits for the disk.
-        long rivalNanos = 2 * voteLatency.recentNanos(event.nanos());
+        // The rival's round has two polls, each of which waits for the disk and for another owner.
+        // A stall of this node's disk says nothing about the rival's.
+        long othersNanos = otherVotes.meanNanos();
+        long ownNanos = voteLatency.recentNanos(event.nanos());
+        long rivalNanos = 2 * (othersNanos == 0 ? ownNanos : Math.clamp(ownNanos, othersNanos, 2 * othersNanos));
         long jitteredMillis = outbidPauses.nextJitteredMillis(roundId + event.nanos());
         pauseEndNanos = event.nanosIn(slowMillis + jitteredMillis) + rivalNanos;
     }

@@ -79,6 +79,7 @@ final class StrongRead extends Operation {
     private long askedNanos;
 
     private boolean hasDissent;
+    private boolean isOvertaken;
     private boolean over;
 
     private StrongRead(PutRequest request, LocalProposer proposer, EventContext event, CoordinatorContext context) {
@@ -301,6 +302,11 @@ final class StrongRead extends Operation {
         }
         NodeId silent = waiting.getLast();
         boolean isOverdue = event.nanos() - beganNanos >= Hedging.MIN_PATIENCE_NANOS;
+        if (isOverdue && (hasDissent || silent.equals(context.self())) && !isOvertaken) {
+            // Without this, the reads of a busy key would use up the budget of hedges.
+            isOvertaken = true;
+            context.hedging().overtaken(silent, event.nanos());
+        }
         if (silent.equals(context.self())) {
             if (isOverdue && request.replyTarget() instanceof ReplyTarget.Reader && mayHedge(silent, event)) {
                 over = true;

@@ -5,6 +5,7 @@ import dev.gramme.model.request.AttemptTimes;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
+import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.coordinator.CoordinatorContext;
 import dev.gramme.protocol.coordinator.Operation;
 import dev.gramme.protocol.coordinator.Proposer;
@@ -55,9 +56,10 @@ final class StrongWrite extends Operation {
     /** The earliest time for the next {@link #reportProgress}. Most commands are answered before the first. */
     private long reportNanos;
 
-    /** Whether the command may go to another owner if this node's disk is slow. */
-    private final boolean mayMove;
+    /** False if this node is the sender's last resort, which gives the command up only if its disk has stalled. */
+    private final boolean mayMoveAtOnce;
 
+    /** When this node received the command. It may have forwarded it to others before it took it itself. */
     private final long beganNanos;
 
     /**
@@ -90,8 +92,10 @@ final class StrongWrite extends Operation {
         this.waitsForHistoryUntilNanos = Math.min(
                 event.nanosIn(MAX_HISTORY_WAIT_MILLIS), event.nanos() + (request.deadlineNanos() - event.nanos()) / 2);
         this.reportNanos = patientUntilNanos;
-        this.beganNanos = event.nanos();
-        this.mayMove = request.replyTarget() instanceof ReplyTarget.Peer sender ? sender.isOffer() : !mayHaveActed;
+        this.beganNanos =
+                request.deadlineNanos() - request.write().options().timeoutMillis() * EventContext.NANOS_PER_MILLI;
+        this.mayMoveAtOnce =
+                request.replyTarget() instanceof ReplyTarget.Peer sender ? sender.isOffer() : !mayHaveActed;
         if (request.replyTarget() instanceof ReplyTarget.Peer sender && sender.isOffer()) {
             reassureNanos = event.nanosIn((sender.offerEndMillis() - event.now().wallMillis()) / 2);
         }
@@ -200,7 +204,7 @@ final class StrongWrite extends Operation {
 
     /** Hands the command to another owner, if it can, because this node's disk is slow. */
     void resign(EventContext event) {
-        if (answered || !mayMove || event.nanos() >= lateNanos) {
+        if (answered || !mayMove(event)) {
             return;
         }
         endWithoutOutcome();
@@ -209,6 +213,17 @@ final class StrongWrite extends Operation {
         } else {
             ForwardedPut.takeOver(request, beganNanos, event, context);
         }
+    }
+
+    private boolean mayMove(EventContext event) {
+        if (event.nanos() - beganNanos >= Proposer.FRESH_MILLIS * EventContext.NANOS_PER_MILLI) {
+            return false;
+        }
+        boolean isUnderstood = !(request.replyTarget() instanceof ReplyTarget.Peer sender)
+                || event.cluster().view().understands(sender.node(), Formats.OFFERS);
+        long waitedMillis = (event.nanos() - arrivedNanos) / EventContext.NANOS_PER_MILLI;
+        return mayMoveAtOnce
+                || (isUnderstood && waitedMillis >= context.limits().replicaTimeoutMillis());
     }
 
     /** Hands back an offer that has ended, since its sender may have turned to another proposer. */

@@ -2,18 +2,25 @@ package dev.gramme.sim.sick;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.Tampering;
+import dev.gramme.sim.engine.Timeline;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Clients draw numbers from one strong key, while short hiccups make its proposer change. */
@@ -51,6 +58,46 @@ class HotCounterTest {
         assertThat(IntStream.rangeClosed(1, NUMBERS).filter(n -> !drawn.contains("{\"n\":" + n + "}")))
                 .as("the numbers that no client got")
                 .isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 10, 100", "20, 100, 2000"})
+    void no_request_waits_for_an_owner_whose_disk_stalls_again_and_again(
+            int meanDelayMillis, int gapMillis, long boundMillis) {
+        for (int owner = 0; owner < 3; owner++) {
+            assertThat(slowestMillis(owner, meanDelayMillis, gapMillis))
+                    .as("owner %d", owner)
+                    .isLessThan(boundMillis);
+        }
+    }
+
+    private static long slowestMillis(int sickOwner, int meanDelayMillis, int gapMillis) {
+        LoadedCluster run = new LoadedCluster(Long.getLong("sick.seed", 1), 5, false, Tampering.NONE);
+        Timeline timeline = run.cluster.timeline();
+        Key key = LoadedCluster.key(ConflictPolicy.STRONG, 0);
+        NodeId sick = run.cluster
+                .rings()
+                .settled()
+                .owners(run.cluster.partitionOf(key))
+                .get(sickOwner);
+        run.cluster.network().distances((from, to) -> run.dice.exponential(1 + meanDelayMillis * Timeline.MILLI));
+        LongSummaryStatistics nanos = new LongSummaryStatistics();
+        for (int millis = gapMillis; millis < 15_000; millis += gapMillis) {
+            if (millis % 3_000 == 0) {
+                Sickness.HUNG_FSYNC.afflict(run.cluster.node(sick), run.cluster, 2_700);
+            }
+            long sentNanos = timeline.nowNanos();
+            Consumer<Object> measure = outcome -> nanos.accept(timeline.nowNanos() - sentNanos);
+            NodeProcess asked = run.dice.pick(run.cluster.nodes()).process();
+            if (run.dice.chance(0.5)) {
+                asked.put(run.increment(key), measure::accept);
+            } else {
+                asked.get(new GetCommand(key, RequestOptions.DEFAULT), measure::accept);
+            }
+            run.pass(gapMillis);
+        }
+        run.pass(6_000);
+        return nanos.getMax() / Timeline.MILLI;
     }
 
     private static String shownBy(PutOutcome outcome) {

@@ -79,6 +79,10 @@ final class ForwardAttempt {
         long underLoadMillis = Math.max(
                 context.hedging().usual(kind).underLoadMillis(event.nanos()),
                 context.hedging().usual(RequestKind.STORE).underLoadMillis(event.nanos()));
+        if (request.isRead()) {
+            underLoadMillis = Math.max(
+                    underLoadMillis, context.hedging().usual(RequestKind.READ).underLoadMillis(event.nanos()));
+        }
         // Wait longer under load, but leave half of the remaining time for the next candidate.
         long millis = Math.min(leftMillis / 2, Math.max(idleTimeoutMillis(), underLoadMillis) + crossSiteMillis);
         // A strong write always waits for the round trips between sites, however short its timeout. Trying the next

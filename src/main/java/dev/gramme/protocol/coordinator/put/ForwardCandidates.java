@@ -109,6 +109,13 @@ final class ForwardCandidates {
     }
 
     boolean mayTry(NodeId candidate, EventContext event) {
+        // Proposing here would end the wait for the other owners, whose disks are faster.
+        if (request.isStrong()
+                && candidate.equals(context.self())
+                && !silent.isEmpty()
+                && context.hedging().isSlow(candidate, event.nanos())) {
+            return false;
+        }
         return !triesNoMore
                 && event.nanos() < freshUntilNanos
                 && !tried.contains(candidate)

@@ -49,7 +49,7 @@ public final class UsualLatency {
         return patienceNanos > 0 && measuredNanos >= sentNanos && nowNanos - sentNanos >= 2 * meanNanos();
     }
 
-    private long meanNanos() {
+    public long meanNanos() {
         return patienceNanos / PATIENCE_FACTOR;
     }
 
