@@ -76,7 +76,13 @@ class HedgingClientIT {
         int status =
                 cluster.node(3).put("/v1/kv/" + name + "/hot", "0", headers).statusCode();
 
-        assertThat(status).as(name).isEqualTo(name.equals("siblings") ? 410 : 204);
+        assertThat(status).as(name).isEqualTo(204);
+        if (name.equals("siblings")) {
+            // The key can't tell an unknown copy of that age from one that it has forgotten.
+            headers[1] = "unknown";
+            assertThat(cluster.node(3).put("/v1/kv/siblings/hot", "0", headers).statusCode())
+                    .isEqualTo(410);
+        }
         assertThat(bucket.get("hot")).as(name).contains(40);
     }
 
