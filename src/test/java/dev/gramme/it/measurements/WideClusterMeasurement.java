@@ -45,6 +45,9 @@ class WideClusterMeasurement {
     /** A new node compares all of its partitions with the other owners within this time. */
     private static final Duration FIRST_EXCHANGES = Duration.ofSeconds(30);
 
+    /** The traffic of disk marks is steady this long after writes begin or end. */
+    private static final Duration MARKS_SETTLE = Duration.ofSeconds(11);
+
     private static final Duration IDLE = Duration.ofSeconds(10);
 
     private final StringBuilder table = new StringBuilder("| nodes | what | messages | bytes |\n|--:|---|--:|--:|\n");
@@ -82,6 +85,7 @@ class WideClusterMeasurement {
                 String path = "/v1/kv/" + name + "/k";
                 // Meanwhile the client learns the ring, and the proposers get their promises.
                 IntStream.range(0, REQUESTS).forEach(i -> bucket.put("k" + i, VALUE));
+                Thread.sleep(MARKS_SETTLE);
                 count(
                         nodes,
                         name + " get, Java client",
@@ -93,6 +97,7 @@ class WideClusterMeasurement {
                                         .get(path + i)
                                         .body())
                                 .contains(VALUE));
+                trickle(MARKS_SETTLE.dividedBy(TRICKLE_PAUSE), i -> bucket.put("k" + i, VALUE));
                 count(nodes, name + " put, Java client", i -> bucket.put("k" + i, VALUE));
                 count(
                         nodes,
@@ -117,16 +122,20 @@ class WideClusterMeasurement {
      */
     private void count(List<TestNode> nodes, String what, IntConsumer request) throws InterruptedException {
         Traffic before = traffic(nodes);
-        for (int i = 0; i < TRICKLE_REQUESTS; i++) {
-            request.accept(i);
-            Thread.sleep(TRICKLE_PAUSE);
-        }
+        trickle(TRICKLE_REQUESTS, request);
         Traffic between = traffic(nodes);
         IntStream.range(0, REQUESTS).forEach(request);
         Traffic flood = traffic(nodes).since(between);
         Traffic trickle = between.since(before);
         double furtherRequests = REQUESTS - (double) TRICKLE_REQUESTS * flood.nanos() / trickle.nanos();
         addRow(nodes, what, flood.since(trickle.scaledTo(flood)), furtherRequests);
+    }
+
+    private static void trickle(long count, IntConsumer request) throws InterruptedException {
+        for (int i = 0; i < count; i++) {
+            request.accept(i);
+            Thread.sleep(TRICKLE_PAUSE);
+        }
     }
 
     private void addRow(List<TestNode> nodes, String what, Traffic traffic, double count) {
