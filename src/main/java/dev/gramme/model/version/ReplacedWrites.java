@@ -266,6 +266,31 @@ public final class ReplacedWrites {
         return new ReplacedWrites(appended, resent);
     }
 
+    /**
+     * Takes back the entries of {@code before} that look too old only beside one from a clock that was far ahead. They
+     * get a time close to that one.
+     */
+    ReplacedWrites keepingRecent(ReplacedWrites before, long nowMillis) {
+        long margin = HybridLogicalClock.firstOf(REPLACED_WINDOW_MILLIS / 2);
+        if (size == 0 || time(size - 1) - HybridLogicalClock.firstOf(nowMillis) < margin) {
+            return this;
+        }
+        long newest = time(size - 1);
+        ReplacedWrites kept = this;
+        for (int i = 0; i < before.size; i++) {
+            ReplacedWrite entry = before.get(i);
+            boolean isRecent = nowMillis - HybridLogicalClock.millis(entry.time()) <= REPLACED_WINDOW_MILLIS;
+            if (isRecent
+                    && entry.time() < newest
+                    && isTooOld(entry.time(), newest)
+                    && !hasKeyFrom(0, entry.keyHash())) {
+                kept = kept.with(
+                        new ReplacedWrite(entry.keyHash(), newest - margin + i, entry.dot(), entry.valueDigest()));
+            }
+        }
+        return kept;
+    }
+
     /** Returns the same entries without the digests of values, which members with an older version do not know. */
     public ReplacedWrites withoutValueDigests() {
         long[] without = new long[fields.length];

@@ -210,6 +210,13 @@ public record VersionSet(
                         replaced.withResent(replaced.resent().with(write)).keepingResent());
     }
 
+    /**
+     * Keeps a version from a clock that was far ahead from erasing the recent writes that an earlier state remembers.
+     */
+    public VersionSet rememberingRecent(VersionSet earlier, long nowMillis) {
+        return register != null ? this : withReplaced(replaced.keepingRecent(earlier.replaced, nowMillis));
+    }
+
     public boolean hasResentWrites() {
         return !replaced.resent().isEmpty();
     }

@@ -76,7 +76,7 @@ public final class BackupRestore {
             List<NodeId> owners = clusterState.view().topology().owners(partition);
             boolean own = owners.contains(self);
             if (own) {
-                batch.merge(partition, entry, clusterState, out);
+                batch.merge(partition, entry, clusterState, now, out);
             }
             for (NodeId owner : owners) {
                 if (!owner.equals(self)) {

@@ -134,7 +134,7 @@ final class HintWriter {
             } else if (!pointer) {
                 VersionSet held = stateView.owned(partition, key);
                 Mutation.SetState merged =
-                        new Mutation.SetState(partition, key, stateMerger.absorb(held, key, state, clusterState, out));
+                        new Mutation.SetState(partition, key, stateMerger.absorb(held, key, state, event));
                 mutations.add(merged);
                 mutations.addAll(StrayWrites.save(self, merged, List.of(held, state), clusterState, out));
             }

@@ -7,6 +7,7 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.Effects;
+import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.StateComparison;
@@ -77,7 +78,7 @@ public final class PartitionWriter {
         Batch batch = new Batch();
         for (Message.KeyState entry : entries) {
             batch.observe(entry.state(), now);
-            batch.merge(clusterState.partitionOf(entry.key()), entry, clusterState, out);
+            batch.merge(clusterState.partitionOf(entry.key()), entry, clusterState, now, out);
         }
         return new ArrayList<>(batch.write(out));
     }
@@ -92,10 +93,10 @@ public final class PartitionWriter {
             stateMerger.observe(state, now);
         }
 
-        void merge(int partition, Message.KeyState entry, ClusterState clusterState, Effects out) {
+        void merge(int partition, Message.KeyState entry, ClusterState clusterState, Now now, Effects out) {
             Key key = entry.key();
             VersionSet owned = stateView.owned(partition, key);
-            VersionSet merged = stateMerger.absorb(owned, key, entry.state(), clusterState, out);
+            VersionSet merged = stateMerger.absorb(owned, key, entry.state(), new EventContext(clusterState, now, out));
             Mutation.SetState change = new Mutation.SetState(partition, key, merged);
             mutations.addAll(StrayWrites.save(self, change, List.of(owned, entry.state()), clusterState, out));
             if (owned.equals(merged) && stateView.isStored(key, null)) {

@@ -331,7 +331,7 @@ public final class Replica implements LocalReplica {
             int partition, Key key, VersionSet state, Mutation.@Nullable SetHint pointer, EventContext event) {
         Effects out = event.out();
         VersionSet owned = stateView.owned(partition, key);
-        VersionSet merged = stateMerger.absorb(owned, key, state, event.cluster(), out);
+        VersionSet merged = stateMerger.absorb(owned, key, state, event);
         Mutation.SetState change = new Mutation.SetState(partition, key, merged);
         List<Mutation> strays = StrayWrites.save(self, change, List.of(owned, state), event.cluster(), out);
         // Nothing is new. The caller must still wait if an earlier write of this state is not durable yet.

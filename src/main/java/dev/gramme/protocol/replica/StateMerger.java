@@ -6,8 +6,8 @@ import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.Now;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
-import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.Effects;
+import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
 
 /**
@@ -35,7 +35,8 @@ final class StateMerger {
     }
 
     /** Returns the merged state, under the bucket's conflict policy. */
-    VersionSet absorb(VersionSet owned, Key key, VersionSet state, ClusterState clusterState, Effects out) {
+    VersionSet absorb(VersionSet owned, Key key, VersionSet state, EventContext event) {
+        Effects out = event.out();
         long actor = dots.actor();
         // Only strong keys have a register. Their context names only the latest version, so it can't reveal a loss.
         boolean isStrong = state.register() != null || owned.register() != null;
@@ -49,6 +50,10 @@ final class StateMerger {
             out.count(MetricEvent.VERSION_ALTERED);
             out.versionAltered(key);
         }
-        return owned.mergeAndRemember(state).applyPolicy(clusterState.policy(key));
+        long nowMillis = event.now().wallMillis();
+        return owned.mergeAndRemember(state)
+                .rememberingRecent(owned, nowMillis)
+                .rememberingRecent(state, nowMillis)
+                .applyPolicy(event.cluster().policy(key));
     }
 }

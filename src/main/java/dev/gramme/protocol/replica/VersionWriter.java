@@ -193,7 +193,7 @@ final class VersionWriter {
         VersionSet held = held(target);
         stateMerger.observe(found, event.now());
         return target.isOwned()
-                ? stateMerger.absorb(held, target.key(), found, event.cluster(), event.out())
+                ? stateMerger.absorb(held, target.key(), found, event)
                 : held.mergeAndRemember(found).applyPolicy(event.cluster().policy(target.key()));
     }
 
@@ -239,8 +239,10 @@ final class VersionWriter {
         Content expiring = content.withExpiry(dated.action().expiresMillis());
         Version version = new Version(dot, minter.time(dated, before, event.now()), expiring)
                 .withContiguity(command.seen(), before.context());
-        VersionSet after =
-                before.put(replaces, version).applyPolicy(bucket.policy()).rememberingOverridden(version);
+        VersionSet after = before.put(replaces, version)
+                .rememberingRecent(before, event.now().wallMillis())
+                .applyPolicy(bucket.policy())
+                .rememberingOverridden(version);
         return stateWith(version, command, after);
     }
 

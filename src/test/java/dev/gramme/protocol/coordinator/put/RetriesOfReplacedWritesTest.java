@@ -3,6 +3,7 @@ package dev.gramme.protocol.coordinator.put;
 import static dev.gramme.protocol.dataplane.MiniCluster.options;
 import static dev.gramme.protocol.dataplane.MiniCluster.texts;
 import static dev.gramme.protocol.dataplane.MiniCluster.with;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -16,11 +17,19 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
+import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.HybridLogicalClock;
+import dev.gramme.model.version.PurgeFence;
+import dev.gramme.model.version.Version;
+import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.dataplane.MiniCluster;
 import dev.gramme.protocol.message.Message;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two coordinators make a version each of one write, and another write replaces it, in every order that matters. */
 class RetriesOfReplacedWritesTest {
@@ -167,5 +176,29 @@ class RetriesOfReplacedWritesTest {
         three.heal();
         three.pass(2_000);
         assertEquals(List.of("old"), texts(three.held(third, KEY)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_version_from_a_clock_that_was_years_ahead_does_not_make_the_key_forget(boolean hasReplacedAnother) {
+        MiniCluster nodes = new MiniCluster(3, 3);
+        Key key = Key.of("b", "k");
+        NodeId owner = nodes.ids.getFirst();
+        PutCommand first = nodes.command(key, CausalContext.EMPTY, "first");
+        nodes.put(owner, first);
+        nodes.put(owner, key, nodes.held(owner, key).context(), "second");
+        long ahead = HybridLogicalClock.firstOf(
+                nodes.wallMillis() + Duration.ofDays(3_650).toMillis());
+        VersionSet future = VersionSet.EMPTY;
+        for (int n = 1; n <= (hasReplacedAnother ? 2 : 1); n++) {
+            Content content = Content.delete().withIdempotencyKey(Bytes.utf8("ahead" + n));
+            future = future.put(future.context(), new Version(new Dot(77, n), ahead + n, content));
+        }
+        nodes.deliver(nodes.ids.getLast(), owner, new Message.ReplicaPut(1, key, future, null, PurgeFence.NONE, 0));
+        nodes.put(owner, key, nodes.held(owner, key).context(), "last");
+
+        nodes.put(owner, first);
+
+        assertThat(MiniCluster.texts(nodes.held(owner, key))).containsExactly("last");
     }
 }
