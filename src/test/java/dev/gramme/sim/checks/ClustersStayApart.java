@@ -5,15 +5,10 @@ import dev.gramme.protocol.message.Message;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
 import dev.gramme.sim.engine.Timeline;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 
 /** Checks that nodes of two installations exchange nothing, and that the nodes of one have one id. */
 public final class ClustersStayApart extends LiveChecker {
-
-    /** The senders and receivers of the requests between installations. */
-    private final Set<List<NodeId>> asked = new HashSet<>();
 
     public ClustersStayApart(Timeline timeline) {
         super(timeline);
@@ -21,11 +16,7 @@ public final class ClustersStayApart extends LiveChecker {
 
     /** Checks a message between installations. A node may ask one that it mistakes for a member, but gets no answer. */
     public void crossed(NodeId from, NodeId to, Message message) {
-        if (!(message instanceof Message.KeyReply || message instanceof Message.Control)) {
-            asked.add(List.of(from, to));
-        }
-        // Any other reply is late, and was meant for the node that had this address before.
-        if (message instanceof Message.KeyReply && asked.contains(List.of(to, from))) {
+        if (message instanceof Message.KeyReply) {
             addFinding(from + " answered " + to + " of another cluster: " + message);
         }
     }

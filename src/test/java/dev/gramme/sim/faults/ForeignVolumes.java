@@ -10,8 +10,10 @@ import dev.gramme.sim.SimNode;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.network.SimNetwork;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -29,6 +31,7 @@ final class ForeignVolumes {
     private final SimCluster cluster;
     private final SimCluster other;
     private final BooleanSupplier healed;
+    private final Set<Long> ownRequests = new HashSet<>();
 
     ForeignVolumes(SimCluster cluster, BooleanSupplier healed) {
         this.cluster = cluster;
@@ -47,7 +50,7 @@ final class ForeignVolumes {
         advanceOther(Timeline.SECOND);
         for (SimNode node : cluster.nodes()) {
             cluster.network().attach(node.id(), new Machine(node, other.node(node.id())));
-            other.network().attach(node.id(), new Uplink(node));
+            other.network().attach(node.id(), new Uplink(node, ownRequests));
         }
         keepPace();
         repeat(dice, /* onAll= */ false);
@@ -109,8 +112,12 @@ final class ForeignVolumes {
         }
     }
 
-    /** Passes the other installation's messages for a node into the real network. */
-    private record Uplink(SimNode node) implements SimNetwork.Host {
+    /**
+     * Passes the other installation's messages for a node into the real network.
+     *
+     * @param ownRequests the ids of its requests about partitions. A late answer to one may find the volume changed
+     */
+    private record Uplink(SimNode node, Set<Long> ownRequests) implements SimNetwork.Host {
         @Override
         public boolean isUp() {
             return true;
@@ -123,7 +130,11 @@ final class ForeignVolumes {
 
         @Override
         public void receive(NodeId from, Message message) {
-            if (node.isUp()) {
+            if (message instanceof Message.PartitionRequest request) {
+                ownRequests.add(request.id());
+            }
+            boolean answersOwn = message instanceof Message.KeyReply reply && ownRequests.contains(reply.id());
+            if (node.isUp() && !answersOwn) {
                 node.cluster().separation().crossed(from, node.id(), message);
             }
             node.cluster().network().send(from, node.id(), address(), message, Effects.NO_DEADLINE);
