@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import org.h2.mvstore.SFChunk;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lets a second H2 MVStore read a file that another one may have open, to look for damage or to salvage what is intact.
@@ -61,7 +62,7 @@ public final class ReadOnlyStoreFile extends StoreFile implements AutoCloseable 
     }
 
     @Override
-    public ByteBuffer readFully(SFChunk chunk, long offset, int length) {
+    public ByteBuffer readFully(@Nullable SFChunk chunk, long offset, int length) {
         lastOffset = offset;
         bytesRead += length;
         return super.readFully(chunk, offset, length);
