@@ -56,7 +56,7 @@ final class StrongWrite extends Operation {
     /** The earliest time for the next {@link #reportProgress}. Most commands are answered before the first. */
     private long reportNanos;
 
-    /** False if this node is the sender's last resort, which gives the command up only if its disk has stalled. */
+    /** False if this node is the last resort. It then gives the command up only if its disk has stalled. */
     private final boolean mayMoveAtOnce;
 
     /** When this node received the command. It may have forwarded it to others before it took it itself. */
