@@ -92,8 +92,11 @@ public final class BulkDeletion {
                         > 0;
     }
 
-    /** Returns whether a node crashed before it had to force the record that the delete has begun. */
+    /** Returns whether the record of the delete was not yet fsynced at a crash, or several disks have lost it. */
     public boolean mayBeLost(History history) {
+        if (history.nodesWith(History.Loss.SILENT, invokedNanos, Long.MAX_VALUE) > 1) {
+            return true;
+        }
         long window = history.maxUnforcedNanos();
         return window > 0 && history.nodesWith(History.Loss.UNFORCED_WRITES, invokedNanos, begunNanos + window) > 0;
     }
