@@ -281,7 +281,7 @@ final class PutOperation extends Operation implements WriteWaiter {
             }
             if (!attempt.isHint && !topology.owns(attempt.node, partition)) {
                 sender.settle(attempt, NonOwner.resultOf(attempt, plan.quorums(), topology, partition), event);
-            } else if (attempt.state == State.WAITING && !view.isReadable(attempt.node)) {
+            } else if (attempt.state == State.WAITING && !plan.isWorthWaitingFor(attempt.node, view)) {
                 attempt.state = State.LATE;
             }
         }

@@ -9,7 +9,7 @@ import dev.gramme.model.ring.Sites;
  * Says where a put that needs only one owner stores a second copy, so that it survives the loss of that owner's disk.
  * An example is a local quorum, which is a majority of the key's owners in the coordinator's site (data centre), if
  * that site has just one of them. Such a put is acknowledged with a single copy only while no other node is up in the
- * allowed area.
+ * allowed area. Before that, a suspect gets the chance to answer.
  */
 enum SecondCopy {
     /** No second copy is required, because the client or the bucket has chosen W. */

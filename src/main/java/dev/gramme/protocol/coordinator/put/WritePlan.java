@@ -130,7 +130,11 @@ public final class WritePlan {
             choose(view::mayStore, view, /* acrossSites= */ true);
         }
         if (lacksSecondCopy()) {
-            chooseSecondCopy(view);
+            chooseSecondCopy(view::isWritable, view);
+            if (attempts.stream().noneMatch(attempt -> mayHaveSecondCopy(attempt.node))) {
+                // A suspicion may be an old rumour. Only one suspect is asked, because each may cost a timeout.
+                chooseSecondCopy(view::mayStore, view);
+            }
         }
         for (NodeId owner : owners) {
             if (!isServed(owner) && find(self, owner) == null) {
@@ -170,13 +174,13 @@ public final class WritePlan {
     }
 
     /** Asks the nearest node that can take the second copy, unless one that is as near is expected to have it. */
-    private void chooseSecondCopy(ClusterView view) {
+    private void chooseSecondCopy(Predicate<NodeId> mayBeAsked, ClusterView view) {
         for (NodeId node : sites.nearFirst(view.walk(partition))) {
             if (!secondCopy.mayBeAt(node, sites)
                     || isCopyExpected(other -> sites.isNear(other) || !sites.isNear(node))) {
                 return;
             }
-            if (!node.equals(self) && firstAt(node) == null && isUsable(node, view::isWritable)) {
+            if (!node.equals(self) && firstAt(node) == null && isUsable(node, mayBeAsked)) {
                 List<NodeId> others =
                         owners.stream().filter(owner -> !owner.equals(self)).toList();
                 add(
@@ -217,12 +221,20 @@ public final class WritePlan {
         if (!lacksSecondCopy()) {
             return false;
         }
-        Predicate<NodeId> mayHaveIt = node -> !node.equals(self) && secondCopy.mayBeAt(node, sites);
-        return isCopyExpected(mayHaveIt)
+        return isCopyExpected(this::mayHaveSecondCopy)
                 || view.walk(partition).stream()
-                        .filter(mayHaveIt)
+                        .filter(this::mayHaveSecondCopy)
                         .anyMatch(node ->
                                 view.isWritable(node) && !view.suspects().contains(node));
+    }
+
+    private boolean mayHaveSecondCopy(NodeId node) {
+        return !node.equals(self) && secondCopy.mayBeAt(node, sites);
+    }
+
+    /** Whether an attempt at {@code node} gets its full time. A suspicion alone must not cost a put its second copy. */
+    boolean isWorthWaitingFor(NodeId node, ClusterView view) {
+        return lacksSecondCopy() ? view.mayAnswer(node) : view.isReadable(node);
     }
 
     private boolean isUsable(NodeId node, Predicate<NodeId> mayBeAsked) {

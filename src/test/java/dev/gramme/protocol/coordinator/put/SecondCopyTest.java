@@ -25,6 +25,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -32,17 +33,19 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Puts whose quorum is one owner. Rome has r1 and r2, Oslo has o1 and o2, and r2 is no owner. */
 class SecondCopyTest {
     private static final NodeId SELF = new NodeId("r1");
+    private static final Liveness SUSPECT = new Liveness(Liveness.State.SUSPECT, true);
 
+    private Liveness ofMissingNodes = Liveness.DOWN;
     private ClusterView view;
     private WritePlan plan;
 
-    private void see(String... down) {
+    private void see(String... missing) {
         SortedMap<NodeId, RingMember> members = new TreeMap<>();
         SortedMap<NodeId, Liveness> liveness = new TreeMap<>();
         for (String name : List.of("r1", "r2", "o1", "o2")) {
             NodeId id = new NodeId(name);
             members.put(id, new RingMember(id, name.substring(0, 1), 100));
-            liveness.put(id, List.of(down).contains(name) ? Liveness.DOWN : Liveness.UP);
+            liveness.put(id, List.of(missing).contains(name) ? ofMissingNodes : Liveness.UP);
         }
         Topology topology =
                 Topologies.settled(new Ring(1, 3, members, List.of(List.of(SELF, new NodeId("o1"), new NodeId("o2")))));
@@ -56,8 +59,8 @@ class SecondCopyTest {
                 Sites.of(topology, SELF, "", 120));
     }
 
-    private void begin(Quorum quorum, SecondCopy secondCopy, String... down) {
-        see(down);
+    private void begin(Quorum quorum, SecondCopy secondCopy, String... missing) {
+        see(missing);
         plan = new WritePlan(0, ring -> 1, quorum, secondCopy, SELF, view, new PeerLatency(16));
         answer("r1", WriteAttempt.State.STORED);
     }
@@ -106,6 +109,42 @@ class SecondCopyTest {
         assertThat(isAcknowledged()).isFalse();
         see("o1", "o2", "r2");
         assertThat(isAcknowledged()).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"STORED", "LATE"})
+    void a_suspect_is_asked_for_the_second_copy_and_waited_for_until_it_is_late(WriteAttempt.State outcome) {
+        ofMissingNodes = SUSPECT;
+        begin(Quorum.LOCAL, SecondCopy.IN_SITE, "r2");
+        assertThat(isAcknowledged()).isFalse();
+
+        answer("r2", outcome);
+        assertThat(isAcknowledged()).isTrue();
+    }
+
+    @Test
+    void a_suspicion_does_not_end_the_wait_for_a_second_copy_that_is_in_flight() {
+        MiniCluster four = new MiniCluster(4, 3);
+        NodeId neighbour = four.ids.get(1);
+        NodeId asked = four.ids.getFirst();
+        four.bucket(BucketProperties.defaults("t", 3).with(new TableDefinition("{}", false)));
+        // These two can't store the copy. But they are up, so the coordinator has no reason to doubt its own view.
+        four.ids.subList(2, 4).forEach(full -> four.publish(full, new Liveness(Liveness.State.UP, false)));
+        four.stuckDisk = neighbour::equals;
+        Key key = IntStream.range(0, 100)
+                .mapToObj(n -> Key.of("t", "k" + n))
+                .filter(candidate -> four.owners(candidate).contains(asked))
+                .findFirst()
+                .orElseThrow();
+        long put = four.send(asked, four.command(key, CausalContext.EMPTY, "v").withOptions(MergedItemWrite.ANY_NODE));
+        four.pass(1);
+
+        four.publish(neighbour, SUSPECT);
+        four.pass(1);
+        assertThat(four.puts).doesNotContainKey(put);
+
+        four.pass(RequestOptions.DEFAULT_TIMEOUT_MILLIS);
+        assertThat(four.puts.get(put)).isInstanceOf(PutOutcome.Written.class);
     }
 
     @Test
