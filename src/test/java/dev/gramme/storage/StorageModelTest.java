@@ -73,7 +73,7 @@ class StorageModelTest {
         }
     }
 
-    /** The disk is as small as docs/reference/limits.md allows. */
+    /** The disk is as small as docs/operate/sizing.md allows. */
     @Test
     void data_can_be_overwritten_forever_on_a_disk_of_the_advised_size() throws IOException {
         Volume volume = new Volume(

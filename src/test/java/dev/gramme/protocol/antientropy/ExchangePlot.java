@@ -1,5 +1,6 @@
 package dev.gramme.protocol.antientropy;
 
+import java.text.NumberFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.ToDoubleFunction;
@@ -69,7 +70,10 @@ final class ExchangePlot {
                     TOP + HEIGHT + 18,
                     "middle",
                     GREY,
-                    i == 0 ? "0" : String.format(Locale.ROOT, "%,.0f", Math.pow(10, i - 1)));
+                    i == 0
+                            ? "0"
+                            : NumberFormat.getCompactNumberInstance(Locale.US, NumberFormat.Style.SHORT)
+                                    .format(Math.pow(10, i - 1)));
         }
         text(x + WIDTH / 2.0, TOP + HEIGHT + 40, "middle", "#222222", "keys that differ");
         double level = y(value.applyAsDouble(copy), from, to);

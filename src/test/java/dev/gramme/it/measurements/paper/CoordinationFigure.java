@@ -68,7 +68,7 @@ final class CoordinationFigure {
                         | Gramme, any node | %s
                         | Gramme, directly | %s
 
-                        Measured: %d nodes, %.0f customers per second; the two kinds of client alternate every %d seconds.
+                        Measured on %d nodes with %.0f customers per second; the two kinds of client alternate every %d seconds.
                         Read latency includes the load generator's wake-up time; write latency does not.""", row(any), row(direct), NODES, PER_SECOND, TURN.toSeconds()),
                 Map.of());
     }

@@ -56,7 +56,7 @@ final class ImbalanceFigure {
                         assigns partitions evenly, and gets %.0f%% in the quietest quarter of the day and %.0f%% in the busiest. A ring with 100
                         random tokens per node gets %.0f%% and %.0f%%.
 
-                        Simulated: %d nodes, N=3, 256 partitions, and one key per customer, who sends anywhere from a few
+                        Simulated with %d nodes, N=3, 256 partitions, and one key per customer, who sends anywhere from a few
                         requests to %,d.""",
                         quiet(ofRing),
                         busy(ofRing),

@@ -59,7 +59,7 @@ final class PartitioningFigure {
                         has a load of %.2f times the mean, and each node keeps a table of %,.0f bytes. As in the paper, this
                         strategy needs the least metadata for a given balance.
 
-                        Simulated: %,d keys of uneven popularity, the mean of %d random rings.""", 256, NODES, 1 / usual.share, usual.tableBytes, KEYS, RUNS),
+                        Simulated with %,d keys of uneven popularity, and averaged over %d random rings.""", 256, NODES, 1 / usual.share, usual.tableBytes, KEYS, RUNS),
                 Map.of("partitioning.svg", plot));
     }
 

@@ -39,8 +39,8 @@ final class ScaleFigure {
         }
         table.append("""
 
-                Simulated. Sizes are as encoded in messages, memory is heap per node, and planning uses one core. A ring is limited
-                to 1,000 members.""");
+                These figures are simulated. The sizes are those of the encoded messages, the memory is the heap that each node needs,
+                and planning uses one core.""");
         return new Figure("From 10 to 1,000 nodes", table.toString(), Map.of());
     }
 

@@ -51,7 +51,7 @@ final class VersionsFigure {
                             |---|---|---|---|---|
                             | the paper | 99.94%% | 0.00057%% | 0.00047%% | 0.00009%% |
                             %s%s
-                            Measured: %d nodes, %,d carts, %.0f customers per second who read a cart and write it back merged.
+                            Measured on %d nodes with %,d carts, and %.0f customers per second who read a cart and write it back merged.
                             One in %d is an automated client that sends two changes at once.""",
                             healthy,
                             row("a node is killed every 20 s", customers),

@@ -54,7 +54,7 @@ record Plan(double seconds, double rate) {
     }
 
     /**
-     * The formula of {@code docs/reference/limits.md} for one replica of all three workloads, while every member is up.
+     * The formula of {@code docs/operate/sizing.md} for one replica of all three workloads, while every member is up.
      */
     double dataBytes() {
         double reclaimDelay = 2.5 * Math.clamp(collectAfter() / 4.0, 2, 120);
